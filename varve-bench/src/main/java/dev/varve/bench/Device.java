@@ -27,6 +27,7 @@ final class Device implements AutoCloseable {
             file,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.READ,
             StandardOpenOption.WRITE);
     ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
     for (long done = 0; done < size; done += zeros.capacity()) {
@@ -35,7 +36,19 @@ final class Device implements AutoCloseable {
     channel.force(true);
   }
 
-  private void write(ByteBuffer bytes, long position) throws IOException {
+  /// Fills what remains of `bytes` from a position within the file.
+  ///
+  /// @throws IOException when the device refuses
+  void read(ByteBuffer bytes, long position) throws IOException {
+    if (bytes.remaining() != channel.read(bytes, position)) {
+      throw new IOException("a short read at " + position);
+    }
+  }
+
+  /// Writes what remains of `bytes` at a position.
+  ///
+  /// @throws IOException when the device refuses
+  void write(ByteBuffer bytes, long position) throws IOException {
     long to = position;
     while (bytes.hasRemaining()) {
       to += channel.write(bytes, to);

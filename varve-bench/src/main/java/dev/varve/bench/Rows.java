@@ -118,6 +118,8 @@ final class Rows {
         new EngineRow("array", EngineKind.ARRAY, 100, List.of("HashMap"), List.of()),
         new LsmRow("lsm", true),
         new LsmRow("lsm-plain", false),
+        BtreeBudgetRow.large(),
+        BtreeBudgetRow.orders(),
         new CounterRow(),
         new ChangeFeedRow(),
         new HashGrowthRow(),

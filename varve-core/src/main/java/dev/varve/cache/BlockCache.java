@@ -180,7 +180,7 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
   private long sweep(long wanted) {
     long goal = Math.max(wanted, bytes.get() / SHARDS_MAX);
     long freed = 0;
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < 2 && bytes.get() > 0; round++) {
       for (int i = 0; i < shards.length && freed < goal; i++) {
         long share = round == 0 ? Math.max(1, goal / shards.length) : goal - freed;
         BlockCacheShard shard = shards[(int) (hand.getAndIncrement() & (shards.length - 1))];

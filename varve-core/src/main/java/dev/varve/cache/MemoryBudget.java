@@ -70,6 +70,18 @@ public final class MemoryBudget {
     return fitsAsIs(bytes);
   }
 
+  /// As [#fits], or they will once other threads are through with what they are reclaiming now.
+  public boolean fitsSoon(long bytes) {
+    if (fits(bytes)) {
+      return true;
+    }
+    long spare = 0;
+    for (MemoryReclaimer reclaimer : reclaimers) {
+      spare += reclaimer.spareBytes();
+    }
+    return used.get() - spare <= bytesMax - bytes;
+  }
+
   /// Whether `bytes` more would fit without anybody giving memory back.
   public boolean fitsAsIs(long bytes) {
     return used.get() <= bytesMax - bytes;

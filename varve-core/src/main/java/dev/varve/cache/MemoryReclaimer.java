@@ -8,4 +8,10 @@ package dev.varve.cache;
 public interface MemoryReclaimer {
   /// Frees `bytes` or more if it can, and tells the budget of it. Answers how many bytes it freed.
   long reclaim(long bytes);
+
+  /// What it could give back but has not, since another thread is reclaiming from it, in bytes.
+  /// Asked after [#reclaim] gave too little.
+  default long spareBytes() {
+    return 0;
+  }
 }

@@ -92,9 +92,10 @@ public final class Lz4Codec implements BlockCodec {
         int slot = (bytes * HASH_FACTOR) >>> (32 - HASH_BITS);
         int candidate = table[slot] - base;
         int distance = at - candidate;
-        if (candidate >= offset
-            && distance <= DISTANCE_MAX
-            && Bytes.getInt(source, candidate) == bytes) {
+        // The bytes first: whether a slot is of this block is a branch that no processor predicts.
+        if (Bytes.getInt(source, Math.max(candidate, offset)) == bytes
+            && candidate >= offset
+            && distance <= DISTANCE_MAX) {
           if (distance >= NEAR) {
             table[slot] = at + base;
           }

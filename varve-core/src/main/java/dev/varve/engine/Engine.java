@@ -36,10 +36,32 @@ public interface Engine extends AutoCloseable {
   /// @throws dev.varve.kv.StoreIoException when the device refuses: the commit is not made
   default void prepare(MutationReader mutation) {}
 
+  /// Reads from the device what [#prepare] would for a key, with no lane: so others do not wait.
+  ///
+  /// @throws dev.varve.kv.CorruptionException as [#prepare]
+  /// @throws dev.varve.kv.StoreIoException as [#prepare]
+  default void fetch(byte[] key, int offset, int length) {}
+
+  /// Does what can be done for a put or a delete beside other writers, with no lane; null where
+  /// that is nothing. Nothing changes that a reader could see.
+  ///
+  /// @param valueLength in bytes, or [WritePlan#DELETE]
+  /// @throws dev.varve.kv.CorruptionException as [#prepare]
+  /// @throws dev.varve.kv.StoreIoException as [#prepare]
+  default @Nullable WritePlan plan(byte[] key, int valueLength) {
+    return null;
+  }
+
   /// Applies a mutation of a commit. Numbers never fall; several mutations may have the same one.
   ///
   /// @throws OutOfMemoryError when there is no memory; the engine is then good for reading only
   void apply(long sequence, MutationReader mutation);
+
+  /// As [#apply(long, MutationReader)], with what was planned for this mutation. A plan that other
+  /// commits have overtaken, or that another engine made, is passed over.
+  default void apply(long sequence, MutationReader mutation, @Nullable WritePlan plan) {
+    apply(sequence, mutation);
+  }
 
   /// Is told that all mutations of a commit were applied.
   void finish(long sequence);

@@ -35,6 +35,11 @@ public final class WriteThrottle {
   private static final int WRITES_PER_SLEEP = 2_000;
 
   private static final long GATHERED_NANOS_MAX = 20_000_000;
+
+  /** Of dearer writes about one in a thousand would sleep, or more: so their sleeps are short. */
+  private static final long DEAR_NANOS = 16_000;
+
+  private static final long DEAR_GATHERED_NANOS = 2_000_000;
   private static final long SLEEP_NANOS_MAX = 100_000_000;
   private static final long FULL_SLEEP_NANOS_MIN = 1_000_000;
   private static final long FULL_SLEEP_NANOS_MAX = 32_000_000;
@@ -110,10 +115,9 @@ public final class WriteThrottle {
   /// `cost` of them: not yet, or all of it.
   static long sleep(long owed, long cost) {
     long gathered =
-        Math.clamp(
-            WRITES_PER_SLEEP * Math.min(cost, GATHERED_NANOS_MAX),
-            SLEEP_NANOS_MIN,
-            GATHERED_NANOS_MAX);
+        cost > DEAR_NANOS
+            ? DEAR_GATHERED_NANOS
+            : Math.clamp(WRITES_PER_SLEEP * cost, SLEEP_NANOS_MIN, GATHERED_NANOS_MAX);
     return owed < gathered ? 0 : Math.min(owed, SLEEP_NANOS_MAX);
   }
 
@@ -183,6 +187,8 @@ public final class WriteThrottle {
       if (backlog.share() > 0) {
         return;
       }
+      // The flush that was under way may not have been enough.
+      backlog.request();
     }
   }
 

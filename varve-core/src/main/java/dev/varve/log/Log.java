@@ -136,6 +136,11 @@ public final class Log implements AutoCloseable {
     lanes.get(lane).lock.lock();
   }
 
+  /// Whether somebody has a lane just now.
+  public boolean isTaken(int lane) {
+    return lanes.get(lane).lock.isLocked();
+  }
+
   /// Gives a lane back.
   public void unlock(int lane) {
     lanes.get(lane).lock.unlock();

@@ -5,6 +5,7 @@ import dev.varve.base.FailureLatch;
 import dev.varve.base.Nap;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
+import dev.varve.engine.WritePlan;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.DiskFullException;
@@ -33,6 +34,9 @@ final class CommitPipeline {
    * which comes when the commit before it has become visible, applies its mutations, makes itself
    * visible, and gives the lane back. So records are appended in several lanes at a time, and applied
    * one after the other in the order of their numbers. With one lane the lock is the turn.
+   *
+   * What takes long in an engine comes before all that, with no lock (Engine.plan): so writers search,
+   * read from the device and build beside each other, and the turn is for putting in what is ready.
    *
    * Whoever must read before it writes takes all lanes. Every commit keeps its lane until it is
    * visible, so there is none under way then, and none begins.
@@ -78,7 +82,7 @@ final class CommitPipeline {
   private long acceptedBytes;
 
   /** Who applies a commit that is not visible yet. Of others it means nothing to a thread. */
-  private volatile @Nullable Thread applying;
+  private @Nullable Thread applying;
 
   private volatile boolean closed;
 
@@ -134,9 +138,20 @@ final class CommitPipeline {
 
   /// Takes a lane for a commit of this thread; answers which.
   int lock() {
+    return lock(false);
+  }
+
+  /// As [#lock()].
+  ///
+  /// @param brief whether commits like this one have their lane for less time than it takes to put
+  ///   a thread to sleep and wake it
+  int lock(boolean brief) {
     beginLog();
     reclaimIfScarce();
     int lane = (int) (Thread.currentThread().threadId() % scratch.length);
+    for (int spins = 0; brief && spins < SPINS && log.isTaken(lane); spins++) {
+      Thread.onSpinWait();
+    }
     log.lock(lane);
     return lane;
   }
@@ -201,7 +216,7 @@ final class CommitPipeline {
 
   /** Has engines give back what is free, and what only snapshots needed that are closed. */
   private void reclaimIfScarce() {
-    if (budget.fits(budget.bytesMax() >> RECLAIM_SHIFT)) {
+    if (budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT)) {
       return;
     }
     lockLanes();
@@ -243,16 +258,27 @@ final class CommitPipeline {
   /// @param freesSpace whether it only takes away; then it may go on when memory or disk are full
   /// @throws KeysHeld when a prepared transaction is in the way: see [#again]
   long commit(int lane, MutationWriter writer, Durability durability, boolean freesSpace) {
+    return commit(lane, writer, durability, freesSpace, null);
+  }
+
+  /// As [#commit(int, MutationWriter, Durability, boolean)], of one mutation that may have a plan.
+  long commit(
+      int lane,
+      MutationWriter writer,
+      Durability durability,
+      boolean freesSpace,
+      @Nullable WritePlan plan) {
     requireUsable();
     holds.requireFree(writer);
-    if (!freesSpace && !budget.fits(writer.byteSize()) && !hasRoom(writer)) {
+    if (!freesSpace && !budget.fitsSoon(writer.byteSize()) && !hasRoom(writer)) {
       throw outOfMemory(writer.byteSize());
     }
     if (applier.prepares()) {
       applier.prepare(
-          new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()));
+          new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
+          plan);
     }
-    boolean through = durability == Durability.SYNC || durability == Durability.GROUP;
+    boolean through = isSynced(durability);
     long sequence;
     try {
       sequence =
@@ -264,12 +290,20 @@ final class CommitPipeline {
       throw fail(e);
     }
     boolean published = false;
+    boolean flushes;
     try {
       awaitTurn(sequence);
       applying = Thread.currentThread();
       applier.apply(
-          sequence, reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()));
+          sequence,
+          reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
+          plan);
       recent.record(sequence, writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
+      commits++;
+      acceptedBytes += writer.byteSize();
+      flushes = flusher.wrote(writer.byteSize());
+      applying = null;
+      // With several lanes the turn is another's from here on.
       moments.publish(sequence);
       published = true;
     } catch (StoreFailedException e) {
@@ -282,14 +316,19 @@ final class CommitPipeline {
         failure.abandoned = true;
       }
     }
-    applying = null;
-    if ((++commits & LATE_MASK) == 0) {
+    if ((sequence & LATE_MASK) == 0) {
       recent.endLate(clock.nanos());
     }
-    acceptedBytes += writer.byteSize();
     snapshotLimits.wrote(writer.byteSize());
-    flusher.wrote(writer.byteSize());
+    if (flushes) {
+      flusher.flushSoon();
+    }
     return sequence;
+  }
+
+  /// Whether a commit is synced at once, and so its record appended by a call of the system.
+  static boolean isSynced(Durability durability) {
+    return durability == Durability.SYNC || durability == Durability.GROUP;
   }
 
   /// Tries to commit again, when what was in the way is resolved. With no lane taken.

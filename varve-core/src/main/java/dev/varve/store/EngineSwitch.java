@@ -263,8 +263,8 @@ final class EngineSwitch {
       put = reader.reset(again.array(), MutationWriter.HEADROOM_BYTES, again.end());
       boolean _ = put.next();
     }
-    target.state().prepare(put);
-    boolean _ = target.state().apply(sequence, put);
+    target.state().prepare(put, null);
+    boolean _ = target.state().apply(sequence, put, null);
   }
 
   private void requireSound(NextEngine target) {

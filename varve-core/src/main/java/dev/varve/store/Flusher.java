@@ -70,12 +70,12 @@ final class Flusher {
     this.nextLook = crowded ? 0 : store.options().checkpointAfter().bytes();
   }
 
-  /// Takes note of a commit's bytes in the log, and has a flush be made when one is due. Whoever
-  /// calls has the turn.
-  void wrote(long bytes) {
+  /// Takes note of a commit's bytes in the log; answers whether [#flushSoon] is due. Whoever calls
+  /// has the turn.
+  boolean wrote(long bytes) {
     logBytes += bytes;
     if (logBytes < nextLook) {
-      return;
+      return false;
     }
     long due =
         crowded
@@ -85,9 +85,14 @@ final class Flusher {
     crowded = false;
     if (logBytes < due) {
       nextLook = due;
-      return;
+      return false;
     }
     nextLook = logBytes + store.options().checkpointAfter().bytes();
+    return true;
+  }
+
+  /// Has the background flush, unless it is about to. Not from within a commit.
+  void flushSoon() {
     if (asked.compareAndSet(false, true)) {
       store.background().submit(this::flushInBackground);
     }

@@ -2,6 +2,7 @@ package dev.varve.store;
 
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineStats;
+import dev.varve.engine.WritePlan;
 import dev.varve.format.FilesNumber;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceStats;
@@ -97,8 +98,8 @@ final class KeyspaceState {
 
   /// Applies a mutation; answers whether it is the first of its commit here. Whoever calls has the
   /// turn.
-  boolean apply(long sequence, MutationReader mutation) {
-    engine.apply(sequence, mutation);
+  boolean apply(long sequence, MutationReader mutation, @Nullable WritePlan plan) {
+    engine.apply(sequence, mutation, plan);
     writes++;
     NextEngine other = next;
     if (other != null) {
@@ -125,8 +126,10 @@ final class KeyspaceState {
   }
 
   /// As [Engine#prepare].
-  void prepare(MutationReader mutation) {
-    engine.prepare(mutation);
+  void prepare(MutationReader mutation, @Nullable WritePlan plan) {
+    if (plan == null || !plan.isPreparedIn(engine)) {
+      engine.prepare(mutation);
+    }
     NextEngine other = next;
     if (other != null) {
       other.prepare(mutation);

@@ -1,9 +1,11 @@
 package dev.varve.store;
 
 import dev.varve.engine.Engine;
+import dev.varve.engine.WritePlan;
 import dev.varve.kv.MutationReader;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Applies the mutations of commits to keyspaces.
 ///
@@ -26,8 +28,9 @@ final class MutationApplier {
 
   /// Applies a whole commit.
   ///
+  /// @param plan of its only mutation, or null
   /// @throws IllegalStateException when it is not what a store commits
-  void apply(long sequence, MutationReader mutations) {
+  void apply(long sequence, MutationReader mutations, @Nullable WritePlan plan) {
     while (mutations.next()) {
       switch (mutations.kind()) {
         case CREATE_KEYSPACE, DROP_KEYSPACE -> catalogChanges.apply(sequence, mutations);
@@ -36,7 +39,7 @@ final class MutationApplier {
           if (keyspace == null) {
             throw new IllegalStateException("there is no keyspace " + mutations.keyspace());
           }
-          apply(sequence, keyspace, mutations);
+          apply(sequence, keyspace, mutations, plan);
         }
       }
     }
@@ -48,7 +51,12 @@ final class MutationApplier {
 
   /// Applies one mutation of a commit to its keyspace.
   void apply(long sequence, KeyspaceState keyspace, MutationReader mutation) {
-    if (keyspace.apply(sequence, mutation)) {
+    apply(sequence, keyspace, mutation, null);
+  }
+
+  private void apply(
+      long sequence, KeyspaceState keyspace, MutationReader mutation, @Nullable WritePlan plan) {
+    if (keyspace.apply(sequence, mutation, plan)) {
       touched.add(keyspace);
     }
   }
@@ -74,11 +82,11 @@ final class MutationApplier {
   /// Has the engines bring into memory what applying these mutations needs.
   ///
   /// @throws dev.varve.kv.VarveException when that cannot be read
-  void prepare(MutationReader mutations) {
+  void prepare(MutationReader mutations, @Nullable WritePlan plan) {
     while (mutations.next()) {
       KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
       if (keyspace != null && keyspace.prepares()) {
-        keyspace.prepare(mutations);
+        keyspace.prepare(mutations, plan);
       }
     }
   }

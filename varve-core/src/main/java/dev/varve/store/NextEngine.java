@@ -53,7 +53,7 @@ final class NextEngine {
       }
       case CREATE_KEYSPACE, DROP_KEYSPACE -> {}
     }
-    guard(() -> state.apply(sequence, mutation));
+    guard(() -> state.apply(sequence, mutation, null));
   }
 
   /// Ends a commit.
@@ -66,7 +66,7 @@ final class NextEngine {
   /// Brings into memory what applying a mutation needs.
   void prepare(MutationReader mutation) {
     if (!outdated && failure == null) {
-      guard(() -> state.prepare(mutation));
+      guard(() -> state.prepare(mutation, null));
     }
   }
 

@@ -128,6 +128,7 @@ final class OpenStore implements Store {
     CommitPipeline pipeline = core.pipeline();
     long sequence = 0;
     awaitRoom(batch);
+    BeforeLane.fetch(core, batch.encoded());
     int lane = pipeline.lock();
     try {
       pipeline.requireUsable();

@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import dev.varve.engine.Engine;
+import dev.varve.engine.WritePlan;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Counter;
@@ -120,22 +121,30 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     Limits.checkKey(key);
     Limits.checkValue(value);
     try {
-      tryPut(key, value, durability);
+      tryWrite(key, value, durability);
     } catch (KeysHeld held) {
-      store.pipeline().again(held, () -> tryPut(key, value, durability));
+      store.pipeline().again(held, () -> tryWrite(key, value, durability));
     }
   }
 
-  private void tryPut(byte[] key, byte[] value, Durability durability) {
+  /** Puts a value, or deletes where that is null. */
+  private void tryWrite(byte[] key, byte @Nullable [] value, Durability durability) {
     CommitPipeline pipeline = store.pipeline();
+    long bytes = key.length + (value == null ? 0L : value.length);
+    pipeline.awaitRoom(keyspace().engine(), bytes, value != null);
+    WritePlan plan =
+        BeforeLane.plan(store, keyspace(), key, value == null ? WritePlan.DELETE : value.length);
     long sequence;
-    pipeline.awaitRoom(keyspace().engine(), (long) key.length + value.length, true);
-    int lane = pipeline.lock();
+    int lane = pipeline.lock(plan != null && !CommitPipeline.isSynced(durability));
     try {
       requireReadable();
       MutationWriter writer = pipeline.scratch(lane);
-      writer.put(id, key, value);
-      sequence = pipeline.commit(lane, writer, durability, false);
+      if (value == null) {
+        writer.delete(id, key);
+      } else {
+        writer.put(id, key, value);
+      }
+      sequence = pipeline.commit(lane, writer, durability, value == null, plan);
     } finally {
       pipeline.unlock(lane);
     }
@@ -151,26 +160,10 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   public void delete(byte[] key, Durability durability) {
     Limits.checkKey(key);
     try {
-      tryDelete(key, durability);
+      tryWrite(key, null, durability);
     } catch (KeysHeld held) {
-      store.pipeline().again(held, () -> tryDelete(key, durability));
+      store.pipeline().again(held, () -> tryWrite(key, null, durability));
     }
-  }
-
-  private void tryDelete(byte[] key, Durability durability) {
-    CommitPipeline pipeline = store.pipeline();
-    long sequence;
-    pipeline.awaitRoom(keyspace().engine(), key.length, false);
-    int lane = pipeline.lock();
-    try {
-      requireReadable();
-      MutationWriter writer = pipeline.scratch(lane);
-      writer.delete(id, key);
-      sequence = pipeline.commit(lane, writer, durability, true);
-    } finally {
-      pipeline.unlock(lane);
-    }
-    pipeline.awaitDurable(sequence, durability);
   }
 
   /** What a read and a write in one decide. */
@@ -213,6 +206,10 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     return Objects.requireNonNull(decide(freesSpace, decision));
   }
 
+  private void fetch(byte[] key) {
+    BeforeLane.fetch(store, keyspace(), key, 0, key.length);
+  }
+
   private byte @Nullable [] newest(byte[] key) {
     return keyspace().engine().get(key, Engine.LATEST);
   }
@@ -220,6 +217,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   @Override
   public byte @Nullable [] remove(byte[] key) {
     Limits.checkKey(key);
+    fetch(key);
     return this.<byte[]>decide(
         true,
         writer -> {
@@ -235,6 +233,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   public byte @Nullable [] getAndPut(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Limits.checkValue(value);
+    fetch(key);
     return this.<byte[]>decide(
         false,
         writer -> {
@@ -248,6 +247,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Limits.checkValue(value);
+    fetch(key);
     return this.<byte[]>decide(
         false,
         writer -> {
@@ -263,6 +263,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   public byte @Nullable [] replace(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Limits.checkValue(value);
+    fetch(key);
     return this.<byte[]>decide(
         false,
         writer -> {
@@ -281,6 +282,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     if (updated != null) {
       Limits.checkValue(updated);
     }
+    fetch(key);
     return this.<SwapResult>decideAlways(
         updated == null,
         writer -> {
@@ -326,6 +328,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   ///
   /// @param answersPrevious whether what it was is answered, rather than what it is now
   long count(byte[] key, StoreCounter.Change change, boolean answersPrevious) {
+    fetch(key);
     return this.<Long>decideAlways(
         false,
         writer -> {

@@ -520,6 +520,7 @@ final class StoreTransaction implements Transaction {
     }
     Durability level = options.durability();
     Durability durability = level == null ? store.options().durability() : level;
+    BeforeLane.fetch(store, writer);
     boolean takesAll = checks || draft != null;
     long sequence;
     int lane = takesAll ? 0 : pipeline.lock();

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// An engine without a store: commits are made and pins set by hand.
 public final class EngineFixture implements Visibility {
@@ -115,10 +116,15 @@ public final class EngineFixture implements Visibility {
 
   /// Applies what was written so far, without making it visible; answers its number.
   public long apply() {
+    return apply(null);
+  }
+
+  /// As [#apply()], of one mutation that may have a plan.
+  public long apply(@Nullable WritePlan plan) {
     long sequence = visible + 1;
     reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
     while (reader.next()) {
-      engine.apply(sequence, reader);
+      engine.apply(sequence, reader, plan);
     }
     engine.finish(sequence);
     writer.clear();

@@ -36,6 +36,22 @@ final class WriteThrottleTest {
     return sleeping;
   }
 
+  /// A put into a leaf that is not in memory costs the writing of a whole leaf.
+  @Test
+  void whatever_writes_cost_not_one_in_a_thousand_sleeps_for_ten_milliseconds() {
+    for (long price = 1_000; price <= 2_000_000; price += price / 4) {
+      int longSleeps = 0;
+      long owed = 0;
+      for (int i = 0; i < 100_000; i++) {
+        owed += price;
+        long sleep = WriteThrottle.sleep(owed, price);
+        owed -= sleep;
+        longSleeps += sleep >= 10_000_000 ? 1 : 0;
+      }
+      assertTrue(longSleeps < 100, price + " ns: " + longSleeps);
+    }
+  }
+
   @Test
   void few_of_many_small_writes_sleep_and_all_that_is_owed_is_slept_off() {
     for (long price : new long[] {1_100, 2_000, 5_000, 9_000}) {

@@ -55,7 +55,7 @@ public class LeafBenchmark {
     for (int i = 0; i < LEAVES * ENTRIES; i++) {
       LeafEntries leaf = leaves[i / ENTRIES];
       byte[] key = keys[i / ENTRIES][i % ENTRIES];
-      if (!Arrays.equals(leaf.key(find(i)), key) || !leaf.hasKey(locate(i), key)) {
+      if (!Arrays.equals(leaf.key(find(i)), key) || leaf.newestAt(locate(i)) != find(i)) {
         throw new IllegalStateException("an entry is not found");
       }
     }

@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.WriteThrottle;
 import dev.varve.events.StallEvent;
 import org.jspecify.annotations.Nullable;
@@ -8,21 +9,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class BtreeBacklog implements WriteThrottle.Backlog {
+  /** With less than this part of the store's memory left, writers wait for what is dirty. */
+  private static final int TIGHT_SHIFT = 5;
+
+  /** But not while so many times as much is left as is dirty: the flush would be of little help. */
+  private static final int LEFT_BY_DIRTY = 4;
+
+  private final MemoryBudget budget;
   private final BtreeSettings settings;
-  private final FlushEpochs epochs;
+  private final LeafCache cache;
   private final BtreeFlush flush;
 
-  BtreeBacklog(BtreeSettings settings, FlushEpochs epochs, BtreeFlush flush) {
+  BtreeBacklog(MemoryBudget budget, BtreeSettings settings, LeafCache cache, BtreeFlush flush) {
+    this.budget = budget;
     this.settings = settings;
-    this.epochs = epochs;
+    this.cache = cache;
     this.flush = flush;
   }
 
   @Override
   public double share() {
+    if (flush.isClosed()) {
+      return Double.POSITIVE_INFINITY;
+    }
+    if (isTight()) {
+      return 0;
+    }
     // One half is being written while the other is filled.
     long half = Math.max(1, settings.dirtyBytesMax() / 2);
-    return WriteThrottle.share(WriteThrottle.debt(epochs.dirtyBytes(), half));
+    return WriteThrottle.share(WriteThrottle.debt(cache.dirtyBytes(), half));
+  }
+
+  /** Other keyspaces, or the tree's own nodes, may leave less for dirty leaves than their share. */
+  private boolean isTight() {
+    long wanted = Math.min(budget.bytesMax() >> TIGHT_SHIFT, LEFT_BY_DIRTY * cache.dirtyBytes());
+    return wanted > 0 && !budget.fitsSoon(wanted);
   }
 
   @Override
@@ -37,11 +58,11 @@ final class BtreeBacklog implements WriteThrottle.Backlog {
 
   @Override
   public String text() {
-    return "changed leaves of " + epochs.dirtyBytes() + " bytes";
+    return "changed leaves of " + cache.dirtyBytes() + " bytes";
   }
 
   @Override
   public void describe(StallEvent event) {
-    event.dirtyBytes = epochs.dirtyBytes();
+    event.dirtyBytes = cache.dirtyBytes();
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.Prefetch;
 import dev.varve.engine.EngineCursor;
 import dev.varve.kv.KeyRange;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ final class BtreeCursor implements EngineCursor {
   private static final byte[] LEAST = {};
 
   /** So many records are looked at together: the processor fetches them at once. */
-  private static final int AHEAD = 16;
+  private static final int AHEAD = 12;
 
   private final Tree tree;
   private final LeafLoader loader;
@@ -31,17 +32,14 @@ final class BtreeCursor implements EngineCursor {
   private long hidden;
 
   /** The leaf's order as it was when the cursor came to it. */
-  private short[] slots = new short[64];
+  private final LeafOrder order = new LeafOrder();
 
   private int keys;
   private int rank;
 
-  /**
-   * What the moment sees of the keys from rank `aheadFrom` on, before `aheadTo`: a record, or 0.
-   */
-  private final int[] ahead = new int[AHEAD];
-
+  /** The records from this rank on, before `aheadTo`, were fetched. */
   private int aheadFrom;
+
   private int aheadTo;
 
   /** Whether the end of the range, or its begin, is within what the leaf covers. */
@@ -77,23 +75,20 @@ final class BtreeCursor implements EngineCursor {
       hidden = 0;
     }
     entries = known;
-    if (slots.length < entries.capacity()) {
-      slots = new short[entries.capacity()];
-    }
-    keys = entries.copyOrder(slots);
+    keys = order.take(known);
     aheadFrom = 0;
     aheadTo = 0;
     byte[] high = place.high();
-    if (high != null && keys > 0 && entries.compare(high, lastNewest()) <= 0) {
-      // The leaf has grown, and the way here was from before.
-      keys = entries.rankOf(slots, keys, high);
+    if (high != null && !tree.hasShape(place.shape())) {
+      // The leaf may have grown, and the way here be from before.
+      keys = order.rankOf(high);
     }
     hasEnd = to != null && (high == null || Arrays.compareUnsigned(high, to) > 0);
     hasBegin = from != null && Arrays.compareUnsigned(place.low(), from) < 0;
   }
 
-  private int lastNewest() {
-    return entries.newestAt(slots[keys - 1] & 0xFFFF);
+  private int rankOf(byte[] key) {
+    return Math.min(keys, order.rankOf(key));
   }
 
   /// The last of the ascending numbers that is not greater than `sequence`, or 0.
@@ -112,10 +107,10 @@ final class BtreeCursor implements EngineCursor {
       aheadFrom = forward ? rank : Math.max(0, rank - AHEAD + 1);
       aheadTo = Math.min(keys, aheadFrom + AHEAD);
       for (int i = aheadFrom; i < aheadTo; i++) {
-        ahead[i - aheadFrom] = seen(entries.newestAt(slots[i] & 0xFFFF));
+        Prefetch.threeLines(entries.records(), order.newest(i));
       }
     }
-    return ahead[rank - aheadFrom];
+    return seen(order.newest(rank));
   }
 
   private int seen(int newest) {
@@ -131,7 +126,7 @@ final class BtreeCursor implements EngineCursor {
   private boolean startAt(byte[] key) {
     tree.place(key, place);
     enter();
-    rank = key.length == 0 ? 0 : entries.rankOf(slots, keys, key);
+    rank = key.length == 0 ? 0 : rankOf(key);
     return settleForward();
   }
 
@@ -139,7 +134,7 @@ final class BtreeCursor implements EngineCursor {
   private boolean startBefore(byte @Nullable [] key) {
     tree.placeBefore(key, place);
     enter();
-    rank = (key == null ? keys : entries.rankOf(slots, keys, key)) - 1;
+    rank = (key == null ? keys : rankOf(key)) - 1;
     return settleBackward();
   }
 
@@ -155,10 +150,12 @@ final class BtreeCursor implements EngineCursor {
       if (high == null || (to != null && Arrays.compareUnsigned(high, to) >= 0)) {
         return false;
       }
-      tree.place(high, place);
+      if (!tree.step(place, 1)) {
+        tree.place(high, place);
+      }
       enter();
       // The leaf may have grown: what is before was seen.
-      rank = Arrays.equals(place.low(), high) ? 0 : entries.rankOf(slots, keys, high);
+      rank = Arrays.equals(place.low(), high) ? 0 : rankOf(high);
     }
   }
 
@@ -174,11 +171,13 @@ final class BtreeCursor implements EngineCursor {
       if (low.length == 0 || (from != null && Arrays.compareUnsigned(low, from) <= 0)) {
         return false;
       }
-      tree.placeBefore(low, place);
+      if (!tree.step(place, -1)) {
+        tree.placeBefore(low, place);
+      }
       enter();
       byte[] high = place.high();
       boolean whole = high != null && Arrays.equals(high, low);
-      rank = (whole ? keys : entries.rankOf(slots, keys, low)) - 1;
+      rank = (whole ? keys : rankOf(low)) - 1;
     }
   }
 
@@ -204,8 +203,8 @@ final class BtreeCursor implements EngineCursor {
     }
     tree.place(key, place);
     enter();
-    rank = entries.rankOf(slots, keys, key);
-    if (rank == keys || !entries.hasKey(slots[rank] & 0xFFFF, key)) {
+    rank = rankOf(key);
+    if (rank == keys || entries.compare(key, order.newest(rank)) != 0) {
       rank--;
     }
     return settleBackward();

@@ -6,6 +6,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
 import dev.varve.engine.EngineStats;
+import dev.varve.engine.WritePlan;
 import dev.varve.engine.btree.heap.Heap;
 import dev.varve.engine.btree.heap.HeapEnvironment;
 import dev.varve.engine.btree.heap.HeapPin;
@@ -34,14 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads as [Engine]
 public final class BtreeEngine implements Engine {
   /* A commit changes leaves in memory. The background ends an epoch between two commits, and writes what
-   * changed in it (BtreeFlush, EpochFlush): all of it, or nothing, is on the device then.
-   *
-   * A reader finds the leaf of a key, takes its entries, from memory or from the device, and then what is
-   * visible. Entries that were replaced in the leaf after that stay as they were, with every revision that
-   * was visible then; so what the reader finds was the newest at some time during the read. Of the commit
-   * that replaced them they may have a part: they say which it is, and the reader sees what was before. */
-
-  private static final byte[] NO_VALUE = {};
+   * changed in it (BtreeFlush, EpochFlush): all of it, or nothing, is on the device then. */
 
   private final EngineContext context;
   private final BtreeSettings settings;
@@ -56,6 +50,7 @@ public final class BtreeEngine implements Engine {
       LeafLoader loader,
       LargeValueTable table,
       FlushEpochs flushEpochs,
+      TreeReader reader,
       TreeWriter writer,
       BtreeFlush flush) {}
 
@@ -139,7 +134,8 @@ public final class BtreeEngine implements Engine {
     TreeWriter writer =
         new TreeWriter(tree, cache, loader, flushEpochs, context.visibility(), settings, totals);
     BtreeFlush flush = new BtreeFlush(context, settings, heap, cache, table, flushEpochs, writer);
-    parts = new Parts(heap, tree, cache, loader, table, flushEpochs, writer, flush);
+    TreeReader reader = new TreeReader(tree, loader, epochs, context.visibility());
+    parts = new Parts(heap, tree, cache, loader, table, flushEpochs, reader, writer, flush);
     show(totals);
   }
 
@@ -180,25 +176,49 @@ public final class BtreeEngine implements Engine {
       return;
     }
     switch (mutation.kind()) {
-      case PUT, DELETE -> {
-        Leaf leaf = now.tree.find(mutation.array(), mutation.keyOffset(), mutation.keyLength());
-        LeafEntries _ = now.loader.entries(leaf);
-      }
+      case PUT, DELETE -> fetch(mutation.array(), mutation.keyOffset(), mutation.keyLength());
       case DELETE_RANGE -> now.writer.prepareDelete(mutation.range());
       case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST -> {}
     }
   }
 
   @Override
+  public void fetch(byte[] key, int offset, int length) {
+    Parts now = parts();
+    if (!now.cache.isComplete()) {
+      Leaf leaf = now.tree.find(key, offset, length);
+      if (leaf.entries() == null) {
+        LeafEntries _ = now.loader.entries(leaf);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable WritePlan plan(byte[] key, int valueLength) {
+    return parts().writer.planner().plan(key, 0, key.length, valueLength);
+  }
+
+  /// Whether a tree is this engine's.
+  boolean has(Tree tree) {
+    return parts().tree == tree;
+  }
+
+  @Override
   public void apply(long sequence, MutationReader mutation) {
+    apply(sequence, mutation, null);
+  }
+
+  @Override
+  public void apply(long sequence, MutationReader mutation, @Nullable WritePlan plan) {
+    LeafPlan planned = plan instanceof LeafPlan own && has(own.tree()) ? own : null;
     TreeWriter writer = parts().writer;
     switch (mutation.kind()) {
       case PUT -> {
-        writer.put(sequence, mutation);
+        writer.put(sequence, mutation, planned);
         bytes += mutation.keyLength() + mutation.valueLength();
       }
       case DELETE -> {
-        writer.delete(sequence, mutation);
+        writer.delete(sequence, mutation, planned);
         bytes += mutation.keyLength();
       }
       case DELETE_RANGE -> {
@@ -236,66 +256,12 @@ public final class BtreeEngine implements Engine {
 
   @Override
   public byte @Nullable [] get(byte[] key, long sequence) {
-    Parts now = parts();
-    Inner above = now.tree.above(key, 0, key.length);
-    if (above != null) {
-      int index = above.childFor(key, 0, key.length);
-      LeafEntries entries = above.entries(index);
-      long[] words = above.words(index);
-      if (entries != null && words == entries.words()) {
-        now.cache.hit(entries);
-        int record = visible(entries, words, key, sequence);
-        return record == 0 ? null : now.loader.value(entries, record);
-      }
-    }
-    return read(now, key, sequence, true);
-  }
-
-  /** What a reader sees who has these entries. In this order: see the head of this class. */
-  private long moment(LeafEntries entries, long sequence) {
-    return sequence == LATEST ? entries.whole(context.visibility().visibleThrough()) : sequence;
-  }
-
-  /** What a reader sees of a key: a record with a value, or 0. */
-  private int visible(LeafEntries entries, long[] words, byte[] key, long sequence) {
-    long at = moment(entries, sequence);
-    int record = entries.visible(entries.find(words, key, 0, key.length), at);
-    return record == 0 || LeafRecord.isTombstone(entries.records(), record) ? 0 : record;
-  }
-
-  /** As [#get], by the leaf; an empty array in the place of a value that is not to be read. */
-  private byte @Nullable [] read(Parts now, byte[] key, long sequence, boolean withValue) {
-    Leaf leaf = now.tree.find(key, 0, key.length);
-    // In this order: see Leaf.
-    long[] covers = leaf.covers();
-    LeafEntries entries = now.loader.entries(leaf);
-    if (covers.length == 0) {
-      now.tree.note(key, 0, key.length, leaf, entries);
-    }
-    long at = moment(entries, sequence);
-    int record = entries.visible(entries.find(key, 0, key.length), at);
-    if (record == 0
-        || LeafRecord.isTombstone(entries.records(), record)
-        || LeafRecord.sequence(entries.records(), record) < BtreeCursor.newestThrough(covers, at)) {
-      return null;
-    }
-    return withValue ? now.loader.value(entries, record) : NO_VALUE;
+    return parts().reader.get(key, sequence);
   }
 
   @Override
   public boolean contains(byte[] key, long sequence) {
-    Parts now = parts();
-    Inner above = now.tree.above(key, 0, key.length);
-    if (above != null) {
-      int index = above.childFor(key, 0, key.length);
-      LeafEntries entries = above.entries(index);
-      long[] words = above.words(index);
-      if (entries != null && words == entries.words()) {
-        now.cache.hit(entries);
-        return visible(entries, words, key, sequence) != 0;
-      }
-    }
-    return read(now, key, sequence, false) != null;
+    return parts().reader.contains(key, sequence);
   }
 
   @Override
@@ -343,7 +309,7 @@ public final class BtreeEngine implements Engine {
             now.tree.memoryBytes(),
             now.writer.splits(),
             now.writer.merges()),
-        now.cache.stats(now.flushEpochs.dirtyBytes()),
+        now.cache.stats(),
         now.loader.stats(),
         now.flush.stats(),
         now.flush.throttle().stats(),

@@ -74,7 +74,8 @@ final class BtreeFlush {
     this.table = table;
     this.epochs = epochs;
     this.writer = writer;
-    this.throttle = new WriteThrottle(context, new BtreeBacklog(settings, epochs, this));
+    this.throttle =
+        new WriteThrottle(context, new BtreeBacklog(context.budget(), settings, cache, this));
     this.flushedThrough = heap.cut();
     this.begunNanos = context.clock().nanos();
   }

@@ -138,7 +138,7 @@ public final class BtreeSalvage {
       return;
     }
     int missing = 0;
-    for (int record : entries.sorted()) {
+    for (int record : LeafOrder.newestOf(entries)) {
       byte[] records = entries.records();
       if (LeafRecord.isTombstone(records, record)) {
         continue;

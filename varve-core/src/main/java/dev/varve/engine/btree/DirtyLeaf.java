@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads guarded by the leaf's monitor
 final class DirtyLeaf {
-  /// How far it is. A leaf becomes dirty as [#CHANGED], or as [#DELETED] when it leaves the tree
-  /// unchanged; the last three are final for the epoch.
+  /// How far it is. A leaf becomes dirty as [#CHANGED]; the last two are final for the epoch.
   enum State {
     /// The leaf has what is to be written; the tree may change it still.
     CHANGED,
@@ -31,14 +30,14 @@ final class DirtyLeaf {
   private final Leaf leaf;
   private final long epoch;
 
-  /** The same of the epoch before, if its flush has not taken it yet. */
+  /** The same of the epoch before, until its flush is done. */
   private @Nullable DirtyLeaf older;
 
   private State state;
   private @Nullable LeafEntries frozen;
   private long[] frozenCovers = Leaf.NO_COVERS;
 
-  /** What [#frozen] takes in memory and is in no other account. */
+  /** What this keeps in memory and is in no other account. */
   private long frozenBytes;
 
   DirtyLeaf(Leaf leaf, long epoch, State state, @Nullable DirtyLeaf older) {
@@ -61,7 +60,7 @@ final class DirtyLeaf {
     return state;
   }
 
-  /// The same of the epoch before, if its flush has not taken it yet.
+  /// The same of the epoch before, until its flush is done.
   @Nullable DirtyLeaf older() {
     return older;
   }
@@ -85,7 +84,7 @@ final class DirtyLeaf {
     return frozen;
   }
 
-  /// What [#frozen] takes in memory, when it is the leaf's no more.
+  /// What entries take that are in the tree no more, and stay in memory until this is flushed.
   long frozenBytes() {
     return frozenBytes;
   }

@@ -179,7 +179,7 @@ final class EpochFlush {
     }
     unreferenced.forEach(table::remove);
     for (LargeValue value : sealed.values()) {
-      // Written, or replaced within the epoch and read by nobody who is not there already.
+      value.flushed();
       apart += value.length();
     }
     for (Stored one : stored) {
@@ -189,24 +189,26 @@ final class EpochFlush {
       }
     }
     for (DirtyLeaf dirty : sealed.leaves()) {
-      apart += dirty.frozenBytes() + settle(dirty);
+      apart += settle(dirty);
+      cache.admit(dirty.leaf());
     }
     cache.useApart(-apart);
   }
 
-  /** Answers what went from memory. */
+  /** Answers what was kept in memory for the flush alone. */
   private long settle(DirtyLeaf dirty) {
     Leaf leaf = dirty.leaf();
     synchronized (leaf) {
       DirtyLeaf now = leaf.dirty();
       if (now == dirty) {
-        leaf.setDirty(null);
-        return leaf.covers().length > 0 && !leaf.isGone() ? cache.dropCovered(leaf) : 0;
-      }
-      if (now != null) {
+        cache.setDirty(leaf, null);
+        if (leaf.covers().length > 0 && !leaf.isGone()) {
+          cache.dropCovered(leaf);
+        }
+      } else if (now != null) {
         now.settled();
       }
-      return 0;
+      return dirty.frozenBytes();
     }
   }
 }

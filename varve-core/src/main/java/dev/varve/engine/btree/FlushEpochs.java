@@ -95,12 +95,6 @@ final class FlushEpochs {
     return all;
   }
 
-  /// What is dirty takes so many bytes in memory, about.
-  long dirtyBytes() {
-    Sealed now = sealed;
-    return openBytes + (now == null ? 0 : now.bytes());
-  }
-
   /// What changed since the last seal takes so many bytes in memory, about.
   long openBytes() {
     return openBytes;

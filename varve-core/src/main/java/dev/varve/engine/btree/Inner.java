@@ -2,6 +2,7 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
+import dev.varve.base.Prefetch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ final class Inner {
   private static final VarHandle WORDS = MethodHandles.arrayElementVarHandle(long[][].class);
 
   private final int skip;
+  private final boolean aboveLeaves;
   private final long[] heads;
   private final byte[][] separators;
 
@@ -44,26 +46,36 @@ final class Inner {
   private final long[] @Nullable [] words;
 
   Inner(byte[][] separators, Object[] children) {
-    this(separators, children, new LeafEntries[children[0] instanceof Leaf ? children.length : 0]);
+    this(separators, children, skipOf(separators));
+    takeHeads(0, separators.length);
   }
 
-  private Inner(byte[][] separators, Object[] children, @Nullable LeafEntries[] entries) {
+  /** A node whose heads are still to be filled in. */
+  private Inner(byte[][] separators, Object[] children, int skip) {
     this.separators = separators;
     this.children = children;
-    this.entries = entries;
+    this.skip = skip;
+    this.heads = new long[separators.length];
+    this.entries = new LeafEntries[children[0] instanceof Leaf ? children.length : 0];
     this.words = new long[entries.length][];
+    this.aboveLeaves = entries.length > 0;
+  }
+
+  private static int skipOf(byte[][] separators) {
     int last = separators.length - 1;
     int common = last < 1 ? 0 : Arrays.mismatch(separators[0], separators[last]);
-    this.skip = common > SKIP_WORTH ? common : 0;
-    this.heads = new long[separators.length];
-    for (int i = 0; i <= last; i++) {
+    return common > SKIP_WORTH ? common : 0;
+  }
+
+  private void takeHeads(int from, int to) {
+    for (int i = from; i < to; i++) {
       heads[i] = Bytes.signedHead(separators[i], skip, separators[i].length - skip);
     }
   }
 
   /// What the node takes, without separators, which are their leaves', and children.
   long memoryBytes() {
-    return HeapLayout.bytesOfObject(5, Integer.BYTES)
+    return HeapLayout.bytesOfObject(5, Integer.BYTES + 1)
         + HeapLayout.bytesOf(heads)
         + HeapLayout.bytesOf(entries)
         + HeapLayout.bytesOf(words)
@@ -90,9 +102,14 @@ final class Inner {
     return found == null || found.isStale() ? null : found;
   }
 
-  /// The words of what [#entries] answered, without a look at these; others', seldom.
+  /// The words of what [#entries] answered, without a look at these; others', seldom. They are on
+  /// their way into the processor's cache then.
   long @Nullable [] words(int index) {
-    return (long[]) WORDS.getAcquire(words, index);
+    long[] found = (long[]) WORDS.getAcquire(words, index);
+    if (found != null) {
+      Prefetch.words(found);
+    }
+    return found;
   }
 
   /// Notes the entries of the leaf that child `index` is. Any thread; others may be noted at once.
@@ -107,9 +124,19 @@ final class Inner {
     boolean _ = WORDS.compareAndSet(words, index, of.words(), null);
   }
 
+  /// Forgets all entries that are stale.
+  void forgetStale() {
+    for (int index = 0; index < entries.length; index++) {
+      LeafEntries found = (LeafEntries) ENTRIES.getAcquire(entries, index);
+      if (found != null && found.isStale()) {
+        forget(index, found);
+      }
+    }
+  }
+
   /// Whether the children are leaves.
   boolean isAboveLeaves() {
-    return entries.length > 0;
+    return aboveLeaves;
   }
 
   /// Replaces a child by a node that covers the same keys.
@@ -195,7 +222,15 @@ final class Inner {
     if (rest > 0) {
       System.arraycopy(separators, behind - 1, newSeparators, index + between.length, rest);
     }
-    Inner made = new Inner(newSeparators, newChildren);
+    Inner made = new Inner(newSeparators, newChildren, skipOf(newSeparators));
+    if (made.skip == skip) {
+      // Each separator is elsewhere in memory: those that stay are not looked at.
+      System.arraycopy(heads, 0, made.heads, 0, index);
+      made.takeHeads(index, index + between.length);
+      System.arraycopy(heads, behind - 1, made.heads, index + between.length, rest);
+    } else {
+      made.takeHeads(0, newSeparators.length);
+    }
     made.noteAll(0, this, 0, index);
     made.noteAll(index + added.length, this, behind, children.length);
     return made;
@@ -204,12 +239,10 @@ final class Inner {
   /** Notes from `to` on what another node knows of its children from `from` to before `end`. */
   private void noteAll(int to, Inner other, int from, int end) {
     if (entries.length > 0 && other.entries.length > 0) {
-      for (int i = from; i < end; i++) {
-        LeafEntries known = other.entries(i);
-        if (known != null) {
-          note(to + i - from, known);
-        }
-      }
+      System.arraycopy(other.entries, from, entries, to, end - from);
+      System.arraycopy(other.words, from, words, to, end - from);
+      // What readers have noted there is passed on as they released it.
+      VarHandle.acquireFence();
     }
   }
 

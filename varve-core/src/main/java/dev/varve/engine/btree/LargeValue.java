@@ -15,7 +15,7 @@ final class LargeValue implements ObjectOwner {
   private final long number;
   private final int length;
 
-  /** Until there is an object. Never null while that is. */
+  /** Until its epoch is flushed. */
   private volatile byte @Nullable [] bytes;
 
   private volatile @Nullable StoredObject stored;
@@ -88,6 +88,10 @@ final class LargeValue implements ObjectOwner {
   void stored(StoredObject object) {
     object.own(this);
     stored = object;
+  }
+
+  /// Is told that its epoch is flushed: it has an object, or was replaced and no pin sees it.
+  void flushed() {
     bytes = null;
   }
 

@@ -42,14 +42,18 @@ final class Leaf implements ObjectOwner {
   /** Guarded by the monitor; the writer reads what it wrote itself. */
   private @Nullable DirtyLeaf dirty;
 
-  /** Guarded by the monitor. */
-  private boolean gone;
+  /** Written under the monitor. */
+  private volatile boolean gone;
 
   /** The cache's. */
   private byte queue;
 
   /** The number of the eviction that it went with from the small queue, or 0; the cache's. */
-  private long evictedAt;
+  private int evictedAt;
+
+  // Its neighbours in the cache's queue; LeafQueue's.
+  @Nullable Leaf queuedBefore;
+  @Nullable Leaf queuedBehind;
 
   /** What the cache has for the entries in its account; under the monitor. */
   private int chargedBytes;
@@ -69,7 +73,7 @@ final class Leaf implements ObjectOwner {
 
   /// What a leaf takes, without its entries and its object.
   long memoryBytes() {
-    return HeapLayout.bytesOfObject(6, Integer.BYTES + Long.BYTES + 2) + HeapLayout.bytesOf(low);
+    return HeapLayout.bytesOfObject(8, 2 * Integer.BYTES + 2) + HeapLayout.bytesOf(low);
   }
 
   /// The least key that it covers; empty for the first leaf. Not to be changed.
@@ -100,11 +104,11 @@ final class Leaf implements ObjectOwner {
     queue = number;
   }
 
-  long evictedAt() {
+  int evictedAt() {
     return evictedAt;
   }
 
-  void setEvictedAt(long eviction) {
+  void setEvictedAt(int eviction) {
     evictedAt = eviction;
   }
 

@@ -3,10 +3,10 @@ package dev.varve.engine.btree;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.cache.MemoryReclaimer;
 import dev.varve.kv.BtreeStats;
-import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Which leaves have their entries in memory, within the memory budget.
 ///
@@ -18,7 +18,9 @@ final class LeafCache implements MemoryReclaimer {
    * the main queue. Room is made at the end of the small queue while that has a tenth of the leaves or
    * more: a leaf that was asked for more than once meanwhile moves to the main queue, any other is
    * evicted. Else at the end of the main queue: a leaf that was asked for goes round again, with one use
-   * less, any other is evicted. So a scan passes through the small queue alone. A dirty leaf goes round.
+   * less, any other is evicted. So a scan passes through the small queue alone.
+   * A dirty leaf whose turn it is leaves the queues, so that nobody looks at it again and again, and enters
+   * anew when it is flushed.
    *
    * A hit writes nothing but a count of uses in the leaf, and takes no lock. */
 
@@ -41,9 +43,13 @@ final class LeafCache implements MemoryReclaimer {
   /** Guards the queues. Comes before a leaf's monitor. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final ArrayDeque<Leaf> small = new ArrayDeque<>();
-  private final ArrayDeque<Leaf> main = new ArrayDeque<>();
+  private final LeafQueue small = new LeafQueue();
+  private final LeafQueue main = new LeafQueue();
   private final AtomicLong bytes = new AtomicLong();
+
+  /** What those leaves take that are dirty, and what is to be written apart. */
+  private final AtomicLong dirtyBytes = new AtomicLong();
+
   private final AtomicLong absent = new AtomicLong();
   private final AtomicLong resident = new AtomicLong();
   private final LongAdder hits = new LongAdder();
@@ -51,6 +57,8 @@ final class LeafCache implements MemoryReclaimer {
 
   /** Written under the lock. */
   private final AtomicLong evictions = new AtomicLong();
+
+  private volatile boolean closed;
 
   /// A cache without leaves, which has `wantsFlush` run when dirty leaves are in the way.
   LeafCache(MemoryBudget budget, Runnable wantsFlush, Evicted evicted) {
@@ -80,16 +88,31 @@ final class LeafCache implements MemoryReclaimer {
   private void enter(Leaf leaf, LeafEntries entries) {
     resident.incrementAndGet();
     charge(leaf, entries);
+    admit(leaf);
+  }
+
+  /// Has a leaf be in a queue, from where it can be evicted. Not under the leaf's monitor.
+  void admit(Leaf leaf) {
     lock.lock();
     try {
-      if (leaf.queue() == NO_QUEUE) {
-        boolean back = leaf.evictedAt() != 0 && evictions.get() - leaf.evictedAt() < main.size();
-        leaf.setQueue(back ? MAIN : SMALL);
-        (back ? main : small).add(leaf);
+      if (leaf.queue() == NO_QUEUE && !leaf.isGone()) {
+        long since = Integer.toUnsignedLong((int) evictions.get() - leaf.evictedAt());
+        move(leaf, leaf.evictedAt() != 0 && since < main.size() ? MAIN : SMALL);
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Puts a leaf at the end of a queue, or into none. Under the lock. */
+  private void move(Leaf leaf, byte queue) {
+    if (leaf.queue() != NO_QUEUE) {
+      (leaf.queue() == SMALL ? small : main).remove(leaf);
+    }
+    if (queue != NO_QUEUE) {
+      (queue == SMALL ? small : main).add(leaf);
+    }
+    leaf.setQueue(queue);
   }
 
   /// Takes note of what a leaf's entries take now. Not under the leaf's monitor.
@@ -101,36 +124,52 @@ final class LeafCache implements MemoryReclaimer {
       }
       change = entries.memoryBytes() - leaf.chargedBytes();
       leaf.setChargedBytes((int) (leaf.chargedBytes() + change));
+      useDirty(leaf, change);
     }
     use(change);
   }
 
-  /// Takes note of a leaf that left the tree; answers what its entries took, which is the caller's
-  /// to account for. Not under the leaf's monitor.
+  private void useDirty(Leaf leaf, long change) {
+    if (leaf.dirty() != null) {
+      long _ = dirtyBytes.addAndGet(change);
+    }
+  }
+
+  /// Says what is to be done with a leaf, or that it is clean. Under its monitor.
+  void setDirty(Leaf leaf, @Nullable DirtyLeaf value) {
+    useDirty(leaf, -leaf.chargedBytes());
+    leaf.setDirty(value);
+    useDirty(leaf, leaf.chargedBytes());
+  }
+
+  /// Takes note of a leaf with entries that left the tree. Not under the leaf's monitor.
   void left(Leaf leaf) {
     long charged;
     synchronized (leaf) {
       charged = leaf.chargedBytes();
       leaf.setChargedBytes(0);
+      useDirty(leaf, -charged);
     }
-    if (charged > 0) {
-      resident.decrementAndGet();
-    } else {
-      absent.decrementAndGet();
+    lock.lock();
+    try {
+      move(leaf, NO_QUEUE);
+    } finally {
+      lock.unlock();
     }
+    resident.decrementAndGet();
     use(-charged);
   }
 
   /// Takes note of memory beside the entries of leaves: values that are kept apart, and what waits
   /// for a flush that its leaf has no more. Less where negative.
   void useApart(long change) {
+    long _ = dirtyBytes.addAndGet(change);
     use(change);
   }
 
   /// Takes the entries of a leaf from memory of which a range delete has deleted all, and which has
-  /// been written so. Under the leaf's monitor; answers what is to be told to [#useApart], negated,
-  /// afterwards.
-  long dropCovered(Leaf leaf) {
+  /// been written so. Under the leaf's monitor.
+  void dropCovered(Leaf leaf) {
     long freed = leaf.chargedBytes();
     LeafEntries entries = leaf.entries();
     if (entries != null) {
@@ -142,13 +181,17 @@ final class LeafCache implements MemoryReclaimer {
     leaf.setChargedBytes(0);
     resident.decrementAndGet();
     absent.incrementAndGet();
-    return freed;
+    use(-freed);
   }
 
   private void use(long change) {
     if (change != 0) {
       bytes.addAndGet(change);
       budget.use(change);
+    }
+    if (closed) {
+      // Also what those bring who were reading or evicting a leaf when it was closed.
+      budget.use(-bytes.getAndSet(0));
     }
   }
 
@@ -162,6 +205,16 @@ final class LeafCache implements MemoryReclaimer {
     return bytes.get();
   }
 
+  /// What cannot go from memory before it is written.
+  long dirtyBytes() {
+    return dirtyBytes.get();
+  }
+
+  @Override
+  public long spareBytes() {
+    return Math.max(0, bytes.get() - dirtyBytes.get());
+  }
+
   @Override
   public long reclaim(long wanted) {
     // Whoever comes while another makes room goes on: the other makes some for both.
@@ -170,12 +223,12 @@ final class LeafCache implements MemoryReclaimer {
     }
     long freed = 0;
     try {
-      for (long steps = 2L * (small.size() + main.size()) + 1;
+      for (long steps = (USES_MAX + 1L) * (small.size() + main.size()) + 1;
           freed < wanted && steps > 0;
           steps--) {
         boolean fromSmall =
-            main.isEmpty() || small.size() * SMALL_SHARE > small.size() + main.size();
-        Leaf leaf = (fromSmall ? small : main).poll();
+            main.size() == 0 || small.size() * SMALL_SHARE > small.size() + main.size();
+        Leaf leaf = (fromSmall ? small : main).first();
         if (leaf == null) {
           break;
         }
@@ -191,42 +244,32 @@ final class LeafCache implements MemoryReclaimer {
     return freed;
   }
 
-  /** Evicts a leaf that is in no queue now, or puts it into one again; answers what was freed. */
+  /** Evicts the first leaf of a queue, or moves it on; answers what was freed. */
   private long look(Leaf leaf, boolean fromSmall) {
     LeafEntries entries = leaf.entries();
     if (entries != null && entries.uses() > (fromSmall ? 1 : 0)) {
       entries.setUses(fromSmall ? 0 : entries.uses() - 1);
-      again(leaf);
+      move(leaf, MAIN);
       return 0;
     }
+    move(leaf, NO_QUEUE);
     long freed;
     synchronized (leaf) {
       entries = leaf.entries();
-      if (leaf.isGone() || entries == null) {
-        leaf.setQueue(NO_QUEUE);
-        return 0;
-      }
-      if (leaf.dirty() != null || leaf.stored() == null) {
-        again(leaf);
+      if (leaf.isGone() || entries == null || leaf.dirty() != null || leaf.stored() == null) {
         return 0;
       }
       freed = leaf.chargedBytes();
       entries.expire();
       leaf.setEntries(null);
       leaf.setChargedBytes(0);
-      leaf.setQueue(NO_QUEUE);
     }
     evicted.accept(leaf, entries);
     long eviction = evictions.incrementAndGet();
-    leaf.setEvictedAt(fromSmall ? eviction : 0);
+    leaf.setEvictedAt(fromSmall ? (int) eviction : 0);
     resident.decrementAndGet();
     absent.incrementAndGet();
     return freed;
-  }
-
-  private void again(Leaf leaf) {
-    leaf.setQueue(MAIN);
-    main.add(leaf);
   }
 
   /// Counts a look-up that found entries in memory.
@@ -241,14 +284,15 @@ final class LeafCache implements MemoryReclaimer {
   }
 
   /// Figures of the cache.
-  BtreeStats.Cache stats(long dirtyBytes) {
+  BtreeStats.Cache stats() {
     return new BtreeStats.Cache(
-        hits.sum(), loads.sum(), evictions.get(), resident(), bytes.get(), dirtyBytes);
+        hits.sum(), loads.sum(), evictions.get(), resident(), bytes.get(), dirtyBytes.get());
   }
 
   /// Lets go of all memory.
   void close() {
     budget.unregister(this);
-    use(-bytes.get());
+    closed = true;
+    use(0);
   }
 }

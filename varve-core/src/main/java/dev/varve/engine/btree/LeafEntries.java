@@ -2,6 +2,7 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
+import dev.varve.base.Prefetch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,9 @@ final class LeafEntries {
 
   /** No entries, and room for none. */
   static final LeafEntries NONE = new LeafEntries(new byte[0], 0, 0);
+
+  /// Where a key is that does not begin as those here do: they must be written anew for it.
+  static final int NO_PREFIX = Integer.MIN_VALUE;
 
   private static final int UNIT_SHIFT_MIN = 3;
   static final LargeValue[] NO_LARGE_VALUES = {};
@@ -177,11 +181,6 @@ final class LeafEntries {
   }
 
   /// Whether a key begins as all keys here do.
-  boolean sharesPrefix(byte[] key, int offset, int length) {
-    return sharesPrefix(words, key, offset, length);
-  }
-
-  /// As [#sharesPrefix], with the words from elsewhere.
   boolean sharesPrefix(long[] words, byte[] key, int offset, int length) {
     int skip = LeafWords.skip(words);
     if (skip == 0) {
@@ -208,6 +207,7 @@ final class LeafEntries {
     for (int at = from; at < end; at++) {
       if (LeafWords.headIn(words[at]) == head) {
         int record = LeafWords.newestAt(words, at, LeafWords.unitShift(words));
+        Prefetch.threeLines(records, record);
         if (hasKey(record, key, offset, length)) {
           return record;
         }
@@ -235,9 +235,9 @@ final class LeafEntries {
     return largeValues[number];
   }
 
-  /// Whether the key in a slot is this one.
-  boolean hasKey(int slot, byte[] key) {
-    return sharesPrefix(key, 0, key.length) && hasKey(newestAt(slot), key, 0, key.length);
+  /// Whether the key of which [#locate] answered this has a value, as the newest.
+  boolean hasValue(int slot) {
+    return slot >= 0 && !LeafRecord.isTombstone(records, newestAt(slot));
   }
 
   private boolean hasKey(int record, byte[] key, int offset, int length) {
@@ -276,17 +276,22 @@ final class LeafEntries {
     return key;
   }
 
-  /// Where a key is: its slot, or, when it is not there, -1 less the rank it would have. The key
-  /// has the prefix. For the writer.
+  /// Where a key is: its slot, or, when it is not there, -1 less the rank it would have, or
+  /// [#NO_PREFIX]. Beside the writer it is right only as far as [LeafWords#stamp] stays the same.
   int locate(byte[] key, int offset, int length) {
     return locate(words, key, offset, length);
   }
 
   /// As [#locate], with the words from elsewhere.
   int locate(long[] words, byte[] key, int offset, int length) {
+    if (!sharesPrefix(words, key, offset, length)) {
+      return NO_PREFIX;
+    }
     long head = LeafWords.head(words, key, offset, length);
     int low = LeafWords.countLess(words, head);
     int high = LeafWords.endOfEqual(words, head, low);
+    // Where the next record goes comes together with the record that the key is compared with.
+    Prefetch.threeLines(records, end());
     while (low < high) {
       int middle = (low + high) >>> 1;
       int slot = slotAt(middle);
@@ -374,20 +379,10 @@ final class LeafEntries {
     return at;
   }
 
-  /// Adds the newest record of the key in a slot of others, whose prefix is the same, as its only
-  /// revision and behind all others; but nothing if that is a tombstone. Answers false when there
-  /// is no room.
-  boolean addNewest(LeafEntries from, int slot) {
-    long word = from.words[from.slots + slot];
-    return addAlone(from, word, LeafWords.newest(word, from.unitShift));
-  }
-
-  /// As [#addNewest], of a revision of the key in the slot.
+  /// Adds a record of the key in a slot of others, whose prefix is the same, as its only revision
+  /// and behind all others; but nothing if that is a tombstone. Answers false when there is no
+  /// room.
   boolean addAlone(LeafEntries from, int slot, int record) {
-    return addAlone(from, from.words[from.slots + slot], record);
-  }
-
-  private boolean addAlone(LeafEntries from, long word, int record) {
     byte[] source = from.records;
     if (LeafRecord.isTombstone(source, record)) {
       return true;
@@ -403,7 +398,7 @@ final class LeafEntries {
       LeafRecord.setLargeNumber(
           records, at, add(from.largeValue(LeafRecord.largeNumber(source, record))));
     }
-    addLast(LeafWords.headIn(word), at);
+    addLast(LeafWords.headIn(from.words[from.slots + slot]), at);
     return true;
   }
 
@@ -492,86 +487,9 @@ final class LeafEntries {
     return last >= 0 && slotAt(atEnd ? last : 0) == last;
   }
 
-  /// Where the newest records are, in the order of their keys. For the writer.
-  int[] sorted() {
-    int[] sorted = new int[count()];
-    for (int rank = 0; rank < sorted.length; rank++) {
-      sorted[rank] = newestAt(slotAt(rank));
-    }
-    return sorted;
-  }
-
   /// The greatest key, of which there is one. For the writer.
   byte[] lastKey() {
     return key(newestAt(slotAt(count() - 1)));
-  }
-
-  // What readers need of the order.
-
-  /// Copies the order into `slots`, which has room; answers how many there are.
-  int copyOrder(short[] slots) {
-    int count = LeafWords.copyOrder(words, slots);
-    return count < 0 ? sortOrder(slots) : count;
-  }
-
-  /// As [#copyOrder], without a look at the order.
-  int sortOrder(short[] slots) {
-    int count = count();
-    for (int slot = 0; slot < count; slot++) {
-      int low = 0;
-      int high = slot;
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (compareSlots(slot, slots[middle] & 0xFFFF) < 0) {
-          high = middle;
-        } else {
-          low = middle + 1;
-        }
-      }
-      System.arraycopy(slots, low, slots, low + 1, slot - low);
-      slots[low] = (short) slot;
-    }
-    return count;
-  }
-
-  private int compareSlots(int a, int b) {
-    int order =
-        Long.compare(LeafWords.headIn(words[slots + a]), LeafWords.headIn(words[slots + b]));
-    return order != 0 ? order : compareSuffixes(newestAt(a), newestAt(b));
-  }
-
-  private int compareSuffixes(int a, int b) {
-    int aSuffix = LeafRecord.suffix(records, a);
-    int bSuffix = LeafRecord.suffix(records, b);
-    return Arrays.compareUnsigned(
-        records,
-        aSuffix,
-        aSuffix + LeafRecord.suffixLength(records, a),
-        records,
-        bSuffix,
-        bSuffix + LeafRecord.suffixLength(records, b));
-  }
-
-  /// The rank of the first key of `slots`, which is the order, that is not less than a key.
-  int rankOf(short[] slots, int count, byte[] key) {
-    if (!sharesPrefix(key, 0, key.length)) {
-      int common = Math.min(key.length, prefix.length);
-      return Arrays.compareUnsigned(key, 0, common, prefix, 0, common) <= 0 ? 0 : count;
-    }
-    long head = LeafWords.head(words, key, 0, key.length);
-    int low = 0;
-    int high = count;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      int slot = slots[middle] & 0xFFFF;
-      long other = LeafWords.headIn(words[this.slots + slot]);
-      if (other < head || (other == head && compareKey(key, 0, key.length, newestAt(slot)) > 0)) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
   }
 
   /// The values that are kept apart.

@@ -77,15 +77,27 @@ final class LeafLoader {
         if (object == null) {
           throw new IllegalStateException("a leaf that is neither in memory nor on the device");
         }
-        read = read(object);
+        read = readUnlessReplaced(leaf, object);
       } finally {
         epochs.exit(token);
       }
-      LeafEntries installed = install(leaf, object, read);
+      LeafEntries installed = read == null ? null : install(leaf, object, read);
       if (installed != null) {
         return installed;
       }
       // It was written anew, and evicted, meanwhile.
+    }
+  }
+
+  private @Nullable LeafEntries readUnlessReplaced(Leaf leaf, StoredObject object) {
+    try {
+      return read(object);
+    } catch (CorruptionException e) {
+      if (leaf.entries() == null && leaf.stored() == object) {
+        throw e;
+      }
+      // Another has read it well meanwhile; large values that it names may be gone since.
+      return null;
     }
   }
 
@@ -133,18 +145,23 @@ final class LeafLoader {
   byte[] value(LeafEntries entries, int record) {
     LargeValue large = entries.largeOf(record);
     if (large != null) {
-      return value(large);
+      byte[] value = value(large);
+      if (value == null) {
+        throw new StoreClosedException("the snapshot ended while it was read; take a new one");
+      }
+      return value;
     }
     byte[] records = entries.records();
     int value = LeafRecord.value(records, record);
     return Arrays.copyOfRange(records, value, value + LeafRecord.valueLength(records, record));
   }
 
-  /// A value that is kept apart, the caller's own.
+  /// A value that is kept apart, the caller's own; null when it was replaced, and has gone
+  /// unwritten.
   ///
   /// @throws CorruptionException when its object is damaged
   /// @throws StoreIoException when the device refuses
-  byte[] value(LargeValue value) {
+  byte @Nullable [] value(LargeValue value) {
     int token = epochs.enter();
     try {
       byte[] bytes = value.bytes();
@@ -152,10 +169,7 @@ final class LeafLoader {
         return bytes.clone();
       }
       StoredObject object = value.stored();
-      if (object == null) {
-        throw new IllegalStateException("a value that is neither in memory nor on the device");
-      }
-      return decode(object, heap.read(object), value.length());
+      return object == null ? null : decode(object, heap.read(object), value.length());
     } catch (IOException e) {
       throw unreadable(e);
     } finally {

@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Entries of one leaf, or of two neighbours, written anew without what nobody needs any more: as
@@ -37,7 +38,8 @@ final class LeafRebuild {
   static @Nullable LeafEntries quickly(LeafEntries from, Retention retention, int order, int room) {
     int keys = from.count();
     int capacity = Math.min(order, Math.max(SLOTS_MIN, keys + keys / 2 + 1));
-    long bytes = from.liveRecordBytes();
+    // Beside the writer the counts may be of different moments; they have large values whole.
+    long bytes = Math.clamp(from.liveRecordBytes(), 0, from.recordBytes());
     long size = bytes + Math.max(room, Math.max(RECORD_BYTES_MIN, bytes / 2));
     if (size > Integer.MAX_VALUE - 64 || keys > capacity) {
       return null;
@@ -51,7 +53,7 @@ final class LeafRebuild {
       boolean added = true;
       if (LeafRecord.older(records, record) == 0
           || retention.needsNoneBefore(LeafRecord.sequence(records, record))) {
-        added = made.addNewest(from, slot);
+        added = made.addAlone(from, slot, record);
       } else {
         int count = revisions.of(record);
         if (count > 0) {
@@ -74,7 +76,7 @@ final class LeafRebuild {
     covers[source] = coversOf;
     Revisions revisions = new Revisions(entries, coversOf, retention, Long.MAX_VALUE);
     int prefixLength = entries.prefix().length;
-    for (int record : entries.sorted()) {
+    for (int record : LeafOrder.newestOf(entries)) {
       if (revisions.of(record) > 0) {
         add(source, record, LeafBuilder.bytes(revisions, prefixLength), revisions.count());
       }
@@ -84,10 +86,10 @@ final class LeafRebuild {
 
   private void add(int source, int record, int recordBytes, int recordCount) {
     if (keys == newest.length) {
-      newest = java.util.Arrays.copyOf(newest, 2 * keys);
-      sourceOf = java.util.Arrays.copyOf(sourceOf, 2 * keys);
-      bytes = java.util.Arrays.copyOf(bytes, 2 * keys);
-      records = java.util.Arrays.copyOf(records, 2 * keys);
+      newest = Arrays.copyOf(newest, 2 * keys);
+      sourceOf = Arrays.copyOf(sourceOf, 2 * keys);
+      bytes = Arrays.copyOf(bytes, 2 * keys);
+      records = Arrays.copyOf(records, 2 * keys);
     }
     newest[keys] = record;
     records[keys] = recordCount;
@@ -111,9 +113,23 @@ final class LeafRebuild {
     return sources[sourceOf[rank]].key(newest[rank]);
   }
 
-  /// Where to divide the keys so that both parts take as much as each other, about; at least one is
-  /// in each.
-  int middle() {
+  /// The keys, two or more, as two leaves that take about as much as each other.
+  ///
+  /// @param room for so many bytes of records more in each, at least
+  LeafRoom.Split halves(int order, int room) {
+    int at = middle();
+    return new LeafRoom.Split(
+        build(0, at, null, order, room),
+        separator(key(at - 1), key(at)),
+        build(at, keys, null, order, room));
+  }
+
+  /// The shortest key that is greater than `before` and not greater than `behind`.
+  static byte[] separator(byte[] before, byte[] behind) {
+    return Arrays.copyOf(behind, Arrays.mismatch(before, behind) + 1);
+  }
+
+  private int middle() {
     long half = bytesTotal / 2;
     long sum = 0;
     int at = 0;

@@ -41,8 +41,9 @@ final class LeafWords {
   private static final int LIVE = 7;
   private static final int LIVE_KEY_BYTES = 8;
   private static final int LIVE_VALUE_BYTES = 9;
+  private static final int STAMP = 10;
 
-  private static final int ORDER = 10;
+  private static final int ORDER = 11;
   private static final int COUNT_MASK = 0xFFFF;
   private static final long VERSION_ONE = 1L << 16;
   private static final int ATTEMPTS = 3;
@@ -125,7 +126,7 @@ final class LeafWords {
       long control = (long) WORDS.getAcquire(words, CONTROL);
       int count = (int) control & COUNT_MASK;
       for (int rank = 0; rank < count; rank++) {
-        slots[rank] = (short) slotAt(words, rank);
+        slots[rank] = (short) orderAt(words, rank);
       }
       VarHandle.loadLoadFence();
       if ((control & VERSION_ONE) == 0 && (long) WORDS.getOpaque(words, CONTROL) == control) {
@@ -135,18 +136,27 @@ final class LeafWords {
     return -1;
   }
 
-  // The order; for the writer.
+  /// How many puts and deletes were done. Whoever takes it first, and finds it the same while
+  /// nobody writes, has seen nothing half done between.
+  static long stamp(long[] words) {
+    return (long) WORDS.getAcquire(words, STAMP);
+  }
 
-  /// Which slot has the key of a rank.
+  // The order; for the writer. Beside him answers may be wrong, which the stamp tells.
+
+  /// Which slot has the key of a rank; beside the writer, one that may be read at least.
   static int slotAt(long[] words, int rank) {
+    return Math.min(orderAt(words, rank), count(words) - 1);
+  }
+
+  private static int orderAt(long[] words, int rank) {
     return (int) (words[ORDER + (rank >> 2)] >>> ((rank & 3) << 4)) & 0xFFFF;
   }
 
   /// How many keys have a head less than one.
   static int countLess(long[] words, long head) {
     // There is no branch to be mispredicted, loads do not wait for each other, and as the
-    // difference
-    // does not overflow its sign can be added up, of several at a time.
+    // difference does not overflow its sign can be added up, of several at a time.
     int from = slots(words);
     int to = from + countPlain(words);
     long wanted = head >> PLACE_BITS;
@@ -160,7 +170,7 @@ final class LeafWords {
   /// The rank behind the keys with a head that begin at a rank.
   static int endOfEqual(long[] words, long head, int rank) {
     int slots = slots(words);
-    int count = countPlain(words);
+    int count = count(words);
     int end = rank;
     while (end < count && headIn(words[slots + slotAt(words, end)]) == head) {
       end++;
@@ -202,6 +212,11 @@ final class LeafWords {
       carry = word >>> 48;
     }
     WORDS.setRelease(words, CONTROL, control + 2 * VERSION_ONE + 1);
+  }
+
+  /// Ends a put or a delete: see [#stamp].
+  static void changed(long[] words) {
+    WORDS.setRelease(words, STAMP, words[STAMP] + 1);
   }
 
   /// Adds a key behind all others, before anybody else sees these words.

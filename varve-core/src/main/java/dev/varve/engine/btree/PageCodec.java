@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
+import dev.varve.base.Prefetch;
 import dev.varve.base.Varints;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
@@ -76,7 +77,8 @@ final class PageCodec {
   /// @lifetime the page's bytes until the next call
   Page encode(LeafEntries entries, long[] covers, Retention retention, long cut) {
     Revisions revisions = new Revisions(entries, covers, retention, cut);
-    int[] newest = orderOf(entries);
+    Prefetch.bytes(entries.records(), 0, entries.recordBytes());
+    int[] newest = LeafOrder.newestOf(entries);
     boolean withSequences = false;
     int keys = 0;
     int first = 0;
@@ -103,17 +105,6 @@ final class PageCodec {
     }
     int length = compress();
     return new Page(out, length, keys, values);
-  }
-
-  /** The newest records in the order of their keys, beside a writer. */
-  private static int[] orderOf(LeafEntries entries) {
-    short[] slots = new short[entries.capacity()];
-    int count = entries.copyOrder(slots);
-    int[] newest = new int[count];
-    for (int rank = 0; rank < count; rank++) {
-      newest[rank] = entries.newestAt(slots[rank] & 0xFFFF);
-    }
-    return newest;
   }
 
   private void encode(

@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.cache.MemoryBudget;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,19 +28,27 @@ final class Tree {
     /** Of a place that was not looked for yet. */
     private static final Leaf NOWHERE = new Leaf(LEAST, LeafEntries.NONE);
 
+    /** Where there is no node above it; else it is not looked at before it is asked for. */
     private Leaf leaf = NOWHERE;
+
+    private long shape;
     private @Nullable Inner above;
     private int index;
     private byte[] low = LEAST;
     private byte @Nullable [] high;
 
     Leaf leaf() {
-      return leaf;
+      return above == null ? leaf : (Leaf) above.child(index);
     }
 
     /// The entries of the leaf where they are known without a look at it; else null.
     @Nullable LeafEntries knownEntries() {
-      return above == null ? null : above.entries(index);
+      Inner node = above;
+      if (node == null) {
+        return null;
+      }
+      LeafEntries known = node.entries(index);
+      return node.words(index) == null ? null : known;
     }
 
     /// Notes the entries of the leaf for whoever comes next.
@@ -51,6 +60,11 @@ final class Tree {
           node.forget(index, entries);
         }
       }
+    }
+
+    /// [Tree#shape] before it was looked for.
+    long shape() {
+      return shape;
     }
 
     byte[] low() {
@@ -66,10 +80,16 @@ final class Tree {
   private final AtomicLong memoryBytes = new AtomicLong();
 
   /** The most children of a node; the writer's. */
-  private int order;
+  private volatile int order;
+
+  /** Grows with each change of which leaf covers which keys, and is odd during one. */
+  private final AtomicLong shape = new AtomicLong();
 
   private final AtomicLong leafCount = new AtomicLong();
   private volatile Object root;
+
+  /** Whether entries were ever forgotten: a tree that fits in memory need not look for any. */
+  private volatile boolean forgets;
 
   private Tree(MemoryBudget budget, int order, Object root, long leaves) {
     this.budget = budget;
@@ -160,6 +180,16 @@ final class Tree {
     order = value;
   }
 
+  /// What [#hasShape] is asked with later.
+  long shape() {
+    return shape.get();
+  }
+
+  /// Whether each leaf has covered the same keys all the time since [#shape] answered this.
+  boolean hasShape(long before) {
+    return shape.get() == before && (before & 1) == 0;
+  }
+
   /// The leaf that covers a key.
   Leaf find(byte[] key, int offset, int length) {
     Object node = root;
@@ -198,6 +228,9 @@ final class Tree {
 
   /// Forgets the entries of a leaf, which are stale.
   void forget(Leaf leaf, LeafEntries entries) {
+    if (!forgets) {
+      forgets = true;
+    }
     byte[] low = leaf.low();
     Object node = root;
     while (node instanceof Inner inner) {
@@ -211,31 +244,46 @@ final class Tree {
 
   /// Finds the leaf that covers a key.
   void place(byte[] key, Place place) {
-    place.low = LEAST;
-    place.high = null;
-    place.above = null;
-    Object node = root;
-    while (node instanceof Inner inner) {
-      node = enter(inner, inner.childFor(key, 0, key.length), place);
+    for (Inner inner = begin(place); inner != null; ) {
+      inner = enter(inner, inner.childFor(key, 0, key.length), place);
     }
-    place.leaf = (Leaf) node;
   }
 
   /// Finds the leaf that covers the keys just before `key`, or the last keys of all when it is
   /// null.
   void placeBefore(byte @Nullable [] key, Place place) {
+    for (Inner inner = begin(place); inner != null; ) {
+      inner = enter(inner, key == null ? inner.childCount() - 1 : inner.childBefore(key), place);
+    }
+  }
+
+  /// Moves a place to the leaf behind it (`step` 1) or before it (-1), where that takes no search;
+  /// answers whether it did.
+  boolean step(Place place, int step) {
+    Inner above = place.above;
+    int index = place.index + step;
+    if (above == null || index <= 0 || index >= above.childCount() - 1 || !hasShape(place.shape)) {
+      return false;
+    }
+    Inner _ = enter(above, index, place);
+    return true;
+  }
+
+  private @Nullable Inner begin(Place place) {
+    place.shape = shape();
     place.low = LEAST;
     place.high = null;
     place.above = null;
     Object node = root;
-    while (node instanceof Inner inner) {
-      int index = key == null ? inner.childCount() - 1 : inner.childBefore(key);
-      node = enter(inner, index, place);
+    if (node instanceof Inner inner) {
+      return inner;
     }
     place.leaf = (Leaf) node;
+    return null;
   }
 
-  private static Object enter(Inner inner, int index, Place place) {
+  /** Narrows a place to a child; answers that, unless it is a leaf. */
+  private static @Nullable Inner enter(Inner inner, int index, Place place) {
     place.above = inner;
     place.index = index;
     if (index > 0) {
@@ -244,7 +292,7 @@ final class Tree {
     if (index < inner.childCount() - 1) {
       place.high = inner.separator(index);
     }
-    return inner.child(index);
+    return inner.isAboveLeaves() ? null : (Inner) inner.child(index);
   }
 
   // What the writer changes.
@@ -266,7 +314,7 @@ final class Tree {
   void split(TreePath path, Leaf left, Leaf right) {
     account(right.memoryBytes());
     leafCount.setRelease(leafCount.getPlain() + 1);
-    replace(path, path.depth() - 1, 1, new Object[] {left, right}, right.low());
+    replaceLeaves(path, 1, new Object[] {left, right}, right.low());
   }
 
   /// Takes the leaf behind the path's leaf, under the same node, out of the tree: the path's leaf
@@ -274,20 +322,42 @@ final class Tree {
   void removeBehind(TreePath path, Leaf leaf, Leaf removed) {
     account(-removed.memoryBytes());
     leafCount.setRelease(leafCount.getPlain() - 1);
-    replace(path, path.depth() - 1, 2, new Object[] {leaf});
+    replaceLeaves(path, 2, new Object[] {leaf});
   }
 
   /// Puts two leaves in the place of the path's leaf and the one behind it, under the same node.
   void replaceBoth(TreePath path, Leaf left, Leaf right, Leaf newLeft, Leaf newRight) {
     account(
         newLeft.memoryBytes() + newRight.memoryBytes() - left.memoryBytes() - right.memoryBytes());
-    replace(path, path.depth() - 1, 2, new Object[] {newLeft, newRight}, newRight.low());
+    replaceLeaves(path, 2, new Object[] {newLeft, newRight}, newRight.low());
+  }
+
+  /// Is told that leaves are about to cover other keys, until the next change of nodes is done.
+  void reshape() {
+    shape.set(shape.get() | 1);
+  }
+
+  private void replaceLeaves(TreePath path, int removed, Object[] added, byte[]... between) {
+    reshape();
+    replace(path, path.depth() - 1, removed, added, between);
+    shape.setRelease(shape.get() + 1);
   }
 
   /**
    * Replaces children of the path's node at a level, from the path's on, and mends what is above.
    */
   private void replace(TreePath path, int level, int removed, Object[] added, byte[]... between) {
+    putIn(path, level, removed, added, between);
+    // Who evicted a leaf while its node was copied has had it forgotten in the old node alone.
+    VarHandle.fullFence();
+    for (Object node : added) {
+      if (forgets && node instanceof Inner inner) {
+        inner.forgetStale();
+      }
+    }
+  }
+
+  private void putIn(TreePath path, int level, int removed, Object[] added, byte[][] between) {
     if (level < 0) {
       setRoot(added, between);
       return;

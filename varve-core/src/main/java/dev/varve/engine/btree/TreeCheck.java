@@ -177,7 +177,7 @@ final class TreeCheck {
   /** The keys in their order and within the bounds; the counts. */
   private void check(LeafEntries in, byte[] low, byte @Nullable [] high) {
     byte @Nullable [] before = null;
-    for (int record : in.sorted()) {
+    for (int record : LeafOrder.newestOf(in)) {
       byte[] key = in.key(record);
       if (Bytes.compare(key, low) < 0 || (high != null && Bytes.compare(key, high) >= 0)) {
         problem("a key is outside its leaf");

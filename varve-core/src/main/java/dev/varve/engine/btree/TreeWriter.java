@@ -2,6 +2,7 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.Visibility;
+import dev.varve.engine.WritePlan;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import java.util.Arrays;
@@ -15,11 +16,6 @@ final class TreeWriter {
   /** A leaf with less than this part of the order of entries is joined with one beside it. */
   private static final int SPARSE_SHIFT = 2;
 
-  private static final int NO_PREFIX = Integer.MIN_VALUE;
-
-  /** What a tombstone takes beside its key, or more. */
-  private static final int DELETE_ROOM = 32;
-
   /** How many leaves without entries are looked at between two epochs. */
   private static final int SWEEP_MAX = 2000;
 
@@ -32,6 +28,8 @@ final class TreeWriter {
   private final FlushEpochs epochs;
   private final Visibility visibility;
   private final BtreeSettings settings;
+  private final LeafPlanner planner;
+  private final LeafChanges leaves;
   private final TreePath path = new TreePath();
   private final EmptyLeaves emptied = new EmptyLeaves();
 
@@ -60,6 +58,8 @@ final class TreeWriter {
     this.epochs = epochs;
     this.visibility = visibility;
     this.settings = settings;
+    this.planner = new LeafPlanner(tree, loader, visibility, settings);
+    this.leaves = new LeafChanges(tree, cache, loader, epochs);
     this.entries = totals.entries();
     this.keyBytes = totals.keyBytes();
     this.valueBytes = totals.valueBytes();
@@ -88,42 +88,75 @@ final class TreeWriter {
     return merges.sum();
   }
 
+  // Plans.
+
+  /// What plans for this writer. Any thread.
+  LeafPlanner planner() {
+    return planner;
+  }
+
+  /**
+   * A plan whose entries are dirty and have room, or lack the key that is to be deleted: the one
+   * that was made beside the writer, if that holds, or else the writer's own.
+   */
+  private LeafPlan ready(
+      @Nullable LeafPlan planned, byte[] key, int offset, int length, int valueLength) {
+    LeafPlan given = planned != null && planned.holds(key, offset, length) ? planned : null;
+    for (; ; given = null) {
+      LeafPlan plan = given == null ? planner.plan(key, offset, length, valueLength) : given;
+      if (plan != null && isReady(plan, valueLength)) {
+        return plan;
+      }
+      Leaf leaf = tree.find(key, offset, length);
+      LeafEntries in = writable(leaf);
+      // They may have been evicted and brought back; now they stay.
+      if (plan != null && plan.entries() == in) {
+        LeafRoom room = plan.room();
+        if (room == null) {
+          return plan;
+        }
+        makeRoom(leaf, room);
+      }
+    }
+  }
+
+  private boolean isReady(LeafPlan plan, int valueLength) {
+    return (plan.room() == null && leaves.isDirty(plan.entries()))
+        || (valueLength == WritePlan.DELETE && !plan.entries().hasValue(plan.slot()));
+  }
+
+  private void makeRoom(Leaf leaf, LeafRoom room) {
+    switch (room) {
+      case LeafRoom.Rebuilt rebuilt -> leaves.replaceEntries(leaf, rebuilt.entries(), applying);
+      case LeafRoom.Appended appended ->
+          split(leaf, leaves.add(appended.separator(), appended.right()));
+      case LeafRoom.Split halves -> {
+        split(
+            leaves.add(leaf.low(), halves.left()), leaves.add(halves.separator(), halves.right()));
+        leaves.leave(leaf, applying);
+      }
+    }
+  }
+
+  private void split(Leaf left, Leaf right) {
+    Leaf _ = tree.descend(right.low(), 0, right.low().length, path);
+    splits.increment();
+    tree.split(path, left, right);
+  }
+
   // Puts.
 
   /// Sets a value.
-  void put(long sequence, MutationReader m) {
+  ///
+  /// @param planned what was planned for it, if anything
+  void put(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     applying = sequence;
-    byte[] array = m.array();
-    int keyOffset = m.keyOffset();
-    int keyLength = m.keyLength();
     LargeValue large = m.valueLength() > settings.inlineBytesMax() ? large(m) : null;
-    while (true) {
-      Inner above = tree.above(array, keyOffset, keyLength);
-      int index = above == null ? 0 : above.childFor(array, keyOffset, keyLength);
-      LeafEntries into = above == null ? null : above.entries(index);
-      long[] words = above == null ? null : above.words(index);
-      if (into == null || words != into.words() || LeafWords.epoch(words) != epochs.open()) {
-        into = writable(tree.find(array, keyOffset, keyLength));
-        words = into.words();
-      }
-      int suffixLength = keyLength - LeafWords.skip(words);
-      int slot =
-          into.sharesPrefix(words, array, keyOffset, keyLength)
-              ? into.locate(words, array, keyOffset, keyLength)
-              : NO_PREFIX;
-      int bytes =
-          large == null
-              ? LeafRecord.bytes(slot >= 0, suffixLength, m.valueLength())
-              : LeafRecord.bytesLarge(slot >= 0, suffixLength, m.valueLength());
-      if (slot != NO_PREFIX && into.hasRoom(bytes) && (slot >= 0 || into.hasSlot())) {
-        put(sequence, m, into, slot, large);
-        if (large != null) {
-          // Its number takes room in the leaf.
-          cache.charge(tree.find(array, keyOffset, keyLength), into);
-        }
-        return;
-      }
-      makeRoom(tree.find(array, keyOffset, keyLength), into, m, slot, bytes);
+    LeafPlan plan = ready(planned, m.array(), m.keyOffset(), m.keyLength(), m.valueLength());
+    put(sequence, m, plan.entries(), plan.slot(), large);
+    if (large != null) {
+      // Its number takes room in the leaf.
+      cache.charge(tree.find(m.array(), m.keyOffset(), m.keyLength()), plan.entries());
     }
   }
 
@@ -153,6 +186,7 @@ final class TreeWriter {
       into.insert(-1 - slot, array, m.keyOffset(), m.keyLength(), record);
     }
     count(into, 1, m.keyLength(), m.valueLength());
+    LeafWords.changed(into.words());
   }
 
   /** Takes the entry that a record stood for, if any, out of the totals. */
@@ -170,115 +204,33 @@ final class TreeWriter {
     valueBytes += change * valueLength;
   }
 
-  /** Makes room for a record in its leaf, or divides the leaf. */
-  private void makeRoom(Leaf leaf, LeafEntries old, MutationReader m, int slot, int bytes) {
-    if (slot != NO_PREFIX
-        && (slot >= 0 || old.count() < tree.order())
-        && old.recordBytes() + bytes <= settings.leafBytesMax()) {
-      LeafEntries next = LeafRebuild.quickly(old, Retention.of(visibility), tree.order(), bytes);
-      if (next != null) {
-        replaceEntries(leaf, next);
-        return;
-      }
-    }
-    byte[] key = m.key();
-    LeafRebuild rebuild = new LeafRebuild(Retention.of(visibility)).add(old, Leaf.NO_COVERS);
-    boolean full =
-        (slot < 0 && rebuild.keys() >= tree.order())
-            || rebuild.bytes() + bytes > settings.leafBytesMax();
-    if (!full || rebuild.keys() < 2) {
-      replaceEntries(leaf, rebuild.build(0, rebuild.keys(), key, tree.order(), bytes));
-      return;
-    }
-    Leaf _ = tree.descend(key, 0, key.length, path);
-    splits.increment();
-    int rank = slot < 0 && slot != NO_PREFIX ? -1 - slot : NO_PREFIX;
-    if (rank == old.count() && old.addedLast(true)) {
-      splitBehind(leaf, old.lastKey(), key);
-    } else if (rank == 0 && old.addedLast(false)) {
-      splitBefore(leaf, rebuild, key);
-    } else {
-      int at = rebuild.middle();
-      byte[] separator = separator(rebuild.key(at - 1), rebuild.key(at));
-      Leaf left = new Leaf(leaf.low(), rebuild.build(0, at, null, tree.order(), bytes));
-      Leaf right =
-          new Leaf(separator, rebuild.build(at, rebuild.keys(), null, tree.order(), bytes));
-      exchange(leaf, left, right);
-    }
-  }
-
-  /** Keys come in rising order: the leaf stays full, the next key gets one of its own. */
-  private void splitBehind(Leaf leaf, byte[] last, byte[] key) {
-    Leaf right = new Leaf(separator(last, key), empty(LeafBuilder.prefix(last, key)));
-    addLeaf(right);
-    tree.split(path, leaf, right);
-  }
-
-  /** Keys come in falling order: the key gets a leaf of its own before the others. */
-  private void splitBefore(Leaf leaf, LeafRebuild rebuild, byte[] key) {
-    byte[] first = rebuild.key(0);
-    Leaf left = new Leaf(leaf.low(), empty(LeafBuilder.prefix(key, first)));
-    Leaf right =
-        new Leaf(separator(key, first), rebuild.build(0, rebuild.keys(), null, tree.order(), 0));
-    exchange(leaf, left, right);
-  }
-
-  private LeafEntries empty(byte[] prefix) {
-    return new LeafBuilder(prefix, tree.order(), settings.leafBytesFirst()).build();
-  }
-
-  private void exchange(Leaf leaf, Leaf left, Leaf right) {
-    addLeaf(left);
-    addLeaf(right);
-    tree.split(path, left, right);
-    leave(leaf);
-  }
-
-  /** The shortest key that is greater than `before` and not greater than `behind`. */
-  static byte[] separator(byte[] before, byte[] behind) {
-    return Arrays.copyOf(behind, Arrays.mismatch(before, behind) + 1);
-  }
-
   // Deletes.
 
   /// Makes a key absent.
-  void delete(long sequence, MutationReader m) {
+  ///
+  /// @param planned what was planned for it, if anything
+  void delete(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     applying = sequence;
-    byte[] array = m.array();
-    delete(sequence, array, m.keyOffset(), m.keyLength());
+    delete(sequence, m.array(), m.keyOffset(), m.keyLength(), planned);
   }
 
-  private void delete(long sequence, byte[] array, int keyOffset, int keyLength) {
-    while (true) {
-      Leaf leaf = tree.find(array, keyOffset, keyLength);
-      LeafEntries from = readable(leaf);
-      int slot =
-          from.sharesPrefix(array, keyOffset, keyLength)
-              ? from.locate(array, keyOffset, keyLength)
-              : NO_PREFIX;
-      if (slot < 0 || LeafRecord.isTombstone(from.records(), from.newestAt(slot))) {
-        return;
-      }
-      if (markDirty(leaf) != from) {
-        // Evicted, and brought back.
-        continue;
-      }
-      int suffixLength = keyLength - from.prefix().length;
-      if (from.hasRoom(LeafRecord.bytes(true, suffixLength, -1))) {
-        bury(sequence, from, slot, array, keyOffset, keyLength);
-        if (from.live() < Math.max(1, tree.order() >> SPARSE_SHIFT)) {
-          join(leaf, array, keyOffset, keyLength);
-        }
-        if (from.live() == 0) {
-          // Whoever reads the past may need it for a while, if it is there still.
-          emptied.add(leaf.low());
-          sweep(SWEEP_EACH, false);
-        }
-        return;
-      }
-      LeafRebuild rebuild = new LeafRebuild(Retention.of(visibility)).add(from, Leaf.NO_COVERS);
-      replaceEntries(
-          leaf, rebuild.build(0, rebuild.keys(), null, tree.order(), keyLength + DELETE_ROOM));
+  private void delete(
+      long sequence, byte[] key, int offset, int length, @Nullable LeafPlan planned) {
+    LeafPlan plan = ready(planned, key, offset, length, WritePlan.DELETE);
+    LeafEntries from = plan.entries();
+    if (!from.hasValue(plan.slot())) {
+      return;
+    }
+    bury(sequence, from, plan.slot(), key, offset, length);
+    if (from.live() >= Math.max(1, tree.order() >> SPARSE_SHIFT)) {
+      return;
+    }
+    Leaf leaf = tree.find(key, offset, length);
+    join(leaf, key, offset, length);
+    if (from.live() == 0) {
+      // Whoever reads the past may need it for a while, if it is there still.
+      emptied.add(leaf.low());
+      sweep(SWEEP_EACH, false);
     }
   }
 
@@ -289,6 +241,7 @@ final class TreeWriter {
     int record = in.append(sequence, older, array, keyOffset + skip, keyLength - skip, 0, -1);
     forget(in, older, keyLength);
     in.setNewest(slot, record);
+    LeafWords.changed(in.words());
   }
 
   /** What is done with a leaf that has keys of a range. */
@@ -339,11 +292,11 @@ final class TreeWriter {
       cover(sequence, leaf);
       return;
     }
-    for (int record : in.sorted()) {
+    for (int record : LeafOrder.newestOf(in)) {
       if (!LeafRecord.isTombstone(in.records(), record)) {
         byte[] key = in.key(record);
         if (!range.isBelow(key) && !range.isAbove(key)) {
-          delete(sequence, key, 0, key.length);
+          delete(sequence, key, 0, key.length, null);
         }
       }
     }
@@ -351,8 +304,9 @@ final class TreeWriter {
 
   /** Deletes all that a leaf has with one number. */
   private void cover(long sequence, Leaf leaf) {
-    LeafEntries in = markDirty(leaf);
+    LeafEntries in = leaves.markDirty(leaf);
     in.expire();
+    tree.forget(leaf, in);
     entries -= in.live();
     keyBytes -= in.liveKeyBytes();
     valueBytes -= in.liveValueBytes();
@@ -367,133 +321,20 @@ final class TreeWriter {
   // Leaves.
 
   private LeafEntries readable(Leaf leaf) {
-    LeafEntries in = loader.entries(leaf);
-    long[] covers = leaf.covers();
-    return covers.length == 0 ? in : writable(leaf);
+    return leaf.covers().length == 0 ? loader.entries(leaf) : writable(leaf);
   }
 
   /** The entries of a leaf, which is dirty, with all that was deleted from it as a whole inside. */
   private LeafEntries writable(Leaf leaf) {
-    LeafEntries in = markDirty(leaf);
+    LeafEntries in = leaves.markDirty(leaf);
     long[] covers = leaf.covers();
     if (covers.length == 0) {
       return in;
     }
     LeafRebuild rebuild = new LeafRebuild(Retention.of(visibility)).add(in, covers);
     LeafEntries next = rebuild.build(0, rebuild.keys(), null, tree.order(), 0);
-    replaceEntries(leaf, next);
+    leaves.replaceEntries(leaf, next, applying);
     return next;
-  }
-
-  /** Makes a leaf dirty: its entries, which this answers, stay in memory from then on. */
-  private LeafEntries markDirty(Leaf leaf) {
-    DirtyLeaf known = leaf.dirty();
-    LeafEntries in = leaf.entries();
-    if (known != null && known.epoch() == epochs.open() && in != null) {
-      return in;
-    }
-    DirtyLeaf next;
-    do {
-      LeafEntries _ = loader.entries(leaf);
-      synchronized (leaf) {
-        // They may have been evicted between the two.
-        in = leaf.entries();
-        next = new DirtyLeaf(leaf, epochs.open(), DirtyLeaf.State.CHANGED, unsettled(leaf));
-        if (in != null) {
-          leaf.setDirty(next);
-        }
-      }
-    } while (in == null);
-    in.setEpoch(epochs.open());
-    epochs.add(next);
-    epochs.grow(in.memoryBytes());
-    if (leaf.covers().length == 0) {
-      tree.note(leaf.low(), 0, leaf.low().length, leaf, in);
-    }
-    return in;
-  }
-
-  /** What the flush of the epoch before has still to take, or null; under the leaf's monitor. */
-  private static @Nullable DirtyLeaf unsettled(Leaf leaf) {
-    DirtyLeaf before = leaf.dirty();
-    return before != null && before.state() == DirtyLeaf.State.CHANGED ? before : null;
-  }
-
-  private void replaceEntries(Leaf leaf, LeafEntries next) {
-    long frozen;
-    long growth;
-    next.setEpoch(epochs.open());
-    synchronized (leaf) {
-      frozen = handOver(leaf);
-      growth = next.memoryBytes() - leaf.chargedBytes();
-      LeafEntries before = leaf.entries();
-      leaf.setEntries(next);
-      leaf.setCovers(Leaf.NO_COVERS);
-      if (before != null) {
-        before.replaced(applying);
-      }
-    }
-    tree.note(leaf.low(), 0, leaf.low().length, leaf, next);
-    epochs.grow(growth);
-    cache.charge(leaf, next);
-    cache.useApart(frozen);
-  }
-
-  /**
-   * Gives what the flush has still to take to it, since it is going to be replaced; answers what
-   * that takes in memory. Under the leaf's monitor.
-   */
-  private static long handOver(Leaf leaf) {
-    DirtyLeaf now = leaf.dirty();
-    DirtyLeaf older = now == null ? null : now.older();
-    if (older == null || older.state() != DirtyLeaf.State.CHANGED) {
-      return 0;
-    }
-    older.freeze(leaf.entries(), leaf.covers());
-    older.become(DirtyLeaf.State.HANDED_OVER);
-    older.setFrozenBytes(leaf.chargedBytes());
-    return leaf.chargedBytes();
-  }
-
-  private void addLeaf(Leaf leaf) {
-    LeafEntries in = leaf.entries();
-    if (in == null) {
-      throw new IllegalStateException("a new leaf without entries");
-    }
-    in.setEpoch(epochs.open());
-    DirtyLeaf dirty = new DirtyLeaf(leaf, epochs.open(), DirtyLeaf.State.CHANGED, null);
-    synchronized (leaf) {
-      leaf.setDirty(dirty);
-    }
-    epochs.add(dirty);
-    epochs.grow(in.memoryBytes());
-    cache.made(leaf, in);
-  }
-
-  /** Has a leaf that the tree does not lead to any more go from the device, too. */
-  private void leave(Leaf leaf) {
-    @Nullable DirtyLeaf added = null;
-    long frozen;
-    synchronized (leaf) {
-      DirtyLeaf now = leaf.dirty();
-      if (now != null && now.epoch() == epochs.open()) {
-        now.become(DirtyLeaf.State.DELETED);
-      } else {
-        added = new DirtyLeaf(leaf, epochs.open(), DirtyLeaf.State.DELETED, unsettled(leaf));
-        leaf.setDirty(added);
-      }
-      frozen = handOver(leaf);
-      leaf.leave();
-      LeafEntries in = leaf.entries();
-      if (in != null) {
-        in.replaced(applying);
-      }
-    }
-    if (added != null) {
-      epochs.add(added);
-    }
-    cache.left(leaf);
-    cache.useApart(frozen);
   }
 
   // Leaves with few entries.
@@ -511,8 +352,9 @@ final class TreeWriter {
     if (before != null && isEmpty(leaf)) {
       path.back();
       merges.increment();
+      LeafEntries _ = leaves.markDirty(leaf);
       tree.removeBehind(path, before, leaf);
-      leave(leaf);
+      leaves.leave(leaf, applying);
     } else if (next != null && next.entries() != null) {
       join(leaf, next);
     } else if (before != null && before.entries() != null) {
@@ -523,18 +365,21 @@ final class TreeWriter {
 
   /** Whether nobody reads anything of a leaf any more; the writer's. */
   private boolean isEmpty(Leaf leaf) {
+    long[] covers = leaf.covers();
     LeafEntries in = leaf.entries();
     return in != null
         && in.live() == 0
-        && new LeafRebuild(Retention.of(visibility)).add(in, leaf.covers()).keys() == 0;
+        && new LeafRebuild(Retention.of(visibility)).add(in, covers).keys() == 0;
   }
 
   /** The path leads to `left`; `right` is behind it, under the same node. */
   private void join(Leaf left, Leaf right) {
     LeafEntries a = writable(left);
+    // In this order: see Leaf. A flush that ends now takes the covers away with the entries.
+    long[] covers = right.covers();
     LeafEntries b = loader.entries(right);
     LeafRebuild both =
-        new LeafRebuild(Retention.of(visibility)).add(a, Leaf.NO_COVERS).add(b, right.covers());
+        new LeafRebuild(Retention.of(visibility)).add(a, Leaf.NO_COVERS).add(b, covers);
     // With room to grow, unless one of them is not worth a leaf whatever the other has.
     int shift = Math.min(a.live(), b.live()) == 0 ? Integer.SIZE - 1 : SPARSE_SHIFT;
     int keysMax = tree.order() - (tree.order() >> shift);
@@ -542,11 +387,13 @@ final class TreeWriter {
     if (both.keys() <= keysMax && both.bytes() <= bytesMax) {
       merges.increment();
       LeafEntries joined = both.build(0, both.keys(), null, tree.order(), 0);
+      LeafEntries _ = leaves.markDirty(right);
+      tree.reshape();
       // In this order: whoever comes by the new nodes finds all in the first leaf, and by the old
       // ones what the second had.
-      replaceEntries(left, joined);
+      leaves.replaceEntries(left, joined, applying);
       tree.removeBehind(path, left, right);
-      leave(right);
+      leaves.leave(right, applying);
       return;
     }
     if (Math.min(a.live(), b.live()) < tree.order() >> (SPARSE_SHIFT + 1) && both.keys() > 3) {
@@ -555,15 +402,13 @@ final class TreeWriter {
   }
 
   private void borrow(Leaf left, Leaf right, LeafRebuild both) {
-    int at = both.middle();
-    byte[] separator = separator(both.key(at - 1), both.key(at));
-    Leaf newLeft = new Leaf(left.low(), both.build(0, at, null, tree.order(), 0));
-    Leaf newRight = new Leaf(separator, both.build(at, both.keys(), null, tree.order(), 0));
-    addLeaf(newLeft);
-    addLeaf(newRight);
+    LeafEntries _ = leaves.markDirty(right);
+    LeafRoom.Split halves = both.halves(tree.order(), 0);
+    Leaf newLeft = leaves.add(left.low(), halves.left());
+    Leaf newRight = leaves.add(halves.separator(), halves.right());
     tree.replaceBoth(path, left, right, newLeft, newRight);
-    leave(left);
-    leave(right);
+    leaves.leave(left, applying);
+    leaves.leave(right, applying);
   }
 
   /// Takes leaves that have no entries any more out of the tree, some of them at once, as far as

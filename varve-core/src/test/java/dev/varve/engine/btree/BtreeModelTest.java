@@ -9,6 +9,7 @@ import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineFixture;
+import dev.varve.engine.WritePlan;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.ProgressListener;
@@ -22,7 +23,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random commits, pins, walks, flushes and evictions against a map for each moment.
+/// Random commits, plans, pins, walks, flushes and evictions against a map for each moment.
 final class BtreeModelTest {
   private static final List<String> NO_PROBLEMS = List.of();
   private static final int SEEDS = 8;
@@ -69,7 +70,11 @@ final class BtreeModelTest {
     int keys = 1 + random.nextInt(random.nextBoolean() ? 40 : 600);
     for (int step = 0; step < STEPS; step++) {
       String where = "order " + order + " seed " + seed + " step " + step;
-      step(f, random, keys, where);
+      if (step % 3 == 0) {
+        stepWithinPlan(f, random, keys, where);
+      } else {
+        step(f, random, keys, where);
+      }
       if (step % 100 == 0) {
         assertEquals(NO_PROBLEMS, f.engine.validate(), where);
         assertEquals(now.size(), f.engine.count(), where);
@@ -80,6 +85,25 @@ final class BtreeModelTest {
     }
     f.engine.close();
     assertEquals(0, budget.used(), "order " + order + " seed " + seed);
+  }
+
+  /** Anything may come between a write's plan and its commit. */
+  private void stepWithinPlan(EngineFixture f, SplittableRandom random, int keys, String where)
+      throws IOException {
+    byte[] key = key(random.nextInt(keys));
+    byte[] value = new byte[random.nextInt(130)];
+    random.nextBytes(value);
+    boolean deletes = random.nextInt(4) == 0;
+    WritePlan plan = f.engine.plan(key, deletes ? WritePlan.DELETE : value.length);
+    step(f, random, keys, where);
+    if (deletes) {
+      f.delete(key);
+      now.remove(key);
+    } else {
+      f.put(key, value);
+      now.put(key, value);
+    }
+    f.publish(f.apply(plan));
   }
 
   private void step(EngineFixture f, SplittableRandom random, int keys, String where)

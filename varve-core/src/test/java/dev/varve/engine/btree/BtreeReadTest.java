@@ -12,6 +12,9 @@ import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineFixture;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.ProgressListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -60,6 +63,40 @@ final class BtreeReadTest {
       f.engine.close();
     }
     assertTrue(replaced > 0, "entries were replaced");
+  }
+
+  /// A reader knows which value it wants, and is held up before it comes to read it.
+  @Test
+  void a_large_value_is_read_though_it_is_replaced_and_its_room_is_wanted_meanwhile() {
+    for (int look = 1; look <= 2; look++) {
+      EngineFixture f = BtreeFixture.engine(8);
+      putLargeAndFlush(f, 0);
+      f.afterLooks(
+          look,
+          () -> {
+            for (int round = 1; round <= 8; round++) {
+              putLargeAndFlush(f, round);
+            }
+          });
+      byte[] seen = f.engine.get(key(1), Engine.LATEST);
+      assertNotNull(seen);
+      assertArrayEquals(large(seen[0]), seen);
+      f.engine.close();
+    }
+  }
+
+  private static byte[] large(int round) {
+    byte[] value = new byte[1000];
+    Arrays.fill(value, (byte) round);
+    return value;
+  }
+
+  private static void putLargeAndFlush(EngineFixture f, int round) {
+    try {
+      byte[] _ = f.engine.flush(f.put(key(1), large(round)).commit(), ProgressListener.NONE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// While two leaves become one, the first has what the second has still, too.

@@ -139,7 +139,7 @@ final class SeedBtreeDefectsTest {
     long each = own.used() / 3;
     Leaf first = leaves.getFirst();
     synchronized (first) {
-      cache.useApart(-cache.dropCovered(first));
+      cache.dropCovered(first);
     }
     assertEquals(2 * each, cache.reclaim(1L << 30));
     assertEquals(0, cache.resident());
@@ -321,7 +321,7 @@ final class SeedBtreeDefectsTest {
       LeafEntries read =
           PageCodec.decode(Arrays.copyOf(page.bytes(), page.length()), (n, l) -> null);
       assertEquals(count, read.count());
-      int[] sorted = read.sorted();
+      int[] sorted = LeafOrder.newestOf(read);
       for (int i = 0; i < count; i++) {
         assertEquals(i, Integer.reverseBytes(Bytes.getInt(read.key(sorted[i]), 8)));
         assertEquals(i % 40, LeafRecord.valueLength(read.records(), sorted[i]));
@@ -420,7 +420,7 @@ final class SeedBtreeDefectsTest {
     release.countDown();
     assertTrue(read, "a hit waits");
     assertTrue(evicting.join(Duration.ofSeconds(10)));
-    assertEquals(2, cache.stats(0).hits());
+    assertEquals(2, cache.stats().hits());
     assertEquals(0, cache.bytes());
     assertEquals(0, own.used());
 
@@ -520,7 +520,7 @@ final class SeedBtreeDefectsTest {
       assertEquals(count - gone, leaves.stream().filter(leaf -> leaf.entries() != null).count());
       assertEquals(count - gone, cache.resident());
       assertEquals((count - gone) * each, cache.bytes());
-      assertEquals(gone, cache.stats(0).evictions());
+      assertEquals(gone, cache.stats().evictions());
     }
     assertEquals(0, cache.reclaim(1));
     // One that comes back is found, counted, and can go again.
@@ -529,7 +529,7 @@ final class SeedBtreeDefectsTest {
     back.setEntries(entries);
     cache.loaded(back, entries);
     cache.hit(entries);
-    assertEquals(1, cache.stats(0).hits());
+    assertEquals(1, cache.stats().hits());
     assertFalse(cache.isComplete());
     assertEquals(each, cache.reclaim(1));
     assertNull(back.entries());

@@ -61,9 +61,9 @@ final class TreeRun {
     long sequence = fixture.visibleThrough() + 1;
     while (reader.next()) {
       if (reader.kind() == MutationReader.Kind.PUT) {
-        writer.put(sequence, reader);
+        writer.put(sequence, reader, null);
       } else {
-        writer.delete(sequence, reader);
+        writer.delete(sequence, reader, null);
       }
     }
     writer.finish();

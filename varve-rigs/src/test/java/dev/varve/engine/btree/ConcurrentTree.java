@@ -13,6 +13,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineServices;
 import dev.varve.engine.Visibility;
+import dev.varve.engine.WritePlan;
 import dev.varve.engine.btree.heap.HeapSalvage;
 import dev.varve.format.StoreId;
 import dev.varve.fs.MemoryFileSystem;
@@ -31,9 +32,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
-/// An engine BTREE with the least store around it: commits one after the other, of one mutation
-/// each; keys and values are numbers. Nodes have three children, so that a few keys make a tree.
+/// An engine BTREE with the least store around it: commits of one mutation each, planned beside
+/// each other and applied in turn; keys and values are numbers. Nodes have three children, so that
+/// a few keys make a tree.
 ///
 /// @threads safe
 final class ConcurrentTree implements Visibility, EngineServices {
@@ -90,14 +93,14 @@ final class ConcurrentTree implements Visibility, EngineServices {
     return Integer.reverseBytes(Bytes.getInt(bytes, 0));
   }
 
-  private void commit(MutationWriter writer) {
+  private void commit(MutationWriter writer, @Nullable WritePlan plan) {
     MutationReader reader = new MutationReader();
     commits.lock();
     try {
       long sequence = visible + 1;
       reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
       while (reader.next()) {
-        engine.apply(sequence, reader);
+        engine.apply(sequence, reader, plan);
       }
       engine.finish(sequence);
       visible = sequence;
@@ -109,20 +112,20 @@ final class ConcurrentTree implements Visibility, EngineServices {
   void put(int key, int value) {
     MutationWriter writer = new MutationWriter(64);
     writer.put(1, bytes(key), bytes(value));
-    commit(writer);
+    commit(writer, engine.plan(bytes(key), Integer.BYTES));
   }
 
   void delete(int key) {
     MutationWriter writer = new MutationWriter(64);
     writer.delete(1, bytes(key));
-    commit(writer);
+    commit(writer, engine.plan(bytes(key), WritePlan.DELETE));
   }
 
   /// Deletes the keys from `from` on and before `to`.
   void deleteRange(int from, int to) {
     MutationWriter writer = new MutationWriter(64);
     writer.deleteRange(1, KeyRange.of(bytes(from), bytes(to)));
-    commit(writer);
+    commit(writer, null);
   }
 
   /// The value of a key, or -1.

@@ -2,6 +2,7 @@ package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Invariants;
+import dev.varve.base.Prefetch;
 import dev.varve.base.Varints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,6 @@ final class EntryBlock {
   private static final int PREFIX_BYTES = 2;
   private static final int FETCHED_BYTES = 768;
   private static final int WALKED_BYTES_MAX = 16 << 10;
-  private static final int LINE_BYTES = 64;
   private static final byte[] EMPTY = {};
 
   private byte[] array = EMPTY;
@@ -45,10 +45,6 @@ final class EntryBlock {
   private int stampWidth;
   private boolean wide;
 
-  /** Of no meaning, but it has to be kept for the reads to be made. */
-  @SuppressWarnings("UnusedVariable")
-  private int fetched;
-
   /* Where the parts begin in the array. */
   private int groups;
   private int keyEnds;
@@ -60,23 +56,14 @@ final class EntryBlock {
   /// As [#open], for a search: has the processor fetch the front of the block, where everything
   /// that it looks at stands.
   void openToSearch(byte[] block, int from, int to) {
-    fetch(block, from, Math.min(to, from + FETCHED_BYTES));
+    Prefetch.bytes(block, from, Math.min(to, from + FETCHED_BYTES));
     open(block, from, to);
   }
 
   /// As [#open], for a walk: has the processor fetch the whole block.
   void openToWalk(byte[] block, int from, int to) {
-    fetch(block, from, Math.min(to, from + WALKED_BYTES_MAX));
+    Prefetch.bytes(block, from, Math.min(to, from + WALKED_BYTES_MAX));
     open(block, from, to);
-  }
-
-  /** All lines at once: whoever reads them later would wait for one after the other. */
-  private void fetch(byte[] block, int from, int to) {
-    int sum = 0;
-    for (int at = from; at < to; at += LINE_BYTES) {
-      sum += block[at];
-    }
-    fetched = sum;
   }
 
   /// Opens the view on a block that is known to be sound.

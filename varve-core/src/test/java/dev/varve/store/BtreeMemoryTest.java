@@ -1,0 +1,79 @@
+package dev.varve.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileOperation;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// B+Trees that are larger than the store's memory make writers wait, and refuse nobody.
+final class BtreeMemoryTest {
+  private static final int ENTRIES = 48_000;
+  private static final int OVERWRITES = 4_000;
+  private static final long SYNC_NANOS = 3_000_000;
+
+  private static byte[] key(int number) {
+    return ByteBuffer.allocate(4).putInt(number).array();
+  }
+
+  private static void slowSyncs(FileOperation operation) {
+    if (operation.kind() == FileOperation.Kind.SYNC) {
+      LockSupport.parkNanos(SYNC_NANOS);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8,1", "1,8"})
+  void no_write_is_refused_for_memory_that_a_flush_or_an_eviction_gives_back(int trees, int threads)
+      throws Exception {
+    StoreOptions options =
+        StoreOptions.defaults().withDurability(Durability.NONE).withMemory(ByteSize.ofMebibytes(4));
+    FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory(), BtreeMemoryTest::slowSyncs);
+    try (Store store = StoreFixture.openThreaded(fs, options);
+        ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+      List<Keyspace> all = new ArrayList<>();
+      for (int i = 0; i < trees; i++) {
+        all.add(store.keyspace("k" + i, KeyspaceOptions.of(EngineKind.BTREE)));
+      }
+      for (int i = 0; i < ENTRIES; i++) {
+        all.get(i % trees).put(key(i), new byte[200]);
+      }
+      List<Future<?>> writers = new ArrayList<>();
+      for (int thread = 0; thread < threads; thread++) {
+        SplittableRandom random = new SplittableRandom(thread);
+        writers.add(pool.submit(() -> overwrite(all, random, OVERWRITES / threads)));
+      }
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+      assertEquals(ENTRIES, all.stream().mapToLong(Keyspace::count).sum());
+    }
+  }
+
+  private static void overwrite(List<Keyspace> all, SplittableRandom random, int count) {
+    for (int i = 0; i < count; i++) {
+      int number = random.nextInt(ENTRIES);
+      Keyspace keyspace = all.get(number % all.size());
+      keyspace.put(key(number), new byte[200]);
+      for (int read = 0; read < 3; read++) {
+        boolean _ = keyspace.contains(key(random.nextInt(ENTRIES)));
+      }
+    }
+  }
+}
