@@ -13,7 +13,7 @@ import java.util.Locale;
 ///   and shrinks by a fifth where they are less than 35 % full; nodes made from then on have it
 /// @param fill how much of the heap's file live objects are to fill, in hundredths (`fill`, 50 to
 ///   100, default 90): below it flushes move objects together and shorten the file, which costs
-///   writing
+///   writing; they leave room for the next flush until nothing is written for half a second
 /// @param warmUp what is brought into memory when the store is opened (`warm-up`, default `none`)
 public record BtreeOptions(int order, boolean adaptiveOrder, int fill, WarmUp warmUp) {
   static final List<String> NAMES = List.of("order", "adaptive-order", "fill", "warm-up");

@@ -5,6 +5,7 @@ import dev.varve.engine.WriteThrottle;
 import dev.varve.engine.btree.FlushEpochs.Sealed;
 import dev.varve.engine.btree.heap.Heap;
 import dev.varve.engine.btree.heap.HeapBatch;
+import dev.varve.engine.btree.heap.HeapStats;
 import dev.varve.events.FlushEvent;
 import dev.varve.events.FlushPhasesEvent;
 import dev.varve.events.Recording;
@@ -31,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class BtreeFlush {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
+  /** For so long nothing is written behind a flush before the heap counts as idle. */
+  private static final Duration REST_AFTER = Duration.ofMillis(500);
+
+  /** So many batches in a row may gain nothing: what one frees is cut off by a later one. */
+  private static final int REST_ATTEMPTS = 3;
+
   private final EngineContext context;
   private final BtreeSettings settings;
   private final Heap heap;
@@ -45,6 +52,7 @@ final class BtreeFlush {
 
   private final AtomicBoolean requested = new AtomicBoolean();
   private final AtomicBoolean waiting = new AtomicBoolean();
+  private final AtomicBoolean restAsked = new AtomicBoolean();
   private final AtomicLong writtenBytes = new AtomicLong();
   private final FlushTally tally = new FlushTally();
   private volatile long begunNanos;
@@ -193,6 +201,7 @@ final class BtreeFlush {
       flushedThrough = sealed.cut();
       context.services().flushed();
     }
+    restAfter(REST_AFTER, REST_ATTEMPTS);
     return true;
   }
 
@@ -301,6 +310,48 @@ final class BtreeFlush {
         release();
       }
     }
+  }
+
+  /** A flush leaves room for the next, up to as much as is alive; where none comes, that goes. */
+  private void restAfter(Duration delay, int attempts) {
+    HeapStats stats = heap.stats();
+    boolean sparse =
+        stats.fill() < settings.heap().targetFill()
+            && stats.fileBytes() - stats.liveBytes() > settings.heap().moveBytesMin();
+    if (sparse && attempts > 0 && restAsked.compareAndSet(false, true)) {
+      context.services().submitAfter(delay, () -> rest(attempts));
+    }
+  }
+
+  /** One short batch, so that no flush waits long. The flush of what is written asks anew. */
+  private void rest(int attempts) {
+    restAsked.set(false);
+    if (closed || writtenBytes.get() > 0) {
+      return;
+    }
+    if (flushing.isHeldByCurrentThread() || !flushing.tryLock()) {
+      restAfter(REST_AFTER, REST_ATTEMPTS);
+      return;
+    }
+    HeapStats before;
+    try {
+      if (closed || epochs.sealed() != null) {
+        return;
+      }
+      before = heap.stats();
+      // The log is durable so far: this refuses where the store has failed.
+      context.services().syncLog(heap.cut());
+      write(0, this::defragment);
+    } catch (IOException | VarveException | CancellationException e) {
+      // Nothing depends on it; what fails the store has failed it by now.
+      return;
+    } finally {
+      flushing.unlock();
+      release();
+    }
+    HeapStats now = heap.stats();
+    boolean gained = now.bytesMoved() > before.bytesMoved() || now.fileBytes() < before.fileBytes();
+    restAfter(Duration.ZERO, gained ? REST_ATTEMPTS : attempts - 1);
   }
 
   private void defragment() throws IOException {

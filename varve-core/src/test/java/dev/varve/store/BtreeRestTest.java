@@ -1,0 +1,89 @@
+package dev.varve.store;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.base.InlineBackground;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.kv.BlockCompression;
+import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A B+Tree that nobody writes gives back the room that its flushes needed.
+final class BtreeRestTest {
+  private static final int ENTRIES = 2500;
+  private static final int ROUNDS = 100;
+  private static final KeyspaceOptions PLAIN =
+      KeyspaceOptions.of(EngineKind.BTREE).withCompression(BlockCompression.NONE);
+
+  private final InlineBackground background = new InlineBackground();
+
+  private static byte[] bytes(int number, int length) {
+    return ByteBuffer.allocate(length).putInt(number).array();
+  }
+
+  private static void overwrite(Store store, Keyspace tree, int round, int entries) {
+    for (int i = 0; i < entries; i++) {
+      tree.put(bytes(i, 4), bytes(round + i, 900));
+    }
+    store.flush();
+  }
+
+  private void rest() {
+    for (int i = 0; i < 20; i++) {
+      background.runDelayed();
+    }
+  }
+
+  @Test
+  void after_a_hundred_rounds_of_overwriting_all_in_one_epoch_files_shrink_and_then_rest() {
+    FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory());
+    StoreOptions options = StoreOptions.defaults().withDurability(Durability.NONE);
+    try (Store store = StoreFixture.openInline(fs, options, background)) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      overwrite(store, tree, 1, ENTRIES);
+      long first = tree.stats().fileBytes();
+      for (int round = 2; round <= ROUNDS; round++) {
+        overwrite(store, tree, round, ENTRIES);
+      }
+      rest();
+      long last = tree.stats().fileBytes();
+      assertTrue(last < 1.5 * first, last + " bytes after " + first);
+      long operations = fs.operationCount();
+      rest();
+      assertEquals(operations, fs.operationCount());
+    }
+    try (Store store = StoreFixture.openThreaded(fs, options)) {
+      for (int i = 0; i < ENTRIES; i++) {
+        assertArrayEquals(bytes(ROUNDS + i, 900), store.keyspace("k").get(bytes(i, 4)));
+      }
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+    }
+  }
+
+  /// One batch asks for the next, which another thread may begin before the first has ended.
+  @Test
+  void threads_of_the_background_go_on_until_the_file_is_short() throws InterruptedException {
+    StoreOptions options = StoreOptions.defaults().withDurability(Durability.NONE);
+    try (Store store = StoreFixture.openThreaded(StoreFixture.memory(), options)) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      int entries = 10 * ENTRIES;
+      overwrite(store, tree, 1, entries);
+      double limit = 1.25 * tree.stats().fileBytes();
+      overwrite(store, tree, 2, entries);
+      for (int i = 0; i < 600 && tree.stats().fileBytes() > limit; i++) {
+        Thread.sleep(50);
+      }
+      assertTrue(tree.stats().fileBytes() <= limit, tree.stats().fileBytes() + " bytes");
+    }
+  }
+}
