@@ -73,6 +73,11 @@ public interface Engine extends AutoCloseable {
   /// writer the answer is a guess.
   boolean hasRoom(long entryBytes);
 
+  /// Whether [#awaitRoom] stops writers now, for work of the background that gives memory back.
+  default boolean isDraining() {
+    return false;
+  }
+
   /// The value of a key at `sequence`, which is pinned, or at [#LATEST]; null when it has none.
   byte @Nullable [] get(byte[] key, long sequence);
 

@@ -192,6 +192,11 @@ public final class WriteThrottle {
     }
   }
 
+  /// As [Engine#isDraining].
+  public boolean isDraining() {
+    return backlog.share() == 0 && backlog.failure() == null;
+  }
+
   /// How writers were held up so far.
   public StallStats stats() {
     return stalls.stats();

@@ -59,6 +59,9 @@ final class CommitPipeline {
   /** With less than a 16th of the memory left, engines are asked what they can spare. */
   private static final int RECLAIM_SHIFT = 4;
 
+  /** While flushes give memory back, a 16th more than the budget may be in use. */
+  private static final int BORROW_SHIFT = 4;
+
   /** So often it is looked whether transactions have run for too long. */
   private static final int LATE_MASK = 255;
 
@@ -270,7 +273,7 @@ final class CommitPipeline {
       @Nullable WritePlan plan) {
     requireUsable();
     holds.requireFree(writer);
-    if (!freesSpace && !budget.fitsSoon(writer.byteSize()) && !hasRoom(writer)) {
+    if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer)) {
       throw outOfMemory(writer.byteSize());
     }
     if (applier.prepares()) {
@@ -347,6 +350,15 @@ final class CommitPipeline {
               write.run();
               return null;
             });
+  }
+
+  /**
+   * Others may have taken the room that a writer has waited for, and with a lane he cannot wait for
+   * a flush: so he borrows a little of what that gives back.
+   */
+  private boolean fits(long bytes) {
+    return budget.fits(bytes)
+        || budget.fitsSoon(bytes - (applier.isDraining() ? budget.bytesMax() >> BORROW_SHIFT : 0));
   }
 
   /** A batch that passes is taken whole, so it must not be a large one. */

@@ -112,6 +112,17 @@ final class MutationApplier {
     }
   }
 
+  /// Whether any engine [Engine#isDraining].
+  boolean isDraining() {
+    for (KeyspaceState keyspace : keyspaces.all()) {
+      NextEngine next = keyspace.next();
+      if (keyspace.engine().isDraining() || (next != null && next.engine().isDraining())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Ends a commit.
   void finish(long sequence) {
     for (int i = 0; i < touched.size(); i++) {

@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
@@ -9,16 +10,19 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +31,8 @@ final class BtreeMemoryTest {
   private static final int ENTRIES = 48_000;
   private static final int OVERWRITES = 4_000;
   private static final long SYNC_NANOS = 3_000_000;
+  private static final StoreOptions LITTLE =
+      StoreOptions.defaults().withDurability(Durability.NONE).withMemory(ByteSize.ofMebibytes(4));
 
   private static byte[] key(int number) {
     return ByteBuffer.allocate(4).putInt(number).array();
@@ -42,10 +48,8 @@ final class BtreeMemoryTest {
   @CsvSource({"8,1", "1,8"})
   void no_write_is_refused_for_memory_that_a_flush_or_an_eviction_gives_back(int trees, int threads)
       throws Exception {
-    StoreOptions options =
-        StoreOptions.defaults().withDurability(Durability.NONE).withMemory(ByteSize.ofMebibytes(4));
     FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory(), BtreeMemoryTest::slowSyncs);
-    try (Store store = StoreFixture.openThreaded(fs, options);
+    try (Store store = StoreFixture.openThreaded(fs, LITTLE);
         ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       List<Keyspace> all = new ArrayList<>();
       for (int i = 0; i < trees; i++) {
@@ -63,6 +67,30 @@ final class BtreeMemoryTest {
         writer.get();
       }
       assertEquals(ENTRIES, all.stream().mapToLong(Keyspace::count).sum());
+    }
+  }
+
+  /// So it is for a writer whose room others took between his wait for it and his turn.
+  @Test
+  void a_write_may_borrow_a_little_of_what_a_flush_is_about_to_give_back() {
+    CompletableFuture<Boolean> device = new CompletableFuture<>();
+    FaultFileSystem fs =
+        new FaultFileSystem(
+            StoreFixture.memory(),
+            operation -> {
+              if (operation.path().toString().contains(".heap")) {
+                device.join();
+              }
+            });
+    try (Store store = StoreFixture.openThreaded(fs, LITTLE)) {
+      Keyspace tree = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
+      try {
+        tree.put(key(1), new byte[3900 << 10]);
+        tree.put(key(2), new byte[250 << 10]);
+        assertThrows(LimitException.class, () -> tree.put(key(3), new byte[250 << 10]));
+      } finally {
+        device.complete(true);
+      }
     }
   }
 

@@ -250,6 +250,11 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
+  public boolean isDraining() {
+    return parts().flush.throttle().isDraining();
+  }
+
+  @Override
   public void awaitRoom(long bytes, boolean mayRefuse) {
     parts().flush.throttle().await(bytes, mayRefuse);
   }

@@ -169,6 +169,11 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
+  public boolean isDraining() {
+    return flush.throttle().isDraining();
+  }
+
+  @Override
   public void awaitRoom(long bytes, boolean mayRefuse) {
     flush.throttle().await(bytes, mayRefuse);
   }
