@@ -156,7 +156,8 @@ final class BackupTest {
           assertEquals(List.of(), backups.check(ProgressListener.NONE).notices());
         }
       }
-      assertTrue(stopped > 20, "stopped " + stopped + " times");
+      // Each file is copied and read again; how many there are the background decides.
+      assertTrue(stopped > 2 * backups.list().getLast().files(), "stopped " + stopped + " times");
       assertThrows(
           CancellationException.class,
           () -> new StoreCheckpoint(((OpenStore) store).core(), TO, progress -> false).run());
