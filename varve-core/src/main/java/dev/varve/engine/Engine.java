@@ -27,14 +27,15 @@ public interface Engine extends AutoCloseable {
     return false;
   }
 
-  /// Brings into memory what applying a mutation needs, so that this does not depend on the device.
-  /// Called before the commit that has the mutation is logged, where the engine [#prepares];
-  /// whoever calls has a lane.
+  /// Brings into memory what applying a mutation needs, so that this does not depend on the device
+  /// unless it is evicted in between. Called before the commit that has the mutation is logged,
+  /// where the engine [#prepares]; whoever calls has a lane.
   ///
   /// @throws dev.varve.kv.CorruptionException when what is needed is damaged: the commit is not
   ///   made
   /// @throws dev.varve.kv.StoreIoException when the device refuses: the commit is not made
-  default void prepare(MutationReader mutation) {}
+  /// @throws dev.varve.kv.LimitException as [CommitMemory#add]: the commit is not made
+  default void prepare(MutationReader mutation, CommitMemory memory) {}
 
   /// Reads from the device what [#prepare] would for a key, with no lane: so others do not wait.
   ///
@@ -73,9 +74,10 @@ public interface Engine extends AutoCloseable {
   /// writer the answer is a guess.
   boolean hasRoom(long entryBytes);
 
-  /// Whether [#awaitRoom] stops writers now, for work of the background that gives memory back.
-  default boolean isDraining() {
-    return false;
+  /// How many bytes of memory, about, its background is going to give back to a store that lacks
+  /// some.
+  default long drainingBytes() {
+    return 0;
   }
 
   /// The value of a key at `sequence`, which is pinned, or at [#LATEST]; null when it has none.
@@ -171,6 +173,10 @@ public interface Engine extends AutoCloseable {
   /// Checks the structure in memory, while nobody applies; answers what is wrong, one sentence
   /// each.
   List<String> validate();
+
+  /// Gives back space on the device that it kept for further writes, as far as that takes about a
+  /// second. Before [#stop], where the store closes and its files stay.
+  default void trim() {}
 
   /// Ends its work in the background and waits for what runs. Before [#close] where the whole store
   /// closes; not where a keyspace is dropped.

@@ -44,7 +44,7 @@ public final class WriteThrottle {
   private static final long FULL_SLEEP_NANOS_MIN = 1_000_000;
   private static final long FULL_SLEEP_NANOS_MAX = 32_000_000;
 
-  /** A write that is taken waits less than a second in all. */
+  /** A write that is taken waits less than a second here. */
   private static final long FULL_WAIT_NANOS_MAX = 800_000_000;
 
   /** In bytes for each nanosecond, before the first flush: 64 MB/s. */
@@ -72,6 +72,9 @@ public final class WriteThrottle {
     /// What part of the pace of flushes writers get: 0 when nobody may go on, infinity when nobody
     /// waits.
     double share();
+
+    /// How many bytes of memory come back when it is written.
+    long drainingBytes();
 
     /// Has the background write what there is.
     void request();
@@ -192,9 +195,9 @@ public final class WriteThrottle {
     }
   }
 
-  /// As [Engine#isDraining].
-  public boolean isDraining() {
-    return backlog.share() == 0 && backlog.failure() == null;
+  /// As [Engine#drainingBytes].
+  public long drainingBytes() {
+    return backlog.failure() == null ? backlog.drainingBytes() : 0;
   }
 
   /// How writers were held up so far.

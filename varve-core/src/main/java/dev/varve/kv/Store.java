@@ -43,7 +43,8 @@ public interface Store extends AutoCloseable {
   /// Writes all mutations of a batch in one commit, durable as the options say.
   ///
   /// @throws UsageException when the batch names a keyspace that is not this store's
-  /// @throws LimitException when the store's memory is used up
+  /// @throws LimitException when the store's memory is used up, or the leaves of B+Trees that it
+  ///   changes take more than that and more than half of the JVM's
   /// @throws DiskFullException when the log cannot grow
   void write(WriteBatch batch);
 

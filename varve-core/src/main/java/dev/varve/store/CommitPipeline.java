@@ -4,6 +4,7 @@ import dev.varve.base.Clock;
 import dev.varve.base.FailureLatch;
 import dev.varve.base.Nap;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.fs.NoSpaceException;
@@ -45,6 +46,11 @@ final class CommitPipeline {
    * fails the store, and those who wait for their turn find that out by themselves.
    *
    * Order of locks: lanes, by number. No lock is held while a commit waits to be durable. */
+
+  /** A write waits 800 ms for memory that is being given back. */
+  private static final int DRAIN_NAPS = 200;
+
+  private static final long DRAIN_NAP_NANOS = 4_000_000;
 
   /** How often a commit looks for its turn before it lets others run. */
   private static final int SPINS = 200;
@@ -132,10 +138,20 @@ final class CommitPipeline {
       engine.awaitRoom(bytes, mayRefuse);
       if (mayRefuse && !budget.fits(bytes)) {
         applier.awaitRoomBeside(engine, bytes);
+        awaitDrained(bytes);
       }
     } catch (VarveException e) {
       requireSound();
       throw e;
+    }
+  }
+
+  /** A large write may lack room though no engine is behind: it waits where that makes it fit. */
+  private void awaitDrained(long bytes) {
+    for (int naps = 0;
+        naps < DRAIN_NAPS && !fits(bytes) && budget.fitsSoon(bytes - applier.drainingBytes());
+        naps++) {
+      Nap.of(this, DRAIN_NAP_NANOS);
     }
   }
 
@@ -276,11 +292,7 @@ final class CommitPipeline {
     if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer)) {
       throw outOfMemory(writer.byteSize());
     }
-    if (applier.prepares()) {
-      applier.prepare(
-          new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
-          plan);
-    }
+    prepare(writer, plan);
     boolean through = isSynced(durability);
     long sequence;
     try {
@@ -329,6 +341,16 @@ final class CommitPipeline {
     return sequence;
   }
 
+  /// As [Engine#prepare], for all that `writer` holds. Whoever calls has a lane.
+  void prepare(MutationWriter writer, @Nullable WritePlan plan) {
+    if (applier.prepares()) {
+      applier.prepare(
+          new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
+          plan,
+          new CommitMemory(budget.bytesMax()));
+    }
+  }
+
   /// Whether a commit is synced at once, and so its record appended by a call of the system.
   static boolean isSynced(Durability durability) {
     return durability == Durability.SYNC || durability == Durability.GROUP;
@@ -358,7 +380,8 @@ final class CommitPipeline {
    */
   private boolean fits(long bytes) {
     return budget.fits(bytes)
-        || budget.fitsSoon(bytes - (applier.isDraining() ? budget.bytesMax() >> BORROW_SHIFT : 0));
+        || budget.fitsSoon(
+            bytes - Math.min(applier.drainingBytes(), budget.bytesMax() >> BORROW_SHIFT));
   }
 
   /** A batch that passes is taken whole, so it must not be a large one. */

@@ -2,6 +2,7 @@ package dev.varve.store;
 
 import dev.varve.base.Nap;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineStats;
@@ -263,7 +264,7 @@ final class EngineSwitch {
       put = reader.reset(again.array(), MutationWriter.HEADROOM_BYTES, again.end());
       boolean _ = put.next();
     }
-    target.state().prepare(put, null);
+    target.state().prepare(put, null, new CommitMemory(store.budget().bytesMax()));
     boolean _ = target.state().apply(sequence, put, null);
   }
 

@@ -54,6 +54,8 @@ abstract class EngineView implements KeyspaceView {
         }
       } catch (RuntimeException e) {
         if (!keyspace.isSucceeded()) {
+          // A snapshot that ended meanwhile is the reason, and says why it did.
+          requireReadable();
           throw e;
         }
       }

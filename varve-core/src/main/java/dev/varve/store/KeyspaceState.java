@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineStats;
 import dev.varve.engine.WritePlan;
@@ -126,13 +127,13 @@ final class KeyspaceState {
   }
 
   /// As [Engine#prepare].
-  void prepare(MutationReader mutation, @Nullable WritePlan plan) {
+  void prepare(MutationReader mutation, @Nullable WritePlan plan, CommitMemory memory) {
     if (plan == null || !plan.isPreparedIn(engine)) {
-      engine.prepare(mutation);
+      engine.prepare(mutation, memory);
     }
     NextEngine other = next;
     if (other != null) {
-      other.prepare(mutation);
+      other.prepare(mutation, memory);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.kv.MutationReader;
@@ -81,12 +82,12 @@ final class MutationApplier {
 
   /// Has the engines bring into memory what applying these mutations needs.
   ///
-  /// @throws dev.varve.kv.VarveException when that cannot be read
-  void prepare(MutationReader mutations, @Nullable WritePlan plan) {
+  /// @throws dev.varve.kv.VarveException when that cannot be read, or is too much
+  void prepare(MutationReader mutations, @Nullable WritePlan plan, CommitMemory memory) {
     while (mutations.next()) {
       KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
       if (keyspace != null && keyspace.prepares()) {
-        keyspace.prepare(mutations, plan);
+        keyspace.prepare(mutations, plan, memory);
       }
     }
   }
@@ -112,15 +113,15 @@ final class MutationApplier {
     }
   }
 
-  /// Whether any engine [Engine#isDraining].
-  boolean isDraining() {
+  /// [Engine#drainingBytes] of all engines.
+  long drainingBytes() {
+    long bytes = 0;
     for (KeyspaceState keyspace : keyspaces.all()) {
       NextEngine next = keyspace.next();
-      if (keyspace.engine().isDraining() || (next != null && next.engine().isDraining())) {
-        return true;
-      }
+      bytes +=
+          keyspace.engine().drainingBytes() + (next == null ? 0 : next.engine().drainingBytes());
     }
-    return false;
+    return bytes;
   }
 
   /// Ends a commit.

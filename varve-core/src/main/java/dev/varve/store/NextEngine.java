@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import dev.varve.base.Checksum;
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.kv.MutationReader;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +65,9 @@ final class NextEngine {
   }
 
   /// Brings into memory what applying a mutation needs.
-  void prepare(MutationReader mutation) {
+  void prepare(MutationReader mutation, CommitMemory memory) {
     if (!outdated && failure == null) {
-      guard(() -> state.prepare(mutation, null));
+      guard(() -> state.prepare(mutation, null, memory));
     }
   }
 

@@ -94,6 +94,17 @@ final class BtreeMemoryTest {
     }
   }
 
+  @Test
+  void a_large_write_waits_for_the_flush_that_makes_room_for_it() {
+    FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory(), BtreeMemoryTest::slowSyncs);
+    try (Store store = StoreFixture.openThreaded(fs, LITTLE)) {
+      Keyspace tree = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
+      tree.put(key(1), new byte[900 << 10]);
+      tree.put(key(2), new byte[3500 << 10]);
+      assertEquals(2, tree.count());
+    }
+  }
+
   private static void overwrite(List<Keyspace> all, SplittableRandom random, int count) {
     for (int i = 0; i < count; i++) {
       int number = random.nextInt(ENTRIES);

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.InlineBackground;
 import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BlockCompression;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
@@ -16,12 +18,17 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /// A B+Tree that nobody writes gives back the room that its flushes needed.
 final class BtreeRestTest {
   private static final int ENTRIES = 2500;
   private static final int ROUNDS = 100;
+  private static final StoreOptions UNSYNCED =
+      StoreOptions.defaults().withDurability(Durability.NONE);
   private static final KeyspaceOptions PLAIN =
       KeyspaceOptions.of(EngineKind.BTREE).withCompression(BlockCompression.NONE);
 
@@ -47,8 +54,7 @@ final class BtreeRestTest {
   @Test
   void after_a_hundred_rounds_of_overwriting_all_in_one_epoch_files_shrink_and_then_rest() {
     FaultFileSystem fs = new FaultFileSystem(StoreFixture.memory());
-    StoreOptions options = StoreOptions.defaults().withDurability(Durability.NONE);
-    try (Store store = StoreFixture.openInline(fs, options, background)) {
+    try (Store store = StoreFixture.openInline(fs, UNSYNCED, background)) {
       Keyspace tree = store.keyspace("k", PLAIN);
       overwrite(store, tree, 1, ENTRIES);
       long first = tree.stats().fileBytes();
@@ -62,7 +68,7 @@ final class BtreeRestTest {
       rest();
       assertEquals(operations, fs.operationCount());
     }
-    try (Store store = StoreFixture.openThreaded(fs, options)) {
+    try (Store store = StoreFixture.openThreaded(fs, UNSYNCED)) {
       for (int i = 0; i < ENTRIES; i++) {
         assertArrayEquals(bytes(ROUNDS + i, 900), store.keyspace("k").get(bytes(i, 4)));
       }
@@ -73,8 +79,7 @@ final class BtreeRestTest {
   /// One batch asks for the next, which another thread may begin before the first has ended.
   @Test
   void threads_of_the_background_go_on_until_the_file_is_short() throws InterruptedException {
-    StoreOptions options = StoreOptions.defaults().withDurability(Durability.NONE);
-    try (Store store = StoreFixture.openThreaded(StoreFixture.memory(), options)) {
+    try (Store store = StoreFixture.openThreaded(StoreFixture.memory(), UNSYNCED)) {
       Keyspace tree = store.keyspace("k", PLAIN);
       int entries = 10 * ENTRIES;
       overwrite(store, tree, 1, entries);
@@ -84,6 +89,70 @@ final class BtreeRestTest {
         Thread.sleep(50);
       }
       assertTrue(tree.stats().fileBytes() <= limit, tree.stats().fileBytes() + " bytes");
+    }
+  }
+
+  @Test
+  void a_store_that_closes_at_once_behind_its_overwrites_leaves_a_short_file() {
+    MemoryFileSystem fs = StoreFixture.memory();
+    long first;
+    try (Store store = StoreFixture.openInline(fs, UNSYNCED, background)) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      overwrite(store, tree, 1, ENTRIES);
+      first = tree.stats().fileBytes();
+      overwrite(store, tree, 2, ENTRIES);
+    }
+    try (Store store = StoreFixture.openThreaded(fs, UNSYNCED)) {
+      long last = store.keyspace("k").stats().fileBytes();
+      assertTrue(last < 1.5 * first, last + " bytes after " + first);
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+    }
+  }
+
+  @Test
+  void what_a_backup_has_held_is_given_back_when_it_is_done() {
+    try (Store store = StoreFixture.openInline(StoreFixture.memory(), UNSYNCED, background)) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      overwrite(store, tree, 1, ENTRIES);
+      long first = tree.stats().fileBytes();
+      try (var _ = ((StoreKeyspace) tree).keyspace().engine().hold()) {
+        overwrite(store, tree, 2, ENTRIES);
+        rest();
+      }
+      rest();
+      assertTrue(tree.stats().fileBytes() < 1.5 * first, tree.stats().fileBytes() + " bytes");
+    }
+  }
+
+  @Test
+  void what_was_written_during_a_flush_is_flushed_though_nothing_comes_behind_it()
+      throws InterruptedException {
+    CompletableFuture<Boolean> reached = new CompletableFuture<>();
+    CompletableFuture<Boolean> device = new CompletableFuture<>();
+    FaultFileSystem fs =
+        new FaultFileSystem(
+            StoreFixture.memory(),
+            operation -> {
+              if (operation.path().toString().contains(".heap")) {
+                reached.complete(true);
+                device.join();
+              }
+            });
+    try (Store store =
+        StoreFixture.openThreaded(fs, UNSYNCED.withMemory(ByteSize.ofMebibytes(4)))) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      try {
+        tree.put(bytes(1, 4), new byte[1100 << 10]);
+        reached.join();
+        tree.put(bytes(2, 4), new byte[1100 << 10]);
+      } finally {
+        device.complete(true);
+      }
+      LongSupplier dirty = () -> Objects.requireNonNull(tree.stats().btree()).cache().dirtyBytes();
+      for (int i = 0; i < 400 && dirty.getAsLong() > 0; i++) {
+        Thread.sleep(50);
+      }
+      assertEquals(0, dirty.getAsLong());
     }
   }
 }

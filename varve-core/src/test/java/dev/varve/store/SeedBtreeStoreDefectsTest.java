@@ -363,19 +363,21 @@ final class SeedBtreeStoreDefectsTest {
           FaultRule.when(
                   FaultRule.path("ks-.*").and(FaultRule.from(fs.operationCount() + operation)))
               .then(new Fault.Refused(Fault.Errno.EIO)));
+      boolean flushed = true;
       try {
         store.flush();
-      } catch (VarveException e) {
-        failed++;
-        assertNotNull(e.getMessage());
+      } catch (StoreFailedException e) {
+        flushed = false;
       }
       fs.heal();
       requireFilled(keyspace, 0, 200, "old ");
       requireFilled(keyspace, 200, 500, "new ");
-      try {
+      if (flushed) {
         store.close();
-      } catch (VarveException e) {
-        assertNotNull(e.getMessage());
+      } else {
+        failed++;
+        assertThrows(StoreFailedException.class, () -> keyspace.put(b("later"), b("")));
+        assertThrows(StoreFailedException.class, store::close);
       }
       try (Store again = open(below)) {
         requireFilled(again.keyspace("k"), 0, 200, "old ");

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 final class KillRig {
   private static final List<EngineKind> ENGINES = List.of(EngineKind.values());
-  private static final int THREADS = 3;
+  private static final int THREADS = Integer.getInteger("varve.kill.threads", 3);
   private static final int START_SECONDS_MAX = 60;
 
   private final Path directory;

@@ -37,7 +37,7 @@ final class MetamorphicCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--engine", description = "array, rbtree, hash or lsm; all by default")
+  @Option(names = "--engine", description = "array, rbtree, hash, btree or lsm; all by default")
   private @Nullable EngineKind engine;
 
   @Option(names = "--seed", description = "of the list and of options (${DEFAULT-VALUE})")

@@ -15,6 +15,9 @@ final class BtreeBacklog implements WriteThrottle.Backlog {
   /** But not while so many times as much is left as is dirty: the flush would be of little help. */
   private static final int LEFT_BY_DIRTY = 4;
 
+  /** Nor for less than this part of the memory: each delete from a full store would be flushed. */
+  private static final int WORTH_SHIFT = 8;
+
   private final MemoryBudget budget;
   private final BtreeSettings settings;
   private final LeafCache cache;
@@ -43,7 +46,13 @@ final class BtreeBacklog implements WriteThrottle.Backlog {
   /** Other keyspaces, or the tree's own nodes, may leave less for dirty leaves than their share. */
   private boolean isTight() {
     long wanted = Math.min(budget.bytesMax() >> TIGHT_SHIFT, LEFT_BY_DIRTY * cache.dirtyBytes());
-    return wanted > 0 && !budget.fitsSoon(wanted);
+    return cache.dirtyBytes() > budget.bytesMax() >> WORTH_SHIFT && !budget.fitsSoon(wanted);
+  }
+
+  @Override
+  public long drainingBytes() {
+    // The cache asks for a flush whenever it cannot make room.
+    return flush.isClosed() ? 0 : cache.dirtyBytes();
   }
 
   @Override

@@ -64,10 +64,10 @@ final class BtreeCursor implements EngineCursor {
     if (known == null) {
       Leaf leaf = place.leaf();
       // Before the entries: see Leaf.
-      long[] covers = leaf.covers();
+      long cover = leaf.cover();
       known = loader.entries(leaf);
-      hidden = newestThrough(covers, sequence);
-      if (covers.length == 0) {
+      hidden = Leaf.hidden(cover, sequence);
+      if (cover == Leaf.NO_COVER) {
         place.note(known);
       }
     } else {
@@ -89,16 +89,6 @@ final class BtreeCursor implements EngineCursor {
 
   private int rankOf(byte[] key) {
     return Math.min(keys, order.rankOf(key));
-  }
-
-  /// The last of the ascending numbers that is not greater than `sequence`, or 0.
-  static long newestThrough(long[] numbers, long sequence) {
-    for (int i = numbers.length - 1; i >= 0; i--) {
-      if (numbers[i] <= sequence) {
-        return numbers[i];
-      }
-    }
-    return 0;
   }
 
   /** What the moment sees of the key at the rank: a record, or 0. */

@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.ReaderEpochs;
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
@@ -112,11 +113,15 @@ public final class BtreeEngine implements Engine {
       table.add(new LargeValue(object));
     }
     List<Leaf> leaves = new ArrayList<>();
+    List<Leaf> empty = new ArrayList<>();
     LeafCache cache = new LeafCache(context.budget(), this::wantsFlush, this::evicted);
     for (StoredObject object : heap.objects(ObjectKind.LEAF)) {
       Leaf leaf = new Leaf(object);
       leaves.add(leaf);
       cache.found(leaf);
+      if (object.payloadBytes() == PageCodec.EMPTY_BYTES) {
+        empty.add(leaf);
+      }
     }
     if (!leaves.isEmpty() && leaves.getFirst().low().length > 0) {
       throw heap.corruptMap("a first leaf without a name", "none");
@@ -133,7 +138,11 @@ public final class BtreeEngine implements Engine {
     FlushEpochs flushEpochs = new FlushEpochs();
     TreeWriter writer =
         new TreeWriter(tree, cache, loader, flushEpochs, context.visibility(), settings, totals);
-    BtreeFlush flush = new BtreeFlush(context, settings, heap, cache, table, flushEpochs, writer);
+    for (Leaf leaf : empty) {
+      writer.foundEmpty(leaf, heap.cut());
+    }
+    BtreeFlush flush =
+        new BtreeFlush(context, settings, heap, cache, loader, table, flushEpochs, writer);
     TreeReader reader = new TreeReader(tree, loader, epochs, context.visibility());
     parts = new Parts(heap, tree, cache, loader, table, flushEpochs, reader, writer, flush);
     show(totals);
@@ -170,14 +179,14 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
-  public void prepare(MutationReader mutation) {
+  public void prepare(MutationReader mutation, CommitMemory memory) {
     Parts now = parts();
     if (now.cache.isComplete()) {
       return;
     }
     switch (mutation.kind()) {
-      case PUT, DELETE -> fetch(mutation.array(), mutation.keyOffset(), mutation.keyLength());
-      case DELETE_RANGE -> now.writer.prepareDelete(mutation.range());
+      case PUT, DELETE -> now.writer.prepare(mutation, memory);
+      case DELETE_RANGE -> now.writer.prepareDelete(mutation.range(), memory);
       case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST -> {}
     }
   }
@@ -250,8 +259,8 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
-  public boolean isDraining() {
-    return parts().flush.throttle().isDraining();
+  public long drainingBytes() {
+    return parts().flush.throttle().drainingBytes();
   }
 
   @Override
@@ -444,6 +453,11 @@ public final class BtreeEngine implements Engine {
           problems.addAll(now.heap.validate());
         });
     return problems;
+  }
+
+  @Override
+  public void trim() {
+    parts().flush.trim();
   }
 
   @Override

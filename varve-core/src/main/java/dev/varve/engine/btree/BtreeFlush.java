@@ -38,10 +38,14 @@ final class BtreeFlush {
   /** So many batches in a row may gain nothing: what one frees is cut off by a later one. */
   private static final int REST_ATTEMPTS = 3;
 
+  /** A store that closes spends so long on it at most, and a batch. */
+  private static final long LAST_REST_NANOS = 1_000_000_000;
+
   private final EngineContext context;
   private final BtreeSettings settings;
   private final Heap heap;
   private final LeafCache cache;
+  private final LeafLoader loader;
   private final LargeValueTable table;
   private final FlushEpochs epochs;
   private final TreeWriter writer;
@@ -60,7 +64,11 @@ final class BtreeFlush {
   /** What was written of keys and values in the epoch that is sealed. The flush's. */
   private long sealedBytes;
 
+  /** Whether empty leaves are left for the next flush. */
+  private volatile boolean sweeping;
+
   private volatile long flushedThrough;
+  private volatile boolean closing;
   private volatile boolean closed;
   private volatile @Nullable Exception failure;
 
@@ -72,6 +80,7 @@ final class BtreeFlush {
       BtreeSettings settings,
       Heap heap,
       LeafCache cache,
+      LeafLoader loader,
       LargeValueTable table,
       FlushEpochs epochs,
       TreeWriter writer) {
@@ -79,6 +88,7 @@ final class BtreeFlush {
     this.settings = settings;
     this.heap = heap;
     this.cache = cache;
+    this.loader = loader;
     this.table = table;
     this.epochs = epochs;
     this.writer = writer;
@@ -100,7 +110,8 @@ final class BtreeFlush {
 
   /// Is told that a commit of so many bytes was applied. The writer's.
   void wrote(long bytes) {
-    writtenBytes.lazySet(writtenBytes.getPlain() + bytes);
+    // A range without ends has no bytes, and is to be flushed all the same.
+    writtenBytes.lazySet(writtenBytes.getPlain() + Math.max(1, bytes));
     if (epochs.openBytes() >= settings.dirtyBytesMax() / 2) {
       request();
     } else if (!waiting.get() && context.services().isStarted()) {
@@ -125,7 +136,7 @@ final class BtreeFlush {
             settings.dirtyBytesMax(),
             settings.logBytesMax());
     waiting.set(false);
-    if (elapsed >= due) {
+    if (elapsed >= due || sweeping) {
       request();
     } else if (writtenBytes.get() > 0 && !closed && waiting.compareAndSet(false, true)) {
       context
@@ -142,10 +153,9 @@ final class BtreeFlush {
   }
 
   private void runInBackground() {
+    boolean ran;
     try {
-      if (!run(0, ProgressListener.NONE) && !closed) {
-        await();
-      }
+      ran = run(0, ProgressListener.NONE);
     } catch (CancellationException e) {
       // The engine is closed.
       return;
@@ -155,8 +165,13 @@ final class BtreeFlush {
       if (!closed && !(e instanceof StoreFailedException)) {
         context.services().submitAfter(RETRY_AFTER, this::request);
       }
+      return;
     } finally {
       requested.set(false);
+    }
+    // Whoever asked meanwhile was not heard.
+    if (!closed && (!ran || sweeping || writtenBytes.get() > 0)) {
+      await();
     }
   }
 
@@ -201,12 +216,15 @@ final class BtreeFlush {
       flushedThrough = sealed.cut();
       context.services().flushed();
     }
+    if (sweeping) {
+      await();
+    }
     restAfter(REST_AFTER, REST_ATTEMPTS);
     return true;
   }
 
   private void seal() {
-    writer.sweep();
+    sweeping = writer.sweep();
     begunNanos = context.clock().nanos();
     sealedBytes = writtenBytes.getAndSet(0);
     long cut = context.visibility().visibleThrough();
@@ -226,7 +244,8 @@ final class BtreeFlush {
     write(
         sealed.leaves().size(),
         () -> {
-          new EpochFlush(context, settings, heap, cache, table, sealed).run(listener, phases);
+          new EpochFlush(context, settings, heap, cache, loader, table, sealed)
+              .run(listener, phases);
           epochs.flushed();
         });
     tally.flushed(sealed, phases);
@@ -299,7 +318,7 @@ final class BtreeFlush {
               now - first,
               -1,
               Duration.ofNanos(context.clock().nanos() - begun));
-      if (closed || !listener.onProgress(progress)) {
+      if (closing || closed || !listener.onProgress(progress)) {
         throw new CancellationException("the compaction was stopped");
       }
       flushing.lock();
@@ -314,11 +333,7 @@ final class BtreeFlush {
 
   /** A flush leaves room for the next, up to as much as is alive; where none comes, that goes. */
   private void restAfter(Duration delay, int attempts) {
-    HeapStats stats = heap.stats();
-    boolean sparse =
-        stats.fill() < settings.heap().targetFill()
-            && stats.fileBytes() - stats.liveBytes() > settings.heap().moveBytesMin();
-    if (sparse && attempts > 0 && restAsked.compareAndSet(false, true)) {
+    if (isSparse() && attempts > 0 && restAsked.compareAndSet(false, true)) {
       context.services().submitAfter(delay, () -> rest(attempts));
     }
   }
@@ -326,32 +341,46 @@ final class BtreeFlush {
   /** One short batch, so that no flush waits long. The flush of what is written asks anew. */
   private void rest(int attempts) {
     restAsked.set(false);
-    if (closed || writtenBytes.get() > 0) {
+    if (closing || closed || writtenBytes.get() > 0) {
       return;
     }
-    if (flushing.isHeldByCurrentThread() || !flushing.tryLock()) {
+    if (heap.isPinned() || flushing.isHeldByCurrentThread() || !flushing.tryLock()) {
       restAfter(REST_AFTER, REST_ATTEMPTS);
       return;
     }
-    HeapStats before;
+    int left;
     try {
-      if (closed || epochs.sealed() != null) {
-        return;
-      }
-      before = heap.stats();
+      left = shorten(attempts);
+    } finally {
+      flushing.unlock();
+      release();
+    }
+    restAfter(Duration.ZERO, left);
+  }
+
+  private boolean isSparse() {
+    HeapStats stats = heap.stats();
+    return stats.fill() < settings.heap().targetFill()
+        && stats.fileBytes() - stats.liveBytes() > settings.heap().moveBytesMin();
+  }
+
+  /** One batch, with the lock; answers how many attempts are left. */
+  private int shorten(int attempts) {
+    if (closed || epochs.sealed() != null) {
+      return 0;
+    }
+    HeapStats before = heap.stats();
+    try {
       // The log is durable so far: this refuses where the store has failed.
       context.services().syncLog(heap.cut());
       write(0, this::defragment);
     } catch (IOException | VarveException | CancellationException e) {
       // Nothing depends on it; what fails the store has failed it by now.
-      return;
-    } finally {
-      flushing.unlock();
-      release();
+      return 0;
     }
     HeapStats now = heap.stats();
     boolean gained = now.bytesMoved() > before.bytesMoved() || now.fileBytes() < before.fileBytes();
-    restAfter(Duration.ZERO, gained ? REST_ATTEMPTS : attempts - 1);
+    return gained ? REST_ATTEMPTS : attempts - 1;
   }
 
   private void defragment() throws IOException {
@@ -388,6 +417,25 @@ final class BtreeFlush {
   /// Whether the engine is stopped or closed.
   boolean isClosed() {
     return closed;
+  }
+
+  /// Ends compactions, waits for the flush that is under way, and gives back the room that flushes
+  /// needed.
+  void trim() {
+    closing = true;
+    boolean withinFlush = flushing.isHeldByCurrentThread();
+    flushing.lock();
+    try {
+      // Whoever only reads a store writes nothing when it closes.
+      int attempts =
+          withinFlush || heap.isPinned() || heap.stats().mapBytesWritten() == 0 ? 0 : REST_ATTEMPTS;
+      long begun = context.clock().nanos();
+      while (attempts > 0 && isSparse() && context.clock().nanos() - begun < LAST_REST_NANOS) {
+        attempts = shorten(attempts);
+      }
+    } finally {
+      flushing.unlock();
+    }
   }
 
   /// Has none begin any more, and waits for the one that is under way.

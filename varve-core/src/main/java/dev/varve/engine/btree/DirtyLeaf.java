@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads guarded by the leaf's monitor
 final class DirtyLeaf {
-  /// How far it is. A leaf becomes dirty as [#CHANGED]; the last two are final for the epoch.
+  /// How far it is. A leaf becomes dirty as one of the first two; the last two are final for the
+  /// epoch.
   enum State {
+    /// Its object and its cover are what is to be written. Final once the epoch is sealed.
+    COVERED,
     /// The leaf has what is to be written; the tree may change it still.
     CHANGED,
     /// The tree has given what is to be written away, since it had to replace it.
@@ -20,7 +23,8 @@ final class DirtyLeaf {
 
     boolean canBecome(State next) {
       return switch (this) {
-        case CHANGED -> next != CHANGED;
+        case COVERED -> next == CHANGED;
+        case CHANGED -> next != CHANGED && next != COVERED;
         case HANDED_OVER -> next == TAKEN;
         case TAKEN, DELETED -> false;
       };
@@ -35,7 +39,7 @@ final class DirtyLeaf {
 
   private State state;
   private @Nullable LeafEntries frozen;
-  private long[] frozenCovers = Leaf.NO_COVERS;
+  private long frozenCover = Leaf.NO_COVER;
 
   /** What this keeps in memory and is in no other account. */
   private long frozenBytes;
@@ -74,9 +78,9 @@ final class DirtyLeaf {
   }
 
   /// Keeps what is to be written: it is not the leaf's any more, or may be so no longer.
-  void freeze(@Nullable LeafEntries entries, long[] covers) {
+  void freeze(@Nullable LeafEntries entries, long cover) {
     frozen = entries;
-    frozenCovers = covers;
+    frozenCover = cover;
   }
 
   /// What is to be written, once it was kept; null when it is on the device alone.
@@ -93,9 +97,9 @@ final class DirtyLeaf {
     frozenBytes = bytes;
   }
 
-  /// The range deletes that go with [#frozen].
-  long[] frozenCovers() {
-    return frozenCovers;
+  /// The range delete that goes with [#frozen].
+  long frozenCover() {
+    return frozenCover;
   }
 
   /// Forgets the epoch before, whose flush is done.

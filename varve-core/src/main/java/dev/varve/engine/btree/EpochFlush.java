@@ -31,6 +31,7 @@ final class EpochFlush {
   private final EngineContext context;
   private final Heap heap;
   private final LeafCache cache;
+  private final LeafLoader loader;
   private final LargeValueTable table;
   private final PageCodec pages;
   private final LargeValueCodec valueCodec;
@@ -47,11 +48,13 @@ final class EpochFlush {
       BtreeSettings settings,
       Heap heap,
       LeafCache cache,
+      LeafLoader loader,
       LargeValueTable table,
       Sealed sealed) {
     this.context = context;
     this.heap = heap;
     this.cache = cache;
+    this.loader = loader;
     this.table = table;
     this.pages = new PageCodec(settings.codec());
     this.valueCodec = new LargeValueCodec(settings.codec());
@@ -102,25 +105,28 @@ final class EpochFlush {
   private void write(HeapBatch batch, DirtyLeaf dirty) throws IOException {
     Leaf leaf = dirty.leaf();
     LeafEntries entries;
-    long[] covers;
+    long cover;
     @Nullable StoredObject before;
     synchronized (leaf) {
       before = leaf.stored();
       refer(leaf.storedValues(), -1);
       switch (dirty.state()) {
         case CHANGED -> {
-          dirty.freeze(leaf.entries(), leaf.covers());
+          dirty.freeze(leaf.entries(), leaf.cover());
           dirty.become(DirtyLeaf.State.TAKEN);
         }
         case HANDED_OVER -> dirty.become(DirtyLeaf.State.TAKEN);
-        case TAKEN, DELETED -> {
+        case TAKEN, COVERED, DELETED -> {
           // An attempt before has taken it; or there is nothing to take.
         }
       }
       entries = dirty.frozen();
-      covers = dirty.frozenCovers();
+      cover = dirty.frozenCover();
     }
     if (before != null) {
+      if (dirty.state() == DirtyLeaf.State.COVERED) {
+        entries = retention.needsNoneBefore(cover) ? LeafEntries.NONE : loader.read(before);
+      }
       batch.free(before);
     }
     if (dirty.state() == DirtyLeaf.State.DELETED) {
@@ -129,7 +135,7 @@ final class EpochFlush {
     if (entries == null) {
       throw new IllegalStateException("a dirty leaf without entries");
     }
-    Page page = pages.encode(entries, covers, retention, sealed.cut());
+    Page page = pages.encode(entries, cover, retention, sealed.cut());
     LargeValue[] values = page.values().toArray(LargeValue[]::new);
     for (LargeValue value : values) {
       write(batch, value);
@@ -177,7 +183,6 @@ final class EpochFlush {
       table.add(one.value);
       one.value.stored(one.object);
     }
-    unreferenced.forEach(table::remove);
     for (LargeValue value : sealed.values()) {
       value.flushed();
       apart += value.length();
@@ -188,6 +193,8 @@ final class EpochFlush {
         leaf.setStored(one.object, one.values);
       }
     }
+    // Not before: the page that a covered leaf had until now may be read, and name them.
+    unreferenced.forEach(table::remove);
     for (DirtyLeaf dirty : sealed.leaves()) {
       apart += settle(dirty);
       cache.admit(dirty.leaf());
@@ -202,9 +209,6 @@ final class EpochFlush {
       DirtyLeaf now = leaf.dirty();
       if (now == dirty) {
         cache.setDirty(leaf, null);
-        if (leaf.covers().length > 0 && !leaf.isGone()) {
-          cache.dropCovered(leaf);
-        }
       } else if (now != null) {
         now.settled();
       }

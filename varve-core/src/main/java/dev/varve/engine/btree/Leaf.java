@@ -12,26 +12,28 @@ import org.jspecify.annotations.Nullable;
 final class Leaf implements ObjectOwner {
   /* A leaf is clean, or dirty in the open epoch, or in the one that is being flushed, or in both.
    *
-   * F1: while a leaf is dirty in the open epoch its entries change by the writer alone, and nobody evicts
-   *     them. The writer makes it dirty, under the monitor, before it changes anything.
-   * F2: entries go from memory only while the leaf is clean and in the tree; then its object has them.
+   * F1: the writer pins a leaf, under the monitor, before it changes its entries: they change by him
+   *     alone then, and nobody evicts them until they are flushed.
+   * F2: entries go from memory only while the leaf is in the tree and not pinned; then its object has
+   *     them. A cover changes no entries, so it makes a leaf dirty without pinning it.
    * F3: what the leaf is to be written with for the epoch that is being flushed is, until the flush
    *     takes it, in the leaf, or was handed over when the writer replaced it (DirtyLeaf).
    * F4: a leaf that has left the tree keeps its entries: a reader that is late finds there what there
    *     was when it left.
    *
-   * A reader takes the covers, then the entries, and then what is visible. Covers come before the commit
-   * that they are of is visible, and go once entries that have them inside are there. */
+   * A reader takes the cover, then the entries, and then what is visible. A cover comes before its commit
+   * is visible, and goes once the writer has made entries that have it inside: so a covered leaf is known
+   * to have nothing, without a look at the device. */
 
-  static final long[] NO_COVERS = {};
+  static final long NO_COVER = 0;
 
   private final byte[] low;
 
   /** Written under the monitor; by the writer alone while dirty in the open epoch. */
   private volatile @Nullable LeafEntries entries;
 
-  /** The commits that deleted the whole leaf since its entries were made; the writer's. */
-  private volatile long[] covers = NO_COVERS;
+  /** Written by the writer, under the monitor. */
+  private volatile long cover = NO_COVER;
 
   /** Written under the monitor. */
   private volatile @Nullable StoredObject stored;
@@ -73,7 +75,8 @@ final class Leaf implements ObjectOwner {
 
   /// What a leaf takes, without its entries and its object.
   long memoryBytes() {
-    return HeapLayout.bytesOfObject(8, 2 * Integer.BYTES + 2) + HeapLayout.bytesOf(low);
+    return HeapLayout.bytesOfObject(7, Long.BYTES + 2 * Integer.BYTES + 2)
+        + HeapLayout.bytesOf(low);
   }
 
   /// The least key that it covers; empty for the first leaf. Not to be changed.
@@ -86,9 +89,18 @@ final class Leaf implements ObjectOwner {
     return entries;
   }
 
-  /// The commits that deleted all that [#entries] have, ascending; to be taken before these.
-  long[] covers() {
-    return covers;
+  /// The commit that deleted all that [#entries] have, or [#NO_COVER]; to be taken before these.
+  long cover() {
+    return cover;
+  }
+
+  boolean isCovered() {
+    return cover != NO_COVER;
+  }
+
+  /// Revisions before which number a cover hides from a moment.
+  static long hidden(long cover, long moment) {
+    return cover <= moment ? cover : 0;
   }
 
   /// The object on the device, if there is one.
@@ -132,6 +144,11 @@ final class Leaf implements ObjectOwner {
     return dirty;
   }
 
+  /// Whether a flush needs its entries.
+  boolean isPinned() {
+    return dirty != null && dirty.state() != DirtyLeaf.State.COVERED;
+  }
+
   void setDirty(@Nullable DirtyLeaf value) {
     dirty = value;
   }
@@ -141,8 +158,8 @@ final class Leaf implements ObjectOwner {
     entries = value;
   }
 
-  void setCovers(long[] value) {
-    covers = value;
+  void setCover(long value) {
+    cover = value;
   }
 
   /// Has the leaf leave the tree.

@@ -19,7 +19,7 @@ final class LeafCache implements MemoryReclaimer {
    * more: a leaf that was asked for more than once meanwhile moves to the main queue, any other is
    * evicted. Else at the end of the main queue: a leaf that was asked for goes round again, with one use
    * less, any other is evicted. So a scan passes through the small queue alone.
-   * A dirty leaf whose turn it is leaves the queues, so that nobody looks at it again and again, and enters
+   * A pinned leaf whose turn it is leaves the queues, so that nobody looks at it again and again, and enters
    * anew when it is flushed.
    *
    * A hit writes nothing but a count of uses in the leaf, and takes no lock. */
@@ -47,7 +47,7 @@ final class LeafCache implements MemoryReclaimer {
   private final LeafQueue main = new LeafQueue();
   private final AtomicLong bytes = new AtomicLong();
 
-  /** What those leaves take that are dirty, and what is to be written apart. */
+  /** What those leaves take that are pinned, and what is to be written apart. */
   private final AtomicLong dirtyBytes = new AtomicLong();
 
   private final AtomicLong absent = new AtomicLong();
@@ -130,7 +130,7 @@ final class LeafCache implements MemoryReclaimer {
   }
 
   private void useDirty(Leaf leaf, long change) {
-    if (leaf.dirty() != null) {
+    if (leaf.isPinned()) {
       long _ = dirtyBytes.addAndGet(change);
     }
   }
@@ -140,6 +140,12 @@ final class LeafCache implements MemoryReclaimer {
     useDirty(leaf, -leaf.chargedBytes());
     leaf.setDirty(value);
     useDirty(leaf, leaf.chargedBytes());
+  }
+
+  /// Pins a leaf that was only covered so far. Under its monitor.
+  void pin(DirtyLeaf covered) {
+    covered.become(DirtyLeaf.State.CHANGED);
+    useDirty(covered.leaf(), covered.leaf().chargedBytes());
   }
 
   /// Takes note of a leaf with entries that left the tree. Not under the leaf's monitor.
@@ -165,23 +171,6 @@ final class LeafCache implements MemoryReclaimer {
   void useApart(long change) {
     long _ = dirtyBytes.addAndGet(change);
     use(change);
-  }
-
-  /// Takes the entries of a leaf from memory of which a range delete has deleted all, and which has
-  /// been written so. Under the leaf's monitor.
-  void dropCovered(Leaf leaf) {
-    long freed = leaf.chargedBytes();
-    LeafEntries entries = leaf.entries();
-    if (entries != null) {
-      entries.expire();
-    }
-    // In this order: whoever finds no covers finds no entries either that lack them.
-    leaf.setEntries(null);
-    leaf.setCovers(Leaf.NO_COVERS);
-    leaf.setChargedBytes(0);
-    resident.decrementAndGet();
-    absent.incrementAndGet();
-    use(-freed);
   }
 
   private void use(long change) {
@@ -256,7 +245,7 @@ final class LeafCache implements MemoryReclaimer {
     long freed;
     synchronized (leaf) {
       entries = leaf.entries();
-      if (leaf.isGone() || entries == null || leaf.dirty() != null || leaf.stored() == null) {
+      if (leaf.isGone() || entries == null || leaf.isPinned() || leaf.stored() == null) {
         return 0;
       }
       freed = leaf.chargedBytes();

@@ -34,25 +34,52 @@ final class LeafChanges {
 
   /// Makes a leaf dirty that has these entries; answers whether it has them still.
   private boolean markDirty(Leaf leaf, LeafEntries in) {
-    DirtyLeaf next;
     synchronized (leaf) {
       if (leaf.entries() != in) {
         return false;
       }
       DirtyLeaf known = leaf.dirty();
-      if (known != null && known.epoch() == epochs.open()) {
+      if (known == null || known.epoch() != epochs.open()) {
+        DirtyLeaf _ = enter(leaf, DirtyLeaf.State.CHANGED);
+      } else if (leaf.isPinned()) {
         return true;
+      } else {
+        cache.pin(known);
       }
-      next = new DirtyLeaf(leaf, epochs.open(), DirtyLeaf.State.CHANGED, known);
-      cache.setDirty(leaf, next);
     }
     in.setEpoch(epochs.open());
-    epochs.add(next);
     epochs.grow(in.memoryBytes());
-    if (leaf.covers().length == 0) {
+    if (!leaf.isCovered()) {
       tree.note(leaf.low(), 0, leaf.low().length, leaf, in);
     }
     return true;
+  }
+
+  /** Has a leaf be dirty in the open epoch. Under its monitor. */
+  private DirtyLeaf enter(Leaf leaf, DirtyLeaf.State state) {
+    DirtyLeaf dirty = new DirtyLeaf(leaf, epochs.open(), state, leaf.dirty());
+    cache.setDirty(leaf, dirty);
+    epochs.add(dirty);
+    return dirty;
+  }
+
+  /// Has a commit delete all of a leaf that was read, and that has no cover. A clean one need not
+  /// stay in memory for it: a range may have more leaves than there is room for.
+  void cover(Leaf leaf, long commit) {
+    LeafEntries in;
+    synchronized (leaf) {
+      in = leaf.entries();
+      leaf.setCover(commit);
+      if (leaf.isPinned()) {
+        boolean _ = markDirty(leaf, Objects.requireNonNull(in));
+      } else {
+        enter(leaf, DirtyLeaf.State.COVERED).freeze(null, commit);
+      }
+    }
+    if (in != null) {
+      in.covered();
+      tree.forget(leaf, in);
+    }
   }
 
   /// Puts other entries in the place of those that a dirty leaf has.
@@ -68,7 +95,7 @@ final class LeafChanges {
       growth = next.memoryBytes() - leaf.chargedBytes();
       LeafEntries before = leaf.entries();
       leaf.setEntries(next);
-      leaf.setCovers(Leaf.NO_COVERS);
+      leaf.setCover(Leaf.NO_COVER);
       if (before != null) {
         before.replaced(commit);
         next.setUses(before.uses());
@@ -88,7 +115,7 @@ final class LeafChanges {
     DirtyLeaf now = leaf.dirty();
     DirtyLeaf older = now == null ? null : now.older();
     if (older != null && older.state() == DirtyLeaf.State.CHANGED) {
-      older.freeze(leaf.entries(), leaf.covers());
+      older.freeze(leaf.entries(), leaf.cover());
       older.become(DirtyLeaf.State.HANDED_OVER);
     }
     if (older == null || older.frozen() != leaf.entries()) {
@@ -102,11 +129,9 @@ final class LeafChanges {
   Leaf add(byte[] low, LeafEntries in) {
     Leaf leaf = new Leaf(low, in);
     in.setEpoch(epochs.open());
-    DirtyLeaf dirty = new DirtyLeaf(leaf, epochs.open(), DirtyLeaf.State.CHANGED, null);
     synchronized (leaf) {
-      cache.setDirty(leaf, dirty);
+      DirtyLeaf _ = enter(leaf, DirtyLeaf.State.CHANGED);
     }
-    epochs.add(dirty);
     epochs.grow(in.memoryBytes());
     cache.made(leaf, in);
     return leaf;

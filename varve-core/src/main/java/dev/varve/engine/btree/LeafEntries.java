@@ -449,8 +449,9 @@ final class LeafEntries {
     LeafWords.count(words, change, keyBytes, valueBytes);
   }
 
-  /// As [LeafWords#countNone].
-  void countNone() {
+  /// Takes note that their leaf is covered: none has a value, and they are found by the leaf alone.
+  void covered() {
+    expire();
     LeafWords.countNone(words);
   }
 

@@ -3,6 +3,7 @@ package dev.varve.engine.btree;
 import dev.varve.base.Clock;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.EngineContext;
+import dev.varve.engine.Visibility;
 import dev.varve.engine.btree.PageCodec.MalformedPage;
 import dev.varve.engine.btree.heap.Heap;
 import dev.varve.engine.btree.heap.StoredObject;
@@ -25,6 +26,7 @@ final class LeafLoader {
   private final LeafCache cache;
   private final LargeValueTable values;
   private final String keyspace;
+  private final Visibility visibility;
   private final Clock clock;
   private final LongAdder readBytes = new LongAdder();
   private final Durations reads = new Durations();
@@ -42,6 +44,7 @@ final class LeafLoader {
     this.cache = cache;
     this.values = values;
     this.keyspace = context.name();
+    this.visibility = context.visibility();
     this.clock = context.clock();
   }
 
@@ -63,6 +66,16 @@ final class LeafLoader {
     cache.hit(entries);
   }
 
+  /// Whether [#entries] would read the device.
+  boolean needsDevice(Leaf leaf) {
+    return leaf.entries() == null && !isDeletedForAll(leaf);
+  }
+
+  private boolean isDeletedForAll(Leaf leaf) {
+    long cover = leaf.cover();
+    return cover != Leaf.NO_COVER && Retention.of(visibility).needsNoneBefore(cover);
+  }
+
   private LeafEntries load(Leaf leaf) {
     while (true) {
       StoredObject object;
@@ -77,7 +90,10 @@ final class LeafLoader {
         if (object == null) {
           throw new IllegalStateException("a leaf that is neither in memory nor on the device");
         }
-        read = readUnlessReplaced(leaf, object);
+        read =
+            isDeletedForAll(leaf)
+                ? new LeafEntries(new byte[0], 0, 0)
+                : readUnlessReplaced(leaf, object);
       } finally {
         epochs.exit(token);
       }
@@ -110,14 +126,18 @@ final class LeafLoader {
       if (leaf.stored() != object) {
         return null;
       }
+      if (leaf.isCovered()) {
+        read.covered();
+      } else {
+        leaf.setStoredValues(read.largeValues());
+      }
       leaf.setEntries(read);
-      leaf.setStoredValues(read.largeValues());
     }
     cache.loaded(leaf, read);
     return read;
   }
 
-  /// Reads the page of an object. Within an epoch.
+  /// Reads the page of an object. Within an epoch, or by the flush.
   ///
   /// @throws CorruptionException when it is damaged
   /// @throws StoreIoException when the device refuses

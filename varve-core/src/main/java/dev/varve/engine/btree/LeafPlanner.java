@@ -39,7 +39,7 @@ final class LeafPlanner {
     long[] words = above == null ? null : above.words(index);
     if (in == null || words != in.words()) {
       Leaf leaf = tree.find(key, offset, length);
-      if (leaf.covers().length > 0) {
+      if (leaf.isCovered()) {
         return null;
       }
       in = loader.entries(leaf);
@@ -100,7 +100,7 @@ final class LeafPlanner {
   }
 
   private LeafRebuild rebuild(LeafEntries old) {
-    return new LeafRebuild(Retention.of(visibility)).add(old, Leaf.NO_COVERS);
+    return new LeafRebuild(Retention.of(visibility)).add(old, Leaf.NO_COVER);
   }
 
   private LeafRoom rebuilt(LeafRebuild rebuild, byte @Nullable [] coming, int bytes) {

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 final class LeafRebuild {
-  private static final long[] NO_COVERS = {};
   private static final int SLOTS_MIN = 16;
   private static final int RECORD_BYTES_MIN = 256;
 
@@ -22,7 +21,7 @@ final class LeafRebuild {
   /** How many records each key has. */
   private int[] records = new int[64];
 
-  private long[][] covers = {NO_COVERS, NO_COVERS};
+  private final long[] covers = new long[2];
   private int sourceCount;
   private int keys;
   private long bytesTotal;
@@ -46,7 +45,7 @@ final class LeafRebuild {
     }
     LeafEntries made = new LeafEntries(from.prefix(), capacity, (int) size);
     byte[] records = from.records();
-    Revisions revisions = new Revisions(from, NO_COVERS, retention, Long.MAX_VALUE);
+    Revisions revisions = new Revisions(from, Leaf.NO_COVER, retention, Long.MAX_VALUE);
     for (int rank = 0; rank < keys; rank++) {
       int slot = from.slotAt(rank);
       int record = from.newestAt(slot);
@@ -69,12 +68,12 @@ final class LeafRebuild {
 
   /// Adds the entries of a leaf, which come behind those added before.
   ///
-  /// @param coversOf the numbers of the commits that deleted the whole leaf, ascending
-  LeafRebuild add(LeafEntries entries, long[] coversOf) {
+  /// @param cover as [Leaf#cover]
+  LeafRebuild add(LeafEntries entries, long cover) {
     int source = sourceCount++;
     sources[source] = entries;
-    covers[source] = coversOf;
-    Revisions revisions = new Revisions(entries, coversOf, retention, Long.MAX_VALUE);
+    covers[source] = cover;
+    Revisions revisions = new Revisions(entries, cover, retention, Long.MAX_VALUE);
     int prefixLength = entries.prefix().length;
     for (int record : LeafOrder.newestOf(entries)) {
       if (revisions.of(record) > 0) {

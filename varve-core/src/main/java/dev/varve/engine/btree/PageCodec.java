@@ -31,6 +31,9 @@ final class PageCodec {
    *         the value, or the number of one that is kept apart, 8 bytes
    */
 
+  /// What a page without keys takes, and no other.
+  static final int EMPTY_BYTES = 5;
+
   private static final int HAS_SEQUENCES = 1;
 
   /** A page stays uncompressed unless compression saves one byte in this many. */
@@ -75,8 +78,8 @@ final class PageCodec {
   ///
   /// @param retention what is read as of `cut` and before
   /// @lifetime the page's bytes until the next call
-  Page encode(LeafEntries entries, long[] covers, Retention retention, long cut) {
-    Revisions revisions = new Revisions(entries, covers, retention, cut);
+  Page encode(LeafEntries entries, long cover, Retention retention, long cut) {
+    Revisions revisions = new Revisions(entries, cover, retention, cut);
     Prefetch.bytes(entries.records(), 0, entries.recordBytes());
     int[] newest = LeafOrder.newestOf(entries);
     boolean withSequences = false;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 ///
 /// @threads one at a time
 final class Revisions {
-  /* Range deletes of a leaf (covers) are told here as tombstones, where they hide something. A tombstone
+  /* The range delete of a leaf (its cover) is told here as tombstones, where it hides something. A tombstone
    * below which nothing is kept says what no record would say as well, and is left out. */
 
   /** Stands for a tombstone that is in no record. */
@@ -15,7 +15,7 @@ final class Revisions {
 
   private final LeafEntries entries;
   private final byte[] records;
-  private final long[] covers;
+  private final long cover;
   private final Retention retention;
   private final long through;
 
@@ -23,12 +23,12 @@ final class Revisions {
   private int[] kept = new int[4];
   private long[] sequences = new long[4];
 
-  /// @param covers the numbers of the commits that deleted the whole leaf, ascending
+  /// @param cover as [Leaf#cover]
   /// @param through later revisions are left out
-  Revisions(LeafEntries entries, long[] covers, Retention retention, long through) {
+  Revisions(LeafEntries entries, long cover, Retention retention, long through) {
     this.entries = entries;
     this.records = entries.records();
-    this.covers = covers;
+    this.cover = cover;
     this.retention = retention;
     this.through = through;
   }
@@ -40,7 +40,7 @@ final class Revisions {
 
   /// Goes to the key whose newest record this is; answers how many revisions are kept.
   int of(int newest) {
-    if (covers.length == 0
+    if (cover == Leaf.NO_COVER
         && LeafRecord.older(records, newest) == 0
         && LeafRecord.sequence(records, newest) <= through) {
       return ofOnly(newest);
@@ -74,17 +74,10 @@ final class Revisions {
     return count;
   }
 
-  /** The first cover that hides a revision, or 0. */
+  /** The cover if it hides a revision, or 0. */
   private long coverBetween(long made, long replaced) {
-    if (covers.length == 0) {
-      return 0;
-    }
     // One with the revision's own number came before it in its commit.
-    int at = Arrays.binarySearch(covers, made);
-    int first = at < 0 ? -1 - at : at + 1;
-    return first < covers.length && covers[first] <= through && covers[first] < replaced
-        ? covers[first]
-        : 0;
+    return made < cover && cover <= through && cover < replaced ? cover : 0;
   }
 
   private void take(int record, long made, long replaced) {

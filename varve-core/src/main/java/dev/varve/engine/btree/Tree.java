@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class Tree {
   /* T1: whoever follows the root comes to the leaf that covered the key when the step was made, after at
    *     most the tree's height of steps.
-   * T2: a leaf covers the keys from its separator on, and, while it is in the tree, all keys that it
-   *     ever covered: a leaf that is split leaves the tree for two others, one that grows stays.
+   * T2: a leaf covers the keys from its separator on, and, while it is in the tree, gives no entry away:
+   *     a leaf that is split leaves the tree for two others; one that grows stays, and so does one that
+   *     gets an empty one behind its last key.
    * T3: inner nodes have two children or more. One that loses a child, and has less than a quarter of the
    *     order then, is joined with one beside it, or takes some from there.
    * T4: where keys come in rising or falling order, inner nodes are left full. */

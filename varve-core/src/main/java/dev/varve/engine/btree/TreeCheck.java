@@ -159,8 +159,8 @@ final class TreeCheck {
       problem("a leaf that has left is in the tree");
     }
     reach(leaf);
-    if (leaf.entries() == null && (stored == null || leaf.dirty() != null)) {
-      problem("a leaf that is dirty, or on no device, has no entries");
+    if (leaf.entries() == null && (stored == null || leaf.isPinned())) {
+      problem("a leaf that is pinned, or on no device, has no entries");
     }
     if (stored == null && leaf.dirty() == null && leaf.entries() != LeafEntries.NONE) {
       LeafEntries in = leaf.entries();

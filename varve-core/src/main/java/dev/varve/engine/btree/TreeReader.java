@@ -76,14 +76,19 @@ final class TreeReader {
   private byte @Nullable [] readByLeaf(byte[] key, long sequence, Values values) {
     Leaf leaf = tree.find(key, 0, key.length);
     // In this order: see Leaf.
-    long[] covers = leaf.covers();
+    long cover = leaf.cover();
     LeafEntries entries = loader.entries(leaf);
-    if (covers.length == 0) {
+    if (cover == Leaf.NO_COVER) {
       tree.note(key, 0, key.length, leaf, entries);
     }
     long at = moment(entries, sequence);
+    if (cover != Leaf.NO_COVER && (leaf.cover() != cover || leaf.isGone())) {
+      // It was written to. Evicted entries do not know that they lack a part of that commit, and
+      // those of a later page have no numbers to tell what came behind the cover.
+      return readByLeaf(key, sequence, values);
+    }
     int record = entries.visible(entries.find(key, 0, key.length), at);
-    long hidden = BtreeCursor.newestThrough(covers, at);
+    long hidden = Leaf.hidden(cover, at);
     return record == 0 || LeafRecord.sequence(entries.records(), record) < hidden
         ? null
         : value(entries, record, values);

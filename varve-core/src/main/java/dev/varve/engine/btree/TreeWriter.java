@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
+import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.WritePlan;
 import dev.varve.kv.KeyRange;
@@ -18,6 +19,9 @@ final class TreeWriter {
 
   /** How many leaves without entries are looked at between two epochs. */
   private static final int SWEEP_MAX = 2000;
+
+  /** How many of them may be read from the device: all writers wait meanwhile. */
+  private static final int SWEEP_READS_MAX = 32;
 
   /** How many are whenever there is another one. */
   private static final int SWEEP_EACH = 2;
@@ -89,6 +93,25 @@ final class TreeWriter {
   }
 
   // Plans.
+
+  /// Reads the leaf of a put or a delete, and counts what it is likely to keep in memory. Any
+  /// thread.
+  void prepare(MutationReader m, CommitMemory memory) {
+    Leaf leaf = tree.find(m.array(), m.keyOffset(), m.keyLength());
+    LeafEntries resident = leaf.entries();
+    LeafEntries in = resident == null ? loader.entries(leaf) : resident;
+    if (leaf.isCovered() || in.find(m.array(), m.keyOffset(), m.keyLength()) != 0) {
+      memory.add(leaf, rebuiltBytes(in));
+    } else if (m.kind() == MutationReader.Kind.PUT) {
+      // A leaf that is split stays beside its halves until the flush.
+      memory.add(leaf, in.memoryBytes() + rebuiltBytes(in));
+    }
+  }
+
+  /** Entries that are made anew have room for half as much again. */
+  private static long rebuiltBytes(LeafEntries in) {
+    return in.memoryBytes() + in.recordBytes() / 2;
+  }
 
   /// What plans for this writer. Any thread.
   LeafPlanner planner() {
@@ -226,11 +249,11 @@ final class TreeWriter {
       return;
     }
     Leaf leaf = tree.find(key, offset, length);
-    join(leaf, key, offset, length);
+    mend(leaf, from);
     if (from.live() == 0) {
       // Whoever reads the past may need it for a while, if it is there still.
       emptied.add(leaf.low());
-      sweep(SWEEP_EACH, false);
+      boolean _ = sweep(SWEEP_EACH, 0);
     }
   }
 
@@ -268,12 +291,17 @@ final class TreeWriter {
     }
   }
 
-  /// Brings into memory what [#deleteRange] needs. Any thread.
-  void prepareDelete(KeyRange range) {
+  /// Reads what [#deleteRange] needs, which is in memory then as far as there is room. Any thread.
+  void prepareDelete(KeyRange range, CommitMemory memory) {
     forEach(
         range,
         (leaf, whole) -> {
-          LeafEntries _ = loader.entries(leaf);
+          if (!leaf.isCovered()) {
+            LeafEntries in = loader.entries(leaf);
+            if (!whole) {
+              memory.add(leaf, rebuiltBytes(in));
+            }
+          }
         });
   }
 
@@ -284,12 +312,12 @@ final class TreeWriter {
   }
 
   private void deleteIn(long sequence, Leaf leaf, boolean whole, KeyRange range) {
-    LeafEntries in = readable(leaf);
-    if (in.live() == 0) {
+    if (leaf.isCovered()) {
       return;
     }
-    if (whole && in.newestSequence() < sequence) {
-      cover(sequence, leaf);
+    LeafEntries in = loader.entries(leaf);
+    if (whole && in.count() > 0 && in.newestSequence() < sequence) {
+      cover(sequence, leaf, in);
       return;
     }
     for (int record : LeafOrder.newestOf(in)) {
@@ -303,35 +331,24 @@ final class TreeWriter {
   }
 
   /** Deletes all that a leaf has with one number. */
-  private void cover(long sequence, Leaf leaf) {
-    LeafEntries in = leaves.markDirty(leaf);
-    in.expire();
-    tree.forget(leaf, in);
+  private void cover(long sequence, Leaf leaf, LeafEntries in) {
     entries -= in.live();
     keyBytes -= in.liveKeyBytes();
     valueBytes -= in.liveValueBytes();
-    in.countNone();
-    long[] before = leaf.covers();
-    long[] covers = Arrays.copyOf(before, before.length + 1);
-    covers[before.length] = sequence;
-    leaf.setCovers(covers);
+    leaves.cover(leaf, sequence);
     emptied.add(leaf.low());
   }
 
   // Leaves.
 
-  private LeafEntries readable(Leaf leaf) {
-    return leaf.covers().length == 0 ? loader.entries(leaf) : writable(leaf);
-  }
-
   /** The entries of a leaf, which is dirty, with all that was deleted from it as a whole inside. */
   private LeafEntries writable(Leaf leaf) {
     LeafEntries in = leaves.markDirty(leaf);
-    long[] covers = leaf.covers();
-    if (covers.length == 0) {
+    long cover = leaf.cover();
+    if (cover == Leaf.NO_COVER) {
       return in;
     }
-    LeafRebuild rebuild = new LeafRebuild(Retention.of(visibility)).add(in, covers);
+    LeafRebuild rebuild = new LeafRebuild(Retention.of(visibility)).add(in, cover);
     LeafEntries next = rebuild.build(0, rebuild.keys(), null, tree.order(), 0);
     leaves.replaceEntries(leaf, next, applying);
     return next;
@@ -340,8 +357,8 @@ final class TreeWriter {
   // Leaves with few entries.
 
   /** Joins a leaf that has few entries with one beside it, or takes some from there. */
-  private void join(Leaf leaf, byte[] key, int offset, int length) {
-    if (tree.descend(key, offset, length, path) != leaf || path.depth() == 0) {
+  private void mend(Leaf leaf, LeafEntries in) {
+    if (tree.descend(leaf.low(), 0, leaf.low().length, path) != leaf || path.depth() == 0) {
       return;
     }
     int level = path.depth() - 1;
@@ -349,37 +366,32 @@ final class TreeWriter {
     int index = path.index(level);
     Leaf next = index + 1 < parent.childCount() ? (Leaf) parent.child(index + 1) : null;
     Leaf before = index > 0 ? (Leaf) parent.child(index - 1) : null;
-    if (before != null && isEmpty(leaf)) {
+    if (before != null && isEmpty(leaf, in)) {
       path.back();
       merges.increment();
       LeafEntries _ = leaves.markDirty(leaf);
       tree.removeBehind(path, before, leaf);
       leaves.leave(leaf, applying);
-    } else if (next != null && next.entries() != null) {
+    } else if (next != null && !loader.needsDevice(next)) {
       join(leaf, next);
-    } else if (before != null && before.entries() != null) {
+    } else if (before != null && !loader.needsDevice(before)) {
       path.back();
       join(before, leaf);
     }
   }
 
   /** Whether nobody reads anything of a leaf any more; the writer's. */
-  private boolean isEmpty(Leaf leaf) {
-    long[] covers = leaf.covers();
-    LeafEntries in = leaf.entries();
-    return in != null
-        && in.live() == 0
-        && new LeafRebuild(Retention.of(visibility)).add(in, covers).keys() == 0;
+  private boolean isEmpty(Leaf leaf, LeafEntries in) {
+    return in.live() == 0
+        && new LeafRebuild(Retention.of(visibility)).add(in, leaf.cover()).keys() == 0;
   }
 
   /** The path leads to `left`; `right` is behind it, under the same node. */
   private void join(Leaf left, Leaf right) {
     LeafEntries a = writable(left);
-    // In this order: see Leaf. A flush that ends now takes the covers away with the entries.
-    long[] covers = right.covers();
     LeafEntries b = loader.entries(right);
     LeafRebuild both =
-        new LeafRebuild(Retention.of(visibility)).add(a, Leaf.NO_COVERS).add(b, covers);
+        new LeafRebuild(Retention.of(visibility)).add(a, Leaf.NO_COVER).add(b, right.cover());
     // With room to grow, unless one of them is not worth a leaf whatever the other has.
     int shift = Math.min(a.live(), b.live()) == 0 ? Integer.SIZE - 1 : SPARSE_SHIFT;
     int keysMax = tree.order() - (tree.order() >> shift);
@@ -411,31 +423,38 @@ final class TreeWriter {
     leaves.leave(right, applying);
   }
 
-  /// Takes leaves that have no entries any more out of the tree, some of them at once, as far as
-  /// nobody reads them. While nobody applies.
-  void sweep() {
-    sweep(SWEEP_MAX, true);
+  /// Takes note of a leaf whose page has no keys as of a commit. Before anybody uses the tree.
+  void foundEmpty(Leaf leaf, long sequence) {
+    leaf.setCover(sequence);
+    emptied.add(leaf.low());
   }
 
-  /** Looks at so many, as long as they are in memory, or are brought there. */
-  private void sweep(int leavesMax, boolean loads) {
+  /// Takes leaves that have no entries any more out of the tree, some of them at once, as far as
+  /// nobody reads them; answers whether another call would go on. While nobody applies.
+  boolean sweep() {
+    return sweep(SWEEP_MAX, SWEEP_READS_MAX);
+  }
+
+  private boolean sweep(int leavesMax, int readsMax) {
+    int reads = 0;
     for (int i = 0; i < leavesMax && !emptied.isEmpty(); i++) {
       byte[] low = emptied.first();
       Leaf leaf = tree.find(low, 0, low.length);
       if (Arrays.equals(leaf.low(), low)) {
-        LeafEntries in = loads ? loader.entries(leaf) : leaf.entries();
-        if (in == null) {
-          return;
+        if (loader.needsDevice(leaf) && reads++ == readsMax) {
+          break;
         }
+        LeafEntries in = loader.entries(leaf);
         if (in.live() == 0) {
-          if (!isEmpty(leaf)) {
+          if (!isEmpty(leaf, in)) {
             // Somebody reads it; what comes behind it was deleted at the same time, or later.
-            return;
+            return false;
           }
-          join(leaf, low, 0, low.length);
+          mend(leaf, in);
         }
       }
       emptied.remove();
     }
+    return !emptied.isEmpty();
   }
 }

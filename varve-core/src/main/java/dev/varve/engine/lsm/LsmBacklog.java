@@ -4,6 +4,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.WriteThrottle;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.events.StallEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Memtables that are not written, and files at level 0 that are not merged.
@@ -73,6 +74,14 @@ final class LsmBacklog implements WriteThrottle.Backlog {
         Math.max(
             bytesMax >> TIGHT_SHIFT, Math.min(bytesMax >> TIGHT_SHIFT_MIN, settings.workBytes()));
     return !context.budget().fitsAsIs(part) && !context.budget().fits(part);
+  }
+
+  @Override
+  public long drainingBytes() {
+    List<Memtable> sealed = state.now().sealed();
+    return sealed.isEmpty() && !compaction.isRunning()
+        ? 0
+        : settings.workBytes() + sealed.stream().mapToLong(Memtable::memoryBytes).sum();
   }
 
   @Override

@@ -169,8 +169,8 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
-  public boolean isDraining() {
-    return flush.throttle().isDraining();
+  public long drainingBytes() {
+    return flush.throttle().drainingBytes();
   }
 
   @Override

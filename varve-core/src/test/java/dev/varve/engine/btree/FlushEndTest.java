@@ -112,4 +112,26 @@ final class FlushEndTest {
     f.engine.awaitRoom(2, true);
     assertEquals(0, ((BtreeEngine) f.engine).figures().stalls().stopped());
   }
+
+  @Test
+  void deletes_from_a_store_whose_memory_is_used_up_do_not_wait_for_a_flush_each() {
+    flush(f.put(key(1), key(1)).put(key(2), key(2)).commit());
+    f.delete(key(1)).commit();
+    budget.use(budget.bytesMax());
+    f.engine.awaitRoom(1, false);
+    assertEquals(0, ((BtreeEngine) f.engine).figures().stalls().stopped());
+  }
+
+  @Test
+  void a_reader_misses_no_key_that_one_commit_covers_and_puts_with_an_eviction_in_between() {
+    flush(f.put(key(1), key(1)).commit());
+    long _ = f.deleteRange(KeyRange.all()).apply();
+    f.beforeLooks(
+        1,
+        () -> {
+          boolean _ = budget.fits(budget.bytesMax() - 1);
+          f.publish(f.put(key(1), key(2)).apply());
+        });
+    assertNotNull(f.engine.get(key(1), Engine.LATEST));
+  }
 }

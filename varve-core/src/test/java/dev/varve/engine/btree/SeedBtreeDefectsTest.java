@@ -138,9 +138,9 @@ final class SeedBtreeDefectsTest {
     List<Leaf> leaves = cached(cache, 3);
     long each = own.used() / 3;
     Leaf first = leaves.getFirst();
-    synchronized (first) {
-      cache.dropCovered(first);
-    }
+    assertEquals(each, cache.reclaim(1));
+    // As a flush does with a covered leaf, which may have been evicted.
+    cache.admit(first);
     assertEquals(2 * each, cache.reclaim(1L << 30));
     assertEquals(0, cache.resident());
     assertEquals(0, own.used());
@@ -316,7 +316,7 @@ final class SeedBtreeDefectsTest {
         int record = entries.append(i + 1, 0, concat(key, value), 8, 4, 12, value.length);
         entries.insert(i, key, 0, 12, record);
       }
-      Page page = codec.encode(entries, Leaf.NO_COVERS, Retention.NEWEST, count + 1);
+      Page page = codec.encode(entries, Leaf.NO_COVER, Retention.NEWEST, count + 1);
       assertEquals(count, page.keys());
       LeafEntries read =
           PageCodec.decode(Arrays.copyOf(page.bytes(), page.length()), (n, l) -> null);

@@ -44,6 +44,9 @@ final class ConcurrentTree implements Visibility, EngineServices {
   private static final StoreId STORE = new StoreId(1, 2);
   private static final int PAUSE_SPINS = 5_000;
 
+  /** Every fourth value is so long that it is kept apart. */
+  private static final int APART_BYTES = 120;
+
   private final MemoryFileSystem fs = MemoryFileSystem.withoutCrashes();
   private final MemoryBudget budget = new MemoryBudget(1L << 40);
   private final InlineBackground background = new InlineBackground();
@@ -111,8 +114,9 @@ final class ConcurrentTree implements Visibility, EngineServices {
 
   void put(int key, int value) {
     MutationWriter writer = new MutationWriter(64);
-    writer.put(1, bytes(key), bytes(value));
-    commit(writer, engine.plan(bytes(key), Integer.BYTES));
+    byte[] padded = Arrays.copyOf(bytes(value), value % 4 == 0 ? APART_BYTES : Integer.BYTES);
+    writer.put(1, bytes(key), padded);
+    commit(writer, engine.plan(bytes(key), padded.length));
   }
 
   void delete(int key) {
@@ -125,6 +129,13 @@ final class ConcurrentTree implements Visibility, EngineServices {
   void deleteRange(int from, int to) {
     MutationWriter writer = new MutationWriter(64);
     writer.deleteRange(1, KeyRange.of(bytes(from), bytes(to)));
+    commit(writer, null);
+  }
+
+  /// Deletes the keys from `from` on.
+  void truncate(int from) {
+    MutationWriter writer = new MutationWriter(64);
+    writer.deleteRange(1, KeyRange.atLeast(bytes(from)));
     commit(writer, null);
   }
 

@@ -32,7 +32,7 @@ final class LinearizabilityTest {
   }
 
   /// Sorted numbers: what a tree is to be like.
-  public static final class SortedNumbers {
+  public static class SortedNumbers {
     private final TreeMap<Integer, Integer> all = new TreeMap<>();
 
     public void put(int key, int value) {
@@ -45,6 +45,10 @@ final class LinearizabilityTest {
 
     public void deleteRange(int from) {
       all.subMap(from, from + RANGE).clear();
+    }
+
+    public void truncate(int from) {
+      all.tailMap(from).clear();
     }
 
     public int get(int key) {
@@ -95,18 +99,29 @@ final class LinearizabilityTest {
     }
   }
 
-  /// The cache: most leaves are on the device, and come and go.
+  /// The cache: most leaves are on the device, and come and go, while they are changed, covered and
+  /// flushed.
   @Param(name = "key", gen = IntGen.class, conf = "0:7")
   @Param(name = "value", gen = IntGen.class, conf = "1:1000")
   public static final class Cache {
     private final ConcurrentTree tree = new ConcurrentTree();
 
     public Cache() {
-      for (int key = 0; key < 8; key += 2) {
+      for (int key = 0; key < 8; key++) {
         tree.put(key, FIRST_VALUE);
       }
       int _ = tree.flushed(0);
       tree.evict();
+    }
+
+    @Operation
+    public void truncate(@Param(name = "key") int from) {
+      tree.truncate(from);
+    }
+
+    @Operation
+    public int flushed(@Param(name = "key") int key) {
+      return tree.flushed(key);
     }
 
     @Operation
@@ -136,27 +151,11 @@ final class LinearizabilityTest {
   }
 
   /// As [SortedNumbers], with what [Cache] begins with.
-  public static final class SomeNumbers {
-    private final SortedNumbers all = new SortedNumbers();
-
+  public static final class SomeNumbers extends SortedNumbers {
     public SomeNumbers() {
-      for (int key = 0; key < 8; key += 2) {
-        all.put(key, FIRST_VALUE);
+      for (int key = 0; key < 8; key++) {
+        put(key, FIRST_VALUE);
       }
-    }
-
-    public void evict() {}
-
-    public void put(int key, int value) {
-      all.put(key, value);
-    }
-
-    public int get(int key) {
-      return all.get(key);
-    }
-
-    public int ceiling(int key) {
-      return all.ceiling(key);
     }
   }
 
@@ -221,7 +220,7 @@ final class LinearizabilityTest {
 
   @Test
   void leaves_that_are_evicted_and_read() {
-    stress(1).sequentialSpecification(SomeNumbers.class).check(Cache.class);
+    stress(1).actorsBefore(1).sequentialSpecification(SomeNumbers.class).check(Cache.class);
   }
 
   @Test

@@ -300,7 +300,7 @@ public final class Heap implements AutoCloseable {
       file.sync();
       makeDurable(changes, edit);
       counters.add(bytesWritten, changes.moved.size(), bytesMoved, map);
-      replaced.delete(objects::isMapPinned);
+      replaced.delete(this::isMapPinned);
     } finally {
       committing.unlock();
     }
@@ -333,9 +333,18 @@ public final class Heap implements AutoCloseable {
     return objects.pin(this::unpin);
   }
 
+  /// Whether a pin keeps the slots that batches free from being used again.
+  public boolean isPinned() {
+    return objects.hasPin(_ -> true);
+  }
+
+  private boolean isMapPinned(long mapNumber) {
+    return objects.hasPin(pin -> pin.needsMap(mapNumber));
+  }
+
   private void unpin(HeapPin pin) {
     objects.unpin(pin);
-    replaced.delete(objects::isMapPinned);
+    replaced.delete(this::isMapPinned);
   }
 
   /// What a catalog keeps to find the heap again; empty before the first batch. All of it is
@@ -356,7 +365,7 @@ public final class Heap implements AutoCloseable {
         fail(e);
         throw e;
       }
-      replaced.delete(objects::isMapPinned);
+      replaced.delete(this::isMapPinned);
       return map.pointer().encode();
     } finally {
       committing.unlock();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Which objects there are, and which slots are free.
@@ -455,11 +456,11 @@ final class HeapObjects {
     }
   }
 
-  /// Whether a pin needs the map of this number.
-  boolean isMapPinned(long number) {
+  /// Whether there is such a pin.
+  boolean hasPin(Predicate<HeapPin> such) {
     lock.lock();
     try {
-      return pins.stream().anyMatch(pin -> pin.needsMap(number));
+      return pins.stream().anyMatch(such);
     } finally {
       lock.unlock();
     }
