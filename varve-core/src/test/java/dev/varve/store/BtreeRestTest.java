@@ -155,4 +155,25 @@ final class BtreeRestTest {
       assertEquals(0, dirty.getAsLong());
     }
   }
+
+  @Test
+  void a_store_that_closes_leaves_no_long_row_of_edits_for_the_next_opening_to_go_through() {
+    MemoryFileSystem fs = StoreFixture.memory();
+    long edited;
+    try (Store store = StoreFixture.openInline(fs, UNSYNCED, background)) {
+      Keyspace tree = store.keyspace("k", PLAIN.withOrder(3));
+      for (int entries : new int[] {30_000, 15_000}) {
+        for (int i = 0; i < entries; i++) {
+          tree.put(bytes(i, 4), bytes(entries, 4));
+        }
+        store.flush();
+      }
+      edited = Objects.requireNonNull(tree.stats().btree()).heap().mapBytes();
+    }
+    try (Store store = StoreFixture.openThreaded(fs, UNSYNCED)) {
+      long left = Objects.requireNonNull(store.keyspace("k").stats().btree()).heap().mapBytes();
+      assertTrue(left < 0.75 * edited, left + " bytes of " + edited);
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+    }
+  }
 }

@@ -427,11 +427,16 @@ final class BtreeFlush {
     flushing.lock();
     try {
       // Whoever only reads a store writes nothing when it closes.
-      int attempts =
-          withinFlush || heap.isPinned() || heap.stats().mapBytesWritten() == 0 ? 0 : REST_ATTEMPTS;
+      if (withinFlush || heap.isPinned() || heap.stats().mapBytesWritten() == 0) {
+        return;
+      }
+      int attempts = REST_ATTEMPTS;
       long begun = context.clock().nanos();
       while (attempts > 0 && isSparse() && context.clock().nanos() - begun < LAST_REST_NANOS) {
         attempts = shorten(attempts);
+      }
+      if (heap.retireLongMap()) {
+        int _ = shorten(1);
       }
     } finally {
       flushing.unlock();

@@ -328,6 +328,17 @@ public final class Heap implements AutoCloseable {
     return new Committed(batch, cut, note, map.pointer(), map.bytes(), file.size());
   }
 
+  /// Has the next batch begin a new map, if later edits are more than an eighth of the first: they
+  /// take an opening longer than as many bytes of that. Answers whether it will.
+  public boolean retireLongMap() {
+    committing.lock();
+    try {
+      return map.retireIfLong();
+    } finally {
+      committing.unlock();
+    }
+  }
+
   /// Keeps all objects of this moment readable.
   public HeapPin pin() {
     return objects.pin(this::unpin);

@@ -41,6 +41,9 @@ final class HeapMap implements AutoCloseable {
   private long bytesWritten;
   private long replacements;
 
+  /** Whether the next edit begins a new map. */
+  private boolean retired;
+
   private HeapMap(HeapEnvironment environment, HeapOptions options, ReplacedMaps replaced) {
     this.environment = environment;
     this.bytesMin = options.mapBytesMin();
@@ -168,7 +171,7 @@ final class HeapMap implements AutoCloseable {
       throws IOException {
     settle();
     EditFile current = file;
-    if (current != null) {
+    if (current != null && !retired) {
       List<byte[]> parts = MapCodec.encode(edit);
       long before = current.bytes();
       if (current.bytesWith(parts) - firstBytes <= Math.max(firstBytes, bytesMin)) {
@@ -190,6 +193,7 @@ final class HeapMap implements AutoCloseable {
       close(current);
     }
     file = made;
+    retired = false;
     number = next;
     firstBytes = made.bytes();
     bytesWritten += firstBytes;
@@ -202,6 +206,12 @@ final class HeapMap implements AutoCloseable {
       // All of it is durable, and in the new map.
       return;
     }
+  }
+
+  /// As [Heap#retireLongMap].
+  boolean retireIfLong() {
+    retired = bytes() - firstBytes > Math.max(firstBytes / 8, bytesMin);
+    return retired;
   }
 
   /// Whether there is a map.

@@ -393,6 +393,10 @@ final class MapReading implements EditFile.Visitor {
   ///
   /// @throws CorruptionException when two have the same name
   StoredObject[] objects() {
+    if (edits == 1) {
+      // Their order was checked as they came.
+      return Arrays.copyOf(first, firstCount);
+    }
     StoredObject[] added =
         later.stream()
             .filter(object -> object.state() != StoredObject.State.GONE)
