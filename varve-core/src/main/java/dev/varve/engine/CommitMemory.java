@@ -30,7 +30,8 @@ public final class CommitMemory {
     this.bytesMax = Math.max(storeBytes, JVM_SHARE_BYTES);
   }
 
-  /// Counts a part of an engine that the commit changes, once however often it does.
+  /// Counts a part of an engine that the commit changes; behind the first few, once however often
+  /// it does.
   ///
   /// @throws LimitException when that is too much
   public void add(Object part, long partBytes) {

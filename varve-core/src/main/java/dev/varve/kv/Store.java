@@ -348,7 +348,8 @@ public interface Store extends AutoCloseable {
 
   /// Makes every commit durable, ends all background work and gives back all files; those that a
   /// cursor reads are given back when it is closed. Calls of other threads that are under way end
-  /// in order or with [StoreClosedException]. A second call does nothing.
+  /// in order or with [StoreClosedException]. Each B+Tree that was written may take about a second
+  /// to shorten its files. A second call does nothing.
   ///
   /// @throws StoreFailedException when the last sync failed; the store is closed all the same
   @Override

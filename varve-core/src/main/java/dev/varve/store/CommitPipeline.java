@@ -4,7 +4,6 @@ import dev.varve.base.Clock;
 import dev.varve.base.FailureLatch;
 import dev.varve.base.Nap;
 import dev.varve.cache.MemoryBudget;
-import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.fs.NoSpaceException;
@@ -347,7 +346,7 @@ final class CommitPipeline {
       applier.prepare(
           new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
           plan,
-          new CommitMemory(budget.bytesMax()));
+          budget.bytesMax());
     }
   }
 

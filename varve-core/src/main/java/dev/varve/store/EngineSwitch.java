@@ -264,7 +264,7 @@ final class EngineSwitch {
       put = reader.reset(again.array(), MutationWriter.HEADROOM_BYTES, again.end());
       boolean _ = put.next();
     }
-    target.state().prepare(put, null, new CommitMemory(store.budget().bytesMax()));
+    target.state().prepare(put, new CommitMemory(store.budget().bytesMax()));
     boolean _ = target.state().apply(sequence, put, null);
   }
 

@@ -7,6 +7,7 @@ import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Limits;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,8 +55,10 @@ abstract class EngineView implements KeyspaceView {
         }
       } catch (RuntimeException e) {
         if (!keyspace.isSucceeded()) {
-          // A snapshot that ended meanwhile is the reason, and says why it did.
-          requireReadable();
+          if (e instanceof StoreClosedException) {
+            // A snapshot that ended meanwhile says why it did.
+            requireReadable();
+          }
           throw e;
         }
       }

@@ -126,11 +126,14 @@ final class KeyspaceState {
     return engine.prepares() || (other != null && other.engine().prepares());
   }
 
+  /// Whether a plan has left nothing for [#prepare] to do.
+  boolean isPreparedBy(@Nullable WritePlan plan) {
+    return plan != null && next == null && plan.isPreparedIn(engine);
+  }
+
   /// As [Engine#prepare].
-  void prepare(MutationReader mutation, @Nullable WritePlan plan, CommitMemory memory) {
-    if (plan == null || !plan.isPreparedIn(engine)) {
-      engine.prepare(mutation, memory);
-    }
+  void prepare(MutationReader mutation, CommitMemory memory) {
+    engine.prepare(mutation, memory);
     NextEngine other = next;
     if (other != null) {
       other.prepare(mutation, memory);

@@ -83,11 +83,14 @@ final class MutationApplier {
   /// Has the engines bring into memory what applying these mutations needs.
   ///
   /// @throws dev.varve.kv.VarveException when that cannot be read, or is too much
-  void prepare(MutationReader mutations, @Nullable WritePlan plan, CommitMemory memory) {
+  void prepare(MutationReader mutations, @Nullable WritePlan plan, long storeBytes) {
+    // Not made for a put that has its plan, which most have.
+    CommitMemory memory = null;
     while (mutations.next()) {
       KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
-      if (keyspace != null && keyspace.prepares()) {
-        keyspace.prepare(mutations, plan, memory);
+      if (keyspace != null && keyspace.prepares() && !keyspace.isPreparedBy(plan)) {
+        memory = memory == null ? new CommitMemory(storeBytes) : memory;
+        keyspace.prepare(mutations, memory);
       }
     }
   }

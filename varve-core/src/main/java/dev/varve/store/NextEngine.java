@@ -67,7 +67,7 @@ final class NextEngine {
   /// Brings into memory what applying a mutation needs.
   void prepare(MutationReader mutation, CommitMemory memory) {
     if (!outdated && failure == null) {
-      guard(() -> state.prepare(mutation, null, memory));
+      guard(() -> state.prepare(mutation, memory));
     }
   }
 

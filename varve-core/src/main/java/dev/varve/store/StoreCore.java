@@ -354,7 +354,9 @@ final class StoreCore {
     closed = true;
     LastFlush.run(this);
     pipeline().close();
-    keyspaces.all().forEach(keyspace -> keyspace.engine().trim());
+    if (!isEphemeral()) {
+      keyspaces.all().forEach(keyspace -> keyspace.engine().trim());
+    }
     keyspaces.all().forEach(keyspace -> keyspace.engine().stop());
     spares.stop();
     background.close();

@@ -157,7 +157,8 @@ final class BackupTest {
         }
       }
       // Each file is copied and read again; how many there are the background decides.
-      assertTrue(stopped > 2 * backups.list().getLast().files(), "stopped " + stopped + " times");
+      assertTrue(
+          stopped >= 2 * backups.list().getLast().files() + 2, "stopped " + stopped + " times");
       assertThrows(
           CancellationException.class,
           () -> new StoreCheckpoint(((OpenStore) store).core(), TO, progress -> false).run());

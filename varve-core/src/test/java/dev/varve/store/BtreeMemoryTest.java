@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -73,23 +72,15 @@ final class BtreeMemoryTest {
   /// So it is for a writer whose room others took between his wait for it and his turn.
   @Test
   void a_write_may_borrow_a_little_of_what_a_flush_is_about_to_give_back() {
-    CompletableFuture<Boolean> device = new CompletableFuture<>();
-    FaultFileSystem fs =
-        new FaultFileSystem(
-            StoreFixture.memory(),
-            operation -> {
-              if (operation.path().toString().contains(".heap")) {
-                device.join();
-              }
-            });
-    try (Store store = StoreFixture.openThreaded(fs, LITTLE)) {
+    HeapGate gate = new HeapGate();
+    try (Store store = StoreFixture.openThreaded(gate.fs, LITTLE)) {
       Keyspace tree = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE));
       try {
         tree.put(key(1), new byte[3900 << 10]);
         tree.put(key(2), new byte[250 << 10]);
         assertThrows(LimitException.class, () -> tree.put(key(3), new byte[250 << 10]));
       } finally {
-        device.complete(true);
+        gate.open();
       }
     }
   }

@@ -93,6 +93,7 @@ final class BtreeRangeDeleteTest {
     tree.deleteRange(KeyRange.all());
     requireEmptyWithinMemory();
     reopen();
+    assertTrue(figures().cache().evictions() > 0, "the opening did not replay it");
     requireEmptyWithinMemory();
   }
 

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.InlineBackground;
+import dev.varve.fs.Fault;
 import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FaultRule;
+import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BlockCompression;
 import dev.varve.kv.ByteSize;
@@ -15,11 +18,11 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.StoreOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,15 @@ final class BtreeRestTest {
     store.flush();
   }
 
+  private static void requireRound(FileSystem fs, int round) {
+    try (Store store = StoreFixture.openThreaded(fs, UNSYNCED)) {
+      for (int i = 0; i < ENTRIES; i++) {
+        assertArrayEquals(bytes(round + i, 900), store.keyspace("k").get(bytes(i, 4)));
+      }
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+    }
+  }
+
   private void rest() {
     for (int i = 0; i < 20; i++) {
       background.runDelayed();
@@ -68,12 +80,7 @@ final class BtreeRestTest {
       rest();
       assertEquals(operations, fs.operationCount());
     }
-    try (Store store = StoreFixture.openThreaded(fs, UNSYNCED)) {
-      for (int i = 0; i < ENTRIES; i++) {
-        assertArrayEquals(bytes(ROUNDS + i, 900), store.keyspace("k").get(bytes(i, 4)));
-      }
-      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
-    }
+    requireRound(fs, ROUNDS);
   }
 
   /// One batch asks for the next, which another thread may begin before the first has ended.
@@ -127,26 +134,16 @@ final class BtreeRestTest {
   @Test
   void what_was_written_during_a_flush_is_flushed_though_nothing_comes_behind_it()
       throws InterruptedException {
-    CompletableFuture<Boolean> reached = new CompletableFuture<>();
-    CompletableFuture<Boolean> device = new CompletableFuture<>();
-    FaultFileSystem fs =
-        new FaultFileSystem(
-            StoreFixture.memory(),
-            operation -> {
-              if (operation.path().toString().contains(".heap")) {
-                reached.complete(true);
-                device.join();
-              }
-            });
+    HeapGate gate = new HeapGate();
     try (Store store =
-        StoreFixture.openThreaded(fs, UNSYNCED.withMemory(ByteSize.ofMebibytes(4)))) {
+        StoreFixture.openThreaded(gate.fs, UNSYNCED.withMemory(ByteSize.ofMebibytes(4)))) {
       Keyspace tree = store.keyspace("k", PLAIN);
       try {
         tree.put(bytes(1, 4), new byte[1100 << 10]);
-        reached.join();
+        gate.awaitFlush();
         tree.put(bytes(2, 4), new byte[1100 << 10]);
       } finally {
-        device.complete(true);
+        gate.open();
       }
       LongSupplier dirty = () -> Objects.requireNonNull(tree.stats().btree()).cache().dirtyBytes();
       for (int i = 0; i < 400 && dirty.getAsLong() > 0; i++) {
@@ -175,5 +172,31 @@ final class BtreeRestTest {
       assertTrue(left < 0.75 * edited, left + " bytes of " + edited);
       assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
+  }
+
+  @Test
+  void a_device_that_fails_while_a_closing_store_shortens_its_heap_is_told_and_loses_nothing() {
+    int failed = 0;
+    for (int operation = 0; ; operation += 1 + operation / 2) {
+      MemoryFileSystem below = StoreFixture.memory();
+      FaultFileSystem fs = new FaultFileSystem(below);
+      Store store = StoreFixture.openInline(fs, UNSYNCED, new InlineBackground());
+      overwrite(store, store.keyspace("k", PLAIN), 1, ENTRIES);
+      overwrite(store, store.keyspace("k"), 2, ENTRIES);
+      long from = fs.operationCount() + operation;
+      fs.with(
+          FaultRule.when(FaultRule.path("ks-.*").and(FaultRule.from(from)))
+              .then(new Fault.Refused(Fault.Errno.EIO)));
+      try {
+        store.close();
+      } catch (StoreFailedException e) {
+        failed++;
+      }
+      requireRound(below, 2);
+      if (fs.operationCount() < from) {
+        break;
+      }
+    }
+    assertTrue(failed >= 5, failed + " closings failed");
   }
 }

@@ -23,7 +23,7 @@ final class TreeWriter {
   /** How many of them may be read from the device: all writers wait meanwhile. */
   private static final int SWEEP_READS_MAX = 32;
 
-  /** How many are whenever there is another one. */
+  /** How many are looked at whenever there is another one. */
   private static final int SWEEP_EACH = 2;
 
   private final Tree tree;

@@ -21,6 +21,9 @@ final class LinearizabilityTest {
   private static final int RANGE = 3;
   private static final int OVERWRITES = 12;
 
+  /** Even keys below it: puts insert between them, and a range has whole leaves behind it. */
+  private static final int FILLED = 16;
+
   private static StressOptions stress(int share) {
     return new StressOptions()
         .iterations(share * Integer.getInteger("varve.lincheck.iterations", 20))
@@ -107,7 +110,7 @@ final class LinearizabilityTest {
     private final ConcurrentTree tree = new ConcurrentTree();
 
     public Cache() {
-      for (int key = 0; key < 8; key++) {
+      for (int key = 0; key < FILLED; key += 2) {
         tree.put(key, FIRST_VALUE);
       }
       int _ = tree.flushed(0);
@@ -153,7 +156,7 @@ final class LinearizabilityTest {
   /// As [SortedNumbers], with what [Cache] begins with.
   public static final class SomeNumbers extends SortedNumbers {
     public SomeNumbers() {
-      for (int key = 0; key < 8; key++) {
+      for (int key = 0; key < FILLED; key += 2) {
         put(key, FIRST_VALUE);
       }
     }
@@ -220,6 +223,7 @@ final class LinearizabilityTest {
 
   @Test
   void leaves_that_are_evicted_and_read() {
+    // More calls beforehand would leave few leaves on the device.
     stress(1).actorsBefore(1).sequentialSpecification(SomeNumbers.class).check(Cache.class);
   }
 
