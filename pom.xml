@@ -24,6 +24,8 @@
     <module>varve-bom</module>
     <module>varve-core</module>
     <module>varve-zstd</module>
+    <module>varve-sql</module>
+    <module>varve-server</module>
     <module>varve-cli</module>
     <module>varve-rigs</module>
     <module>varve-bench</module>
@@ -36,6 +38,10 @@
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
+    <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
+    <varve.tags>!soak &amp; !acceptance</varve.tags>
+    <!-- Outside test data, read by acceptance tests only. -->
+    <varve.shared>${project.basedir}/../../shared</varve.shared>
 
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -84,8 +90,23 @@
       </dependency>
       <dependency>
         <groupId>dev.varve</groupId>
+        <artifactId>varve-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
         <artifactId>varve-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -207,6 +228,9 @@
               <!-- Texts are put together by plain code: the JVM would make a class for each at its first use. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -242,6 +266,9 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -266,6 +293,10 @@
             <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.testArgs}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoTests>false</failIfNoTests>
+            <groups>${varve.tags}</groups>
+            <systemPropertyVariables>
+              <varve.shared>${varve.shared}</varve.shared>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -461,8 +492,16 @@
       <!-- Every rig at length: an hour, or -Dvarve.soakMinutes=N. -->
       <id>soak</id>
       <properties>
+        <varve.tags>!acceptance</varve.tags>
         <varve.soakMinutes>60</varve.soakMinutes>
         <varve.testArgs>-Dvarve.soak.minutes=${varve.soakMinutes}</varve.testArgs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests that need outside data, other programs or a browser. -->
+      <id>acceptance</id>
+      <properties>
+        <varve.tags>acceptance</varve.tags>
       </properties>
     </profile>
     <profile>

@@ -79,7 +79,7 @@
             <configuration>
               <!-- Lincheck brings an agent along. -->
               <argLine>${rigs.argLine} -XX:+EnableDynamicAgentLoading ${varve.testArgs}</argLine>
-              <groups>threads</groups>
+              <groups>threads &amp; (${varve.tags})</groups>
             </configuration>
           </execution>
         </executions>
