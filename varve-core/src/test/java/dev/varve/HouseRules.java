@@ -42,7 +42,13 @@ final class HouseRules {
           "engine.lsm.compaction",
           "engine.lsm",
           "txn",
+          "store.state",
+          "store.inspect",
+          "store.commit",
+          "store.advice",
+          "store.transfer",
           "store",
+          "store.salvage",
           "");
 
   private static final String ROOT = "dev.varve";

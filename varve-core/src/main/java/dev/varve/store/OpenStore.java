@@ -30,6 +30,20 @@ import dev.varve.kv.TransactionOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import dev.varve.kv.WriteBatch;
+import dev.varve.store.advice.Advisor;
+import dev.varve.store.advice.Observation;
+import dev.varve.store.commit.BeforeLane;
+import dev.varve.store.commit.CommitPipeline;
+import dev.varve.store.commit.EngineSwitch;
+import dev.varve.store.commit.KeysHeld;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.LeakDetector;
+import dev.varve.store.state.OwnKeyspaces;
+import dev.varve.store.state.ThrottledListener;
+import dev.varve.store.transfer.StoreBackup;
+import dev.varve.store.transfer.StoreCheckpoint;
+import dev.varve.store.transfer.StoreImport;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -43,9 +57,10 @@ import org.jspecify.annotations.Nullable;
 /// An open store, as its user sees it.
 ///
 /// @threads safe
-final class OpenStore implements Store {
+public final class OpenStore implements Store {
   private final StoreCore core;
   private final RecoveryReport recovery;
+  private final NamedSnapshots namedSnapshots;
   private final long openedNanos;
   private final LeakDetector.Handle handle;
 
@@ -55,12 +70,18 @@ final class OpenStore implements Store {
   OpenStore(StoreCore core, RecoveryReport recovery) {
     this.core = core;
     this.recovery = recovery;
+    this.namedSnapshots = new NamedSnapshots(core);
+    namedSnapshots.load();
     this.openedNanos = core.clock().nanos();
     this.handle = core.leaks().track(this, "the store in " + core.directory(), core::close);
   }
 
-  StoreCore core() {
+  public StoreCore core() {
     return core;
+  }
+
+  NamedSnapshots namedSnapshots() {
+    return namedSnapshots;
   }
 
   /// What users hold of a keyspace.
@@ -79,7 +100,7 @@ final class OpenStore implements Store {
   }
 
   /// As [#keyspace(String, KeyspaceOptions)], of the store's own, too.
-  Keyspace anyKeyspace(String name, KeyspaceOptions options) {
+  public Keyspace anyKeyspace(String name, KeyspaceOptions options) {
     return OwnKeyspaces.isOwn(name)
         ? handle(core.catalog().openAny(name, options))
         : keyspace(name, options);
@@ -106,7 +127,7 @@ final class OpenStore implements Store {
   }
 
   /// As [#dropKeyspace], of the store's own, too.
-  void dropAnyKeyspace(String name) {
+  public void dropAnyKeyspace(String name) {
     handles.remove(core.catalog().drop(name));
   }
 
@@ -172,7 +193,7 @@ final class OpenStore implements Store {
               + " commits, so there is no moment of commit "
               + sequenceNumber);
     }
-    @Nullable String name = core.namedSnapshots().at(sequenceNumber);
+    @Nullable String name = namedSnapshots.at(sequenceNumber);
     if (name != null) {
       return snapshot(name);
     }
@@ -189,24 +210,24 @@ final class OpenStore implements Store {
 
   @Override
   public void createSnapshot(String name, ProgressListener listener) {
-    core.namedSnapshots().create(this, name, new ThrottledListener(listener, core.clock()));
+    namedSnapshots.create(this, name, new ThrottledListener(listener, core.clock()));
   }
 
   @Override
   public void dropSnapshot(String name) {
-    core.namedSnapshots().drop(this, name);
+    namedSnapshots.drop(this, name);
   }
 
   @Override
   public List<NamedSnapshot> snapshots() {
     core.pipeline().requireOpen();
-    return core.namedSnapshots().list();
+    return namedSnapshots.list();
   }
 
   @Override
   public Snapshot snapshot(String name) {
     core.pipeline().requireOpen();
-    @Nullable SnapshotRecord record = core.namedSnapshots().find(name);
+    @Nullable SnapshotRecord record = namedSnapshots.find(name);
     if (record == null) {
       throw NamedSnapshots.missing(name);
     }
@@ -309,7 +330,8 @@ final class OpenStore implements Store {
       throw new UsageException("the keyspace is another store's");
     }
     core.pipeline().requireUsable();
-    new EngineSwitch(own, options, new ThrottledListener(listener, core.clock())).run();
+    new EngineSwitch(core, own.keyspace(), options, new ThrottledListener(listener, core.clock()))
+        .run();
   }
 
   @Override

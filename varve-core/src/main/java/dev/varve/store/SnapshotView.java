@@ -1,5 +1,9 @@
 package dev.varve.store;
 
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.Moments;
+
 /// A keyspace at a snapshot.
 ///
 /// @threads safe

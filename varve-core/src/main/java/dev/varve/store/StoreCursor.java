@@ -4,6 +4,8 @@ import dev.varve.engine.EngineCursor;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreClosedException;
+import dev.varve.store.state.LeakDetector;
+import dev.varve.store.state.Moments;
 import java.util.NoSuchElementException;
 
 /// A cursor of an open store.

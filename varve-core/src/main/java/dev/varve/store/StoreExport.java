@@ -9,6 +9,8 @@ import dev.varve.kv.ExportReport;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreIoException;
+import dev.varve.store.commit.CommitPipeline;
+import dev.varve.store.commit.StoreCore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

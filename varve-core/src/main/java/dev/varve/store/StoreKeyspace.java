@@ -16,10 +16,15 @@ import dev.varve.kv.Limits;
 import dev.varve.kv.MutationWriter;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Snapshot;
-import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.SwapResult;
 import dev.varve.kv.UsageException;
+import dev.varve.store.commit.BeforeLane;
+import dev.varve.store.commit.CommitPipeline;
+import dev.varve.store.commit.KeysHeld;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.Moments;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
@@ -90,10 +95,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
 
   @Override
   void requireReadable() {
-    if (keyspace().isDropped()) {
-      throw new StoreClosedException("the keyspace '" + keyspace().name() + "' was dropped");
-    }
-    store.pipeline().requireOpen();
+    store.requireReadable(keyspace());
   }
 
   @Override

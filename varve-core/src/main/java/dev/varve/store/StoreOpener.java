@@ -31,6 +31,13 @@ import dev.varve.log.LogRecovery.ReplayFrom;
 import dev.varve.log.MalformedCommitException;
 import dev.varve.log.RecordKind;
 import dev.varve.log.RecoveredLog;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.Catalog;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.KeyspaceTable;
+import dev.varve.store.state.StoreEnvironment;
+import dev.varve.store.state.Strays;
+import dev.varve.store.state.ThrottledListener;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -98,7 +105,7 @@ public final class StoreOpener {
   }
 
   /// An error of the operating system as users are told of it.
-  static VarveException translated(Path directory, Exception e) {
+  public static VarveException translated(Path directory, Exception e) {
     if (e instanceof LockHeldException held) {
       @Nullable LockHolder holder = held.holder().orElse(null);
       return new StoreLockedException(

@@ -3,6 +3,10 @@ package dev.varve.store;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SnapshotTooOldException;
 import dev.varve.kv.StoreClosedException;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.LeakDetector;
+import dev.varve.store.state.Moments;
+import dev.varve.store.state.SnapshotLimits;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of an open store.

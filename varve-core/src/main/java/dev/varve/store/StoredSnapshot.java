@@ -6,6 +6,9 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.Moments;
 import org.jspecify.annotations.Nullable;
 
 /// A named snapshot that somebody reads. It holds nothing: what it reads stays until the snapshot
@@ -63,7 +66,7 @@ final class StoredSnapshot implements Snapshot {
     }
     @Nullable KeyspaceState state = store().keyspaceTable().find(image);
     if (state == null) {
-      if (!store().namedSnapshots().has(name, record)) {
+      if (!owner.namedSnapshots().has(name, record)) {
         throw dropped();
       }
       throw new CorruptionException(

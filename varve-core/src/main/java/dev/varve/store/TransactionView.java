@@ -3,6 +3,9 @@ package dev.varve.store;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
 import dev.varve.kv.KeyRange;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.Moments;
 import dev.varve.txn.KeyspaceAccess;
 import org.jspecify.annotations.Nullable;
 

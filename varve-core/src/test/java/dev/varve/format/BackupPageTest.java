@@ -11,7 +11,7 @@ import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.FileInspection;
 import dev.varve.kv.ProgressListener;
-import dev.varve.store.FileInspector;
+import dev.varve.store.inspect.FileInspector;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

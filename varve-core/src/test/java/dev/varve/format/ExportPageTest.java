@@ -13,7 +13,7 @@ import dev.varve.kv.ImportMode;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
-import dev.varve.store.FileInspector;
+import dev.varve.store.inspect.FileInspector;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

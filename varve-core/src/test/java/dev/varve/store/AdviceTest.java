@@ -12,11 +12,12 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.store.state.KeyspaceState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What an open store counts for its advice; [AdvisorTest] has what comes of it.
+/// What an open store counts for its advice; `AdvisorTest` has what comes of it.
 @ExtendWith(StoreGuard.class)
 final class AdviceTest {
   private static final int READS = 20_000;

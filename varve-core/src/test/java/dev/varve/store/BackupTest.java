@@ -23,6 +23,8 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
+import dev.varve.store.transfer.StoreBackup;
+import dev.varve.store.transfer.StoreCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -25,6 +25,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.Transaction;
 import dev.varve.kv.UsageException;
+import dev.varve.store.state.StoreEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;

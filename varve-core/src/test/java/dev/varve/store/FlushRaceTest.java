@@ -24,6 +24,7 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.StoreEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -31,6 +31,8 @@ import dev.varve.kv.SalvageReport;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.VerifyReport;
+import dev.varve.store.salvage.Salvager;
+import dev.varve.store.state.StoreEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -15,6 +15,7 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.Catalog;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

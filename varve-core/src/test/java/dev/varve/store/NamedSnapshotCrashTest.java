@@ -17,6 +17,7 @@ import dev.varve.kv.NamedSnapshot;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.OwnKeyspaces;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

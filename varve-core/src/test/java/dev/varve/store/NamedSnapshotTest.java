@@ -28,6 +28,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.Transaction;
 import dev.varve.kv.UsageException;
+import dev.varve.store.state.OwnKeyspaces;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;

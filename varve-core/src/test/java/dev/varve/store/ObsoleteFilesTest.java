@@ -12,6 +12,8 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.Store;
+import dev.varve.store.state.Catalog;
+import dev.varve.store.transfer.StoreImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -16,6 +16,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.StoreEnvironment;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -26,6 +26,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
+import dev.varve.store.state.StoreEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

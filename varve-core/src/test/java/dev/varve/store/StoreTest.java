@@ -37,6 +37,7 @@ import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.store.state.StoreEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;

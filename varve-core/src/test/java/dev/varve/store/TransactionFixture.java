@@ -10,6 +10,8 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.OwnKeyspaces;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

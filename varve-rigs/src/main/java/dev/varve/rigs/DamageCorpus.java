@@ -6,7 +6,7 @@ import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.FileInspection;
 import dev.varve.model.Step;
 import dev.varve.model.StoreState;
-import dev.varve.store.FileInspector;
+import dev.varve.store.inspect.FileInspector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.varve.format.StoreFileName;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FileInspection;
-import dev.varve.store.FileInspector;
+import dev.varve.store.inspect.FileInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,137 @@
+package dev.varve.store.state;
+
+import dev.varve.engine.CommitMemory;
+import dev.varve.engine.Engine;
+import dev.varve.engine.WritePlan;
+import dev.varve.kv.MutationReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the mutations of commits to keyspaces.
+///
+/// @threads whoever has the turn
+public final class MutationApplier {
+  /** Applies the mutations that make and end keyspaces. */
+  public interface CatalogChanges {
+    /** Applies the mutation that `mutation` stands on. */
+    void apply(long sequence, MutationReader mutation);
+  }
+
+  private final KeyspaceTable keyspaces;
+  private final CatalogChanges catalogChanges;
+  private final List<KeyspaceState> touched = new ArrayList<>();
+
+  public MutationApplier(KeyspaceTable keyspaces, CatalogChanges catalogChanges) {
+    this.keyspaces = keyspaces;
+    this.catalogChanges = catalogChanges;
+  }
+
+  /// Applies a whole commit.
+  ///
+  /// @param plan of its only mutation, or null
+  /// @throws IllegalStateException when it is not what a store commits
+  public void apply(long sequence, MutationReader mutations, @Nullable WritePlan plan) {
+    while (mutations.next()) {
+      switch (mutations.kind()) {
+        case CREATE_KEYSPACE, DROP_KEYSPACE -> catalogChanges.apply(sequence, mutations);
+        case PUT, DELETE, DELETE_RANGE, INGEST -> {
+          KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
+          if (keyspace == null) {
+            throw new IllegalStateException("there is no keyspace " + mutations.keyspace());
+          }
+          apply(sequence, keyspace, mutations, plan);
+        }
+      }
+    }
+    if (mutations.problem() != null) {
+      throw new IllegalStateException(mutations.problem());
+    }
+    finish(sequence);
+  }
+
+  /// Applies one mutation of a commit to its keyspace.
+  public void apply(long sequence, KeyspaceState keyspace, MutationReader mutation) {
+    apply(sequence, keyspace, mutation, null);
+  }
+
+  private void apply(
+      long sequence, KeyspaceState keyspace, MutationReader mutation, @Nullable WritePlan plan) {
+    if (keyspace.apply(sequence, mutation, plan)) {
+      touched.add(keyspace);
+    }
+  }
+
+  /// Whether the engines find room for each of these mutations in memory that they hold already.
+  public boolean hasRoom(MutationReader mutations) {
+    while (mutations.next()) {
+      KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
+      if (keyspace != null
+          && mutations.kind() == MutationReader.Kind.PUT
+          && !keyspace.engine().hasRoom((long) mutations.keyLength() + mutations.valueLength())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Whether [#prepare] may have something to do.
+  public boolean prepares() {
+    return keyspaces.prepares();
+  }
+
+  /// Has the engines bring into memory what applying these mutations needs.
+  ///
+  /// @throws dev.varve.kv.VarveException when that cannot be read, or is too much
+  public void prepare(MutationReader mutations, @Nullable WritePlan plan, long storeBytes) {
+    // Not made for a put that has its plan, which most have.
+    CommitMemory memory = null;
+    while (mutations.next()) {
+      KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
+      if (keyspace != null && keyspace.prepares() && !keyspace.isPreparedBy(plan)) {
+        memory = memory == null ? new CommitMemory(storeBytes) : memory;
+        keyspace.prepare(mutations, memory);
+      }
+    }
+  }
+
+  /// Has every engine give back what it can. Whoever calls has all lanes.
+  public void reclaim() {
+    for (KeyspaceState keyspace : keyspaces.all()) {
+      keyspace.reclaim();
+    }
+  }
+
+  /// Waits for each engine but this one, as long as it gives memory back. One that cannot refuses
+  /// nothing that is not its own.
+  public void awaitRoomBeside(Engine engine, long bytes) {
+    for (KeyspaceState keyspace : keyspaces.all()) {
+      if (keyspace.engine() != engine) {
+        keyspace.engine().awaitRoom(bytes, false);
+      }
+      NextEngine next = keyspace.next();
+      if (next != null) {
+        next.awaitRoom(bytes);
+      }
+    }
+  }
+
+  /// [Engine#drainingBytes] of all engines.
+  public long drainingBytes() {
+    long bytes = 0;
+    for (KeyspaceState keyspace : keyspaces.all()) {
+      NextEngine next = keyspace.next();
+      bytes +=
+          keyspace.engine().drainingBytes() + (next == null ? 0 : next.engine().drainingBytes());
+    }
+    return bytes;
+  }
+
+  /// Ends a commit.
+  public void finish(long sequence) {
+    for (int i = 0; i < touched.size(); i++) {
+      touched.get(i).finish(sequence);
+    }
+    touched.clear();
+  }
+}

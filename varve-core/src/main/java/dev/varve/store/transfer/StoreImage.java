@@ -1,0 +1,164 @@
+package dev.varve.store.transfer;
+
+import dev.varve.engine.EngineImage;
+import dev.varve.format.FileImage;
+import dev.varve.kv.UsageException;
+import dev.varve.log.Log;
+import dev.varve.log.LogHistory;
+import dev.varve.log.LogImage;
+import dev.varve.log.SegmentRange;
+import dev.varve.store.commit.CommitPipeline;
+import dev.varve.store.commit.ObsoleteFiles;
+import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.Catalog;
+import dev.varve.store.state.KeyspaceState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The files of an open store as of one commit: copied, they are a store that was closed in order
+/// behind it.
+///
+/// @threads one at a time; readers, writers and flushes go on meanwhile
+public final class StoreImage {
+  /* At one moment between two commits it is noted which files each engine has and up to where the log
+   * goes. Whatever an engine's files lack of the moment is in the log, and neither has anything that is
+   * later.
+   *
+   * Flushes of the store wait until the log is copied, for they give it back. Of the engines' files none
+   * is deleted until it is copied: each engine sees to that (EngineImage), and CopiedFiles for those that
+   * the store deletes. */
+
+  private final StoreCore store;
+  private final List<EngineImage> engines = new ArrayList<>();
+  private final List<FileImage> files = new ArrayList<>();
+  private final List<String> held = new ArrayList<>();
+
+  private StoreImage(StoreCore store) {
+    this.store = store;
+  }
+
+  /// Where the files are copied to.
+  public interface Target {
+    /// Is told, first, how many bytes there are.
+    void begin(long bytes);
+
+    /// Copies a file.
+    ///
+    /// @throws IOException when a device refuses
+    void add(FileImage file) throws IOException;
+
+    /// Behind which commit it wants every segment of the log, or the greatest number for none but
+    /// those that the store needs. Asked while nobody commits.
+    default long wantsLogFrom() {
+      return Long.MAX_VALUE;
+    }
+
+    /// Copies a segment that only [#wantsLogFrom] asked for.
+    ///
+    /// @throws IOException when a device refuses
+    default void addHistory(FileImage segment) throws IOException {
+      add(segment);
+    }
+  }
+
+  /// @throws UsageException when the store is one in memory
+  static void requireFiles(StoreCore store) {
+    if (store.isEphemeral()) {
+      throw new UsageException(
+          "a store in memory has no files to copy; export it (Store.exportTo), and import that"
+              + " where it is to stay");
+    }
+  }
+
+  /// Copies all files but the catalog, which makes a store of the others and is answered. Every
+  /// commit in it is durable.
+  ///
+  /// @throws IOException when a device refuses
+  public static Catalog copy(StoreCore store, Target target) throws IOException {
+    StoreImage image = new StoreImage(store);
+    try {
+      Catalog catalog = store.flusher().whileStill(known -> image.begin(known, target));
+      for (FileImage file : image.files) {
+        target.add(file);
+      }
+      return catalog;
+    } finally {
+      image.engines.forEach(EngineImage::close);
+      ObsoleteFiles.release(store, image.held);
+    }
+  }
+
+  /** Takes the moment, and copies the log. */
+  private Catalog begin(Catalog known, Target target) throws IOException {
+    List<FileImage> log = new ArrayList<>();
+    List<FileImage> history = new ArrayList<>();
+    Catalog catalog = take(known, log, history, target);
+    store.log().syncThrough(catalog.catalogThrough());
+    for (EngineImage engine : engines) {
+      files.addAll(engine.files());
+    }
+    List<String> names = files.stream().map(FileImage::name).toList();
+    store.copiedFiles().hold(names);
+    held.addAll(names);
+    target.begin(length(history) + length(log) + length(files) + catalog.encode().length);
+    for (FileImage file : history) {
+      target.addHistory(file);
+    }
+    for (FileImage file : log) {
+      target.add(file);
+    }
+    return catalog;
+  }
+
+  private static long length(List<FileImage> files) {
+    return files.stream().mapToLong(FileImage::length).sum();
+  }
+
+  private Catalog take(
+      Catalog known, List<FileImage> segments, List<FileImage> history, Target target) {
+    CommitPipeline pipeline = store.pipeline();
+    Log log = store.log();
+    pipeline.lockLanes();
+    try {
+      pipeline.requireUsable();
+      long sequence = store.moments().visibleThrough();
+      long through = sequence;
+      List<Catalog.Entry> entries = new ArrayList<>();
+      for (KeyspaceState keyspace : store.keyspaceTable().all()) {
+        EngineImage engine = keyspace.engine().image(keyspace.engineState());
+        engines.add(engine);
+        long had = Math.max(keyspace.flushedThrough(), engine.through());
+        // Where it has not changed since, its files hold what came after, too.
+        long own = keyspace.changedAt() <= had ? sequence : had;
+        through = Math.min(through, own);
+        entries.add(
+            new Catalog.Entry(
+                keyspace.files(),
+                own,
+                engine.state(),
+                keyspace.name(),
+                keyspace.options().toText()));
+      }
+      List<Long> firstNeeded = log.firstNeeded(through);
+      List<SegmentRange> ranges = log.ranges();
+      segments.addAll(LogImage.of(known.store(), ranges, firstNeeded, sequence));
+      history.addAll(LogImage.before(ranges, firstNeeded, target.wantsLogFrom()));
+      return new Catalog(
+          known.store(),
+          known.edition() + 1,
+          store.clock().wallMillis(),
+          sequence,
+          sequence,
+          store.keyspaceTable().nextId(),
+          log.hasBegun() ? log.incarnation() : known.incarnation(),
+          new LogHistory.Kept(firstNeeded, firstNeeded),
+          store.options().toText(),
+          store.consumers().all(),
+          store.keyspaceTable().droppedAfter(log.history().keptAfter()),
+          entries);
+    } finally {
+      pipeline.unlockAll();
+    }
+  }
+}

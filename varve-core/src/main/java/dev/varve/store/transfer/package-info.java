@@ -1,0 +1,5 @@
+/// Checkpoints, backups and imports.
+@NullMarked
+package dev.varve.store.transfer;
+
+import org.jspecify.annotations.NullMarked;
