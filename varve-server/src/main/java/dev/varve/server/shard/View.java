@@ -1,0 +1,18 @@
+package dev.varve.server.shard;
+
+import dev.varve.kv.KeyspaceOptions;
+
+/// A shard's data as a command sees it: the store plus the writes that it has not applied yet.
+///
+/// A command that throws leaves no writes behind. A batch that cannot be committed is discarded.
+///
+/// @threads the shard's thread only
+public interface View {
+  /// Returns the server's internal table of this name, creating it if necessary. Call it at
+  /// startup; the handle is valid as long as the shard.
+  Table table(String name, KeyspaceOptions options);
+
+  /// Returns a number that changes whenever writes are discarded or the store may have changed
+  /// through another leader. Anything cached from the tables must then be read again.
+  long epoch();
+}
