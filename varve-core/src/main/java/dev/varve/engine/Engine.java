@@ -4,6 +4,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.RangeEstimate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -91,6 +92,13 @@ public interface Engine extends AutoCloseable {
 
   /// How many entries there are; exact where the engine is resident, else a guess.
   long count();
+
+  /// Estimates the size of a non-empty range in the latest state, without scanning it. The default
+  /// returns the size of the whole keyspace.
+  default RangeEstimate estimate(KeyRange range) {
+    EngineStats all = stats();
+    return new RangeEstimate(all.entries(), all.keyBytes() + all.valueBytes());
+  }
 
   /// Figures of this moment.
   EngineStats stats();

@@ -1,5 +1,7 @@
 package dev.varve.engine;
 
+import dev.varve.kv.ByteSlice;
+
 /// Walks over the entries of an engine at one moment; [dev.varve.kv.Cursor] without its checks.
 ///
 /// The calls that need an order are made only on engines that have one. Key and value are asked for
@@ -34,6 +36,16 @@ public interface EngineCursor extends AutoCloseable {
 
   /// How many bytes the value has.
   long valueSize();
+
+  /// Points `slice` at the key, which stays valid until the cursor moves, and returns it.
+  default ByteSlice borrowKey(ByteSlice slice) {
+    return slice.wrap(key());
+  }
+
+  /// Points `slice` at the value, which stays valid until the cursor moves, and returns it.
+  default ByteSlice borrowValue(ByteSlice slice) {
+    return slice.wrap(value());
+  }
 
   /// Lets go of what it holds. A second call does nothing.
   @Override

@@ -66,6 +66,22 @@ public interface Cursor extends AutoCloseable {
   /// @throws java.util.NoSuchElementException when the cursor stands on no entry
   long valueSize();
 
+  /// Returns the key without allocating. The cursor reuses the slice, which is valid until the
+  /// cursor moves or closes. [ByteSlice#copyTo(byte\[\], int)] copies it into the caller's buffer.
+  ///
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
+  default ByteSlice borrowKey() {
+    return new ByteSlice().wrap(key());
+  }
+
+  /// Returns the value as [#borrowKey] returns the key. A value of at least
+  /// [KeyspaceOptions#blobThreshold] bytes may be read into a new array on each call.
+  ///
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
+  default ByteSlice borrowValue() {
+    return new ByteSlice().wrap(value());
+  }
+
   /// Ends the walk. A second call does nothing.
   @Override
   void close();

@@ -73,8 +73,27 @@ public interface KeyspaceView {
     return first(KeyRange.greaterThan(key));
   }
 
-  /// How many entries there are.
+  /// Returns the exact number of entries. This scans the whole keyspace on [EngineKind#LSM], and on
+  /// every engine at a snapshot or in a transaction; [#estimate] does not.
   long count();
+
+  /// Estimates the number and size of the entries in `range` from the engine's indexes.
+  ///
+  /// The result is exact for up to 128 entries. Larger results describe the latest state, even at a
+  /// snapshot, and on [EngineKind#LSM] they include overwritten and range-deleted entries until
+  /// compaction removes them. In a transaction the estimate ignores uncommitted writes and never
+  /// causes a conflict. A range other than [KeyRange#all] needs an ordered engine.
+  default RangeEstimate estimate(KeyRange range) {
+    long count = 0;
+    long bytes = 0;
+    try (Cursor cursor = cursor(range)) {
+      for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
+        count++;
+        bytes += cursor.borrowKey().length() + cursor.valueSize();
+      }
+    }
+    return new RangeEstimate(count, bytes);
+  }
 
   /// How many entries there are in `range`, counted one by one. A range other than [KeyRange#all]
   /// needs order.

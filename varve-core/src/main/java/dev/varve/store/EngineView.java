@@ -2,11 +2,13 @@ package dev.varve.store;
 
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Limits;
+import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
 import dev.varve.store.commit.StoreCore;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 abstract class EngineView implements KeyspaceView {
+  /** An estimate counts this many entries before it consults the indexes, which are coarser. */
+  private static final int EXACT_ENTRIES = 128;
+
   /// The store.
   abstract StoreCore store();
 
@@ -222,6 +227,39 @@ abstract class EngineView implements KeyspaceView {
         EngineCursor cursor = walk(KeyRange.all(), pin.sequence())) {
       return !cursor.seekToFirst();
     }
+  }
+
+  @Override
+  public RangeEstimate estimate(KeyRange range) {
+    requireReadable();
+    try (Moments.Pin pin = pin()) {
+      if (!range.isAll()) {
+        requireOrder("an estimate of a range", pin.sequence());
+      }
+      Engine engine = keyspace().at(pin.sequence()).engine();
+      RangeEstimate counted = countFirstEntries(engine, range, pin.sequence());
+      if (counted.count() <= EXACT_ENTRIES) {
+        return counted;
+      }
+      RangeEstimate estimate = engine.estimate(range);
+      return new RangeEstimate(
+          Math.max(counted.count(), estimate.count()), Math.max(counted.bytes(), estimate.bytes()));
+    }
+  }
+
+  private static RangeEstimate countFirstEntries(Engine engine, KeyRange range, long sequence) {
+    long count = 0;
+    long bytes = 0;
+    ByteSlice key = new ByteSlice();
+    try (EngineCursor cursor = engine.cursor(range, sequence)) {
+      for (boolean valid = cursor.seekToFirst();
+          valid;
+          valid = count <= EXACT_ENTRIES && cursor.next()) {
+        count++;
+        bytes += cursor.borrowKey(key).length() + cursor.valueSize();
+      }
+    }
+    return new RangeEstimate(count, bytes);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreClosedException;
@@ -16,6 +17,8 @@ final class StoreCursor implements Cursor {
   private final EngineCursor cursor;
   private final long sequence;
   private final LeakDetector.Handle handle;
+  private final ByteSlice key = new ByteSlice();
+  private final ByteSlice value = new ByteSlice();
   private boolean valid;
   private boolean closed;
 
@@ -132,6 +135,18 @@ final class StoreCursor implements Cursor {
   public long valueSize() {
     requireEntry();
     return cursor.valueSize();
+  }
+
+  @Override
+  public ByteSlice borrowKey() {
+    requireEntry();
+    return cursor.borrowKey(key);
+  }
+
+  @Override
+  public ByteSlice borrowValue() {
+    requireEntry();
+    return cursor.borrowValue(value);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Prefetch;
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ final class BtreeCursor implements EngineCursor {
 
   /** The record at the rank. */
   private int record;
+
+  /** Joins the prefix and suffix of a borrowed key. */
+  private byte[] keyBuffer = LEAST;
 
   BtreeCursor(Tree tree, LeafLoader loader, KeyRange range, long sequence) {
     this.tree = tree;
@@ -225,5 +229,31 @@ final class BtreeCursor implements EngineCursor {
   @Override
   public long valueSize() {
     return LeafRecord.valueLength(entries.records(), record);
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    byte[] records = entries.records();
+    byte[] prefix = entries.prefix();
+    int suffix = LeafRecord.suffix(records, record);
+    int length = prefix.length + LeafRecord.suffixLength(records, record);
+    if (prefix.length == 0) {
+      return slice.wrap(records, suffix, length);
+    }
+    if (keyBuffer.length < length) {
+      keyBuffer = new byte[2 * length];
+    }
+    System.arraycopy(prefix, 0, keyBuffer, 0, prefix.length);
+    System.arraycopy(records, suffix, keyBuffer, prefix.length, length - prefix.length);
+    return slice.wrap(keyBuffer, 0, length);
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    byte[] records = entries.records();
+    return LeafRecord.isLarge(records, record)
+        ? slice.wrap(value())
+        : slice.wrap(
+            records, LeafRecord.value(records, record), LeafRecord.valueLength(records, record));
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.BranchNode;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.CommitMemory;
 import dev.varve.engine.Engine;
@@ -21,6 +22,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.RangeEstimate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -286,6 +288,20 @@ public final class BtreeEngine implements Engine {
   @Override
   public long count() {
     return entriesSeen.get();
+  }
+
+  @Override
+  public RangeEstimate estimate(KeyRange range) {
+    double share =
+        BranchNode.share(
+            parts().tree.root(),
+            range.from(),
+            range.to(),
+            Inner.class,
+            (node, key) -> node.childFor(key, 0, key.length));
+    return new RangeEstimate(
+        Math.round(share * entriesSeen.get()),
+        Math.round(share * (keyBytesSeen.get() + valueBytesSeen.get())));
   }
 
   @Override

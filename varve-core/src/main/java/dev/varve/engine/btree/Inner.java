@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.BranchNode;
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
 import dev.varve.base.Prefetch;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one writer, which calls [#setChild] and makes new nodes; readers call the others and
 ///   never wait
-final class Inner {
+final class Inner implements BranchNode {
   /* N1: separators rise and never change.
    * N2: child i covers the keys from separator i - 1 on and before separator i. It may be replaced,
    *     but only by a node that covers the same keys.
@@ -83,7 +84,8 @@ final class Inner {
         + HeapLayout.bytesOf(children);
   }
 
-  int childCount() {
+  @Override
+  public int childCount() {
     return children.length;
   }
 
@@ -92,7 +94,8 @@ final class Inner {
     return separators[index];
   }
 
-  Object child(int index) {
+  @Override
+  public Object child(int index) {
     return CHILDREN.getAcquire(children, index);
   }
 

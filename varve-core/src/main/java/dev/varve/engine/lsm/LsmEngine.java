@@ -23,6 +23,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.LsmStats;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.RangeEstimate;
 import dev.varve.kv.StoreIoException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -291,6 +292,18 @@ public final class LsmEngine implements Engine {
     int token = epochs.enter();
     try {
       return about(contents(state.now()));
+    } finally {
+      epochs.exit(token);
+    }
+  }
+
+  @Override
+  public RangeEstimate estimate(KeyRange range) {
+    int token = epochs.enter();
+    try {
+      return LsmEstimate.of(state.now(), range);
+    } catch (IOException e) {
+      throw unreadable(e);
     } finally {
       epochs.exit(token);
     }

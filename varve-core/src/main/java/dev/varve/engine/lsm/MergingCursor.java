@@ -5,6 +5,7 @@ import dev.varve.engine.EngineCursor;
 import dev.varve.engine.lsm.blob.BlobReference;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.sstable.SstableReader;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreIoException;
 import java.io.IOException;
@@ -343,6 +344,20 @@ final class MergingCursor implements EngineCursor {
   public long valueSize() {
     EntrySource own = own();
     return own.isBlob() ? reference(own).valueLength() : own.valueLength();
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    EntrySource own = own();
+    return slice.wrap(own.keyArray(), own.keyOffset(), own.keyLength());
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    EntrySource own = own();
+    return own.isBlob()
+        ? slice.wrap(value())
+        : slice.wrap(own.valueArray(), own.valueOffset(), own.valueLength());
   }
 
   private BlobReference reference(EntrySource own) {

@@ -3,6 +3,8 @@ package dev.varve.engine.lsm;
 import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.version.SstableMeta;
+import java.io.IOException;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Open sstables whose keys follow each other: a level below 0, or one file of level 0.
@@ -36,6 +38,24 @@ final class SstableRun {
 
   SstableReader reader(int file) {
     return readers[file];
+  }
+
+  /// Sums `measure` over the files, each weighted by the fraction of its entries in a non-empty
+  /// range; a null bound is open.
+  ///
+  /// @throws IOException if an index cannot be read
+  double sum(byte @Nullable [] from, byte @Nullable [] to, ToDoubleFunction<SstableMeta> measure)
+      throws IOException {
+    double sum = 0;
+    for (int i = from == null ? 0 : firstBehind(from);
+        i < size() && metas[i].overlaps(from, to);
+        i++) {
+      double begin =
+          from == null || Bytes.compare(from, from(i)) <= 0 ? 0 : readers[i].shareBefore(from);
+      double end = to == null || metas[i].isBefore(to) ? 1 : readers[i].shareBefore(to);
+      sum += (end - begin) * measure.applyAsDouble(metas[i]);
+    }
+    return sum;
   }
 
   /// The least sequence number in a file.

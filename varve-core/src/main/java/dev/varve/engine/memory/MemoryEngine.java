@@ -11,6 +11,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.RangeEstimate;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -288,6 +289,22 @@ public final class MemoryEngine implements Engine {
   @Override
   public long count() {
     return entriesSeen.get();
+  }
+
+  @Override
+  public RangeEstimate estimate(KeyRange range) {
+    double share = 1;
+    if (index instanceof RedBlackIndex tree && !range.isAll()) {
+      int token = epochs.enter();
+      try {
+        share = RedBlackEstimate.share(tree, range);
+      } finally {
+        epochs.exit(token);
+      }
+    }
+    return new RangeEstimate(
+        Math.round(share * entriesSeen.get()),
+        Math.round(share * (keyBytesSeen.get() + valueBytesSeen.get())));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.engine.memory;
 
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import org.jspecify.annotations.Nullable;
 
@@ -181,5 +182,15 @@ final class OrderedMemoryCursor implements EngineCursor {
   @Override
   public long valueSize() {
     return heap.valueLength(window[at]);
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    return heap.borrowKey(window[at], slice);
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    return heap.borrowValue(window[at], slice);
   }
 }

@@ -4,6 +4,7 @@ import dev.varve.base.Background;
 import dev.varve.base.Bytes;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.LimitException;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
@@ -517,6 +518,15 @@ final class RecordHeap {
   byte[] value(int address) {
     int at = keyOffset(address) + keyLength(address);
     return Arrays.copyOfRange(array(address), at, at + valueLength(address));
+  }
+
+  ByteSlice borrowKey(int address, ByteSlice slice) {
+    return slice.wrap(array(address), keyOffset(address), keyLength(address));
+  }
+
+  ByteSlice borrowValue(int address, ByteSlice slice) {
+    return slice.wrap(
+        array(address), keyOffset(address) + keyLength(address), valueLength(address));
   }
 
   /// A copy of the value of a record whose lengths are known.

@@ -161,6 +161,20 @@ final class RedBlackIndex implements OrderedKeyIndex {
 
   // For readers.
 
+  int root() {
+    return root;
+  }
+
+  int child(int node, boolean left) {
+    long children = load(node, CHILDREN);
+    return left ? high(children) : low(children);
+  }
+
+  /// Returns whether the node's key is less than `key`.
+  boolean isBefore(int node, byte[] key) {
+    return heap.compareKey(key, 0, key.length, record(node)) > 0;
+  }
+
   private int compare(long head, byte[] key, int offset, int length, int node) {
     long other = load(node, HEAD);
     return head != other

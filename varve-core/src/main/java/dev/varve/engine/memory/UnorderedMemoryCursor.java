@@ -2,6 +2,7 @@ package dev.varve.engine.memory;
 
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 
 /// Goes through an index without order at one moment, part by part.
 ///
@@ -75,6 +76,16 @@ final class UnorderedMemoryCursor implements EngineCursor {
   @Override
   public long valueSize() {
     return heap.valueLength(part.get(at));
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    return heap.borrowKey(part.get(at), slice);
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    return heap.borrowValue(part.get(at), slice);
   }
 
   @Override

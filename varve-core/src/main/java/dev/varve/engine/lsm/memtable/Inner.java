@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.memtable;
 
+import dev.varve.base.BranchNode;
 import dev.varve.base.HeapLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -9,7 +10,7 @@ import java.util.Arrays;
 ///
 /// @threads one writer, which calls [#setChild] and makes new nodes; readers call the others and
 ///   never wait
-final class Inner {
+final class Inner implements BranchNode {
   /* Structure. A separator is a record's address: its key is the least that child may hold which
    * follows. Beside it stands the key's head behind the bytes that all separators share.
    *
@@ -76,7 +77,8 @@ final class Inner {
         + HeapLayout.bytesOf(children);
   }
 
-  int childCount() {
+  @Override
+  public int childCount() {
     return children.length;
   }
 
@@ -84,7 +86,8 @@ final class Inner {
     return separators[index];
   }
 
-  Object child(int index) {
+  @Override
+  public Object child(int index) {
     return CHILDREN.getAcquire(children, index);
   }
 

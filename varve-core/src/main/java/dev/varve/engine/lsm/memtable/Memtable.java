@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.memtable;
 
+import dev.varve.base.BranchNode;
 import dev.varve.base.HeapLayout;
 import dev.varve.base.Invariants;
 import dev.varve.cache.MemoryBudget;
@@ -312,6 +313,16 @@ public final class Memtable implements AutoCloseable {
   /// Whether nothing was applied but empty ranges.
   public boolean isEmpty() {
     return figures.getAcquire(ENTRIES) == 0 && rangeTombstones.count() == 0;
+  }
+
+  /// Estimates the fraction of its keys in a non-empty range; a null bound is open.
+  public double share(byte @Nullable [] from, byte @Nullable [] to) {
+    return BranchNode.share(
+        tree.root(),
+        from,
+        to,
+        Inner.class,
+        (node, key) -> node.childFor(arena, key, 0, key.length));
   }
 
   /// Figures of this moment; while a commit is being applied each one is right by itself.

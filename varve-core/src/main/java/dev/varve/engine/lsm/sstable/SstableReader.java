@@ -230,6 +230,19 @@ public final class SstableReader {
     return tombstones;
   }
 
+  /// Estimates the fraction of its entries that come before `key`, to the nearest block.
+  ///
+  /// @throws IOException if the index cannot be read
+  public double shareBefore(byte[] key) throws IOException {
+    if (index == null) {
+      return 0;
+    }
+    SstableIndex.Position position = new SstableIndex.Position();
+    index.seek(position, key, 0, key.length, Stamp.MAX);
+    return (position.offset() + position.size() / 2.0 - SstableFooter.DATA)
+        / (index.dataEnd() - SstableFooter.DATA);
+  }
+
   /// Takes one more reference; false when the last one was released already.
   public boolean acquire() {
     while (true) {
