@@ -78,6 +78,13 @@ final class LaneChain {
     for (Link link : chain) {
       kept += link.header.place().number() < firstNeeded ? 1 : 0;
     }
+    if (kept > 0 && kept == chain.size()) {
+      throw new CorruptionException(
+          env.path(new SegmentPlace(lane, firstNeeded)),
+          0,
+          "the first log segment that the catalog needs",
+          "no valid segment");
+    }
     return new LaneChain(lane, List.copyOf(chain), kept, List.copyOf(others), highest);
   }
 

@@ -97,6 +97,12 @@ final class LaneReader implements AutoCloseable {
       knownDurable = Math.max(knownDurable, current.durableThrough());
       sealed = current.kind() == RecordKind.SEAL;
       continued = current.kind() == RecordKind.CONTINUED;
+      if (continued) {
+        // Not consumed: the next segment's begin record names the position before this one.
+        position = current.end();
+        atEnd = true;
+        break;
+      }
       if (current.kind().isNumbered()) {
         lastNumbered = current.sequence();
         return true;
@@ -179,7 +185,7 @@ final class LaneReader implements AutoCloseable {
       return;
     }
     if (continued && last) {
-      throw damage("another segment, in which the lane goes on", "none that is sound");
+      throw damage("the next log segment", "no valid segment");
     }
     SegmentHeader header = chain.links().get(index).header();
     if (scanner != null && !sealed && scanner.fileSize() < header.size()) {

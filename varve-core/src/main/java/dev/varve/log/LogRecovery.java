@@ -71,6 +71,16 @@ public final class LogRecovery {
     return new LogRecovery(env, from, visitor, listener).run();
   }
 
+  /// Makes the recovered records durable. Engines must not flush a commit that a power loss could
+  /// still remove from the log.
+  ///
+  /// @throws IOException when an I/O error occurs
+  public static void harden(LogEnvironment env, RecoveredLog log) throws IOException {
+    for (int lane = 0; lane < log.lanes().size(); lane++) {
+      new FoundSegments(env, lane, log.lanes().get(lane).segments()).harden(log.knownDurable());
+    }
+  }
+
   private RecoveredLog run() throws IOException {
     List<LaneReader> lanes = new ArrayList<>();
     try {

@@ -179,6 +179,9 @@ public final class LogSalvage {
           losses.accept(damage(current, from, current.position()));
         }
         position = current.end();
+        if (current.kind() == RecordKind.CONTINUED && index == places.size()) {
+          losses.accept("the log segments after " + current.path().getFileName() + " are missing");
+        }
         if (current.kind().isNumbered()) {
           return;
         }

@@ -88,7 +88,7 @@ final class RecordHeader {
         && array[at + LANE] == place.lane()
         && Bytes.getUnsignedShort(array, at + RESERVED) == 0
         && array[at + KIND] >= RecordKind.COMMIT.code()
-        && array[at + KIND] <= RecordKind.BEGIN.code()
+        && array[at + KIND] <= RecordKind.CONTINUED.code()
         && Bytes.getInt(array, at + LENGTH) >= 0;
   }
 

@@ -3,7 +3,9 @@ package dev.varve.rigs;
 import dev.varve.engine.btree.heap.HeapMapInspection;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.FileInspection;
+import dev.varve.kv.StoreOptions;
 import dev.varve.model.Step;
 import dev.varve.model.StoreState;
 import dev.varve.store.inspect.FileInspector;
@@ -37,6 +39,8 @@ record DamageCorpus(
     EngineWork work) {
   /** What stands before the slabs of a heap. */
   private static final int HEAP_HEAD_BYTES = 4096;
+
+  private static final int SEGMENT_HEADER_BYTES = 128;
 
   /// Makes the files of a case. Its level must sync every commit, so that only the last one of the
   /// killed store can be taken for a torn write.
@@ -73,6 +77,36 @@ record DamageCorpus(
           closedLast,
           run.work());
     }
+  }
+
+  /// Returns a store, killed and closed, whose log has several segments newer than its catalog.
+  static DamageCorpus withLongLog(RigCase rigCase) {
+    MemoryFileSystem fs = new MemoryFileSystem();
+    StoreOptions options = rigCase.options().withCheckpointAfter(ByteSize.ofMebibytes(1));
+    RigStore store = new RigStore(fs, rigCase, options, new HandClock());
+    List<Step> steps = new ArrayList<>(List.of(new Step.Create("a"), new Step.Create("b")));
+    // This entry is never flushed, so no segment is released.
+    steps.add(new Step.Put("b", new byte[1], new byte[1], null));
+    for (int i = 0; i < 12 * rigCase.lanes(); i++) {
+      steps.add(new Step.Put("a", new byte[] {(byte) i}, new byte[2000], null));
+    }
+    List<StoreState> history = new ArrayList<>(List.of(StoreState.EMPTY));
+    try (LaneThreads threads = new LaneThreads(rigCase.lanes())) {
+      for (Step step : steps) {
+        boolean _ = ScriptRun.issue(history, step);
+        int _ =
+            threads.on(
+                history.size() % rigCase.lanes(),
+                () -> {
+                  store.perform(step);
+                  return 0;
+                });
+      }
+    }
+    Map<String, byte[]> crashed = files(fs);
+    store.close();
+    return new DamageCorpus(
+        files(fs), crashed, List.of(), Map.of(), history, history.size() - 1L, store.work());
   }
 
   private static Map<String, byte[]> foreign(RigCase rigCase) {
@@ -130,8 +164,13 @@ record DamageCorpus(
     BitSet covered = new BitSet();
     switch (StoreFileName.parse(name)) {
       case StoreFileName.Segment _ -> {
-        String end = inspect(files, name, 0).properties().get("end");
-        covered.set(0, end == null ? length(files, name) : Integer.parseInt(end));
+        // Recovery reads a segment's "continued" record only when the next segment is missing.
+        covered.set(0, SEGMENT_HEADER_BYTES);
+        for (FileInspection.Item item : inspect(files, name, Integer.MAX_VALUE).items()) {
+          if (!item.what().equals("continued")) {
+            covered.set((int) item.offset(), (int) (item.offset() + item.length()));
+          }
+        }
       }
       case StoreFileName.Heap(int keyspace, long _) -> {
         covered.set(0, HEAP_HEAD_BYTES);

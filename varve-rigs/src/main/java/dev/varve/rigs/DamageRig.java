@@ -7,9 +7,13 @@ import dev.varve.kv.FormatException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.VerifyReport;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +93,37 @@ final class DamageRig implements AutoCloseable {
         lengths(files, file.getKey(), file.getValue(), clean);
         wholes(files, file.getKey(), clean);
       }
+    }
+    for (DamageCorpus store : List.of(corpus, DamageCorpus.withLongLog(rigCase))) {
+      removals(store, true);
+      removals(store, false);
+    }
+  }
+
+  /**
+   * Removes each pair of files, each suffix of the directory, and each suffix of a lane or
+   * keyspace.
+   */
+  private void removals(DamageCorpus store, boolean clean) {
+    Map<String, byte[]> files = clean ? store.closed() : store.crashed();
+    List<String> names = new ArrayList<>(files.keySet());
+    names.remove(StoreFileName.LOCK);
+    Set<List<String>> removals = new LinkedHashSet<>();
+    for (int i = 0; i < names.size(); i++) {
+      String first = names.get(i);
+      List<String> suffix = names.subList(i, names.size());
+      String family = first.substring(0, first.lastIndexOf('-') + 1);
+      removals.add(suffix);
+      removals.add(suffix.stream().filter(name -> name.startsWith(family)).toList());
+      suffix.stream().skip(1).forEach(second -> removals.add(List.of(first, second)));
+    }
+    // An empty directory is a new store.
+    removals.remove(names);
+    for (List<String> removed : removals) {
+      Map<String, byte[]> left = new TreeMap<>(files);
+      removed.forEach(left::remove);
+      attempt(new Attempt(store, left, clean, false), removed + ": missing");
+      findings.count("sets of files removed", 1);
     }
   }
 
@@ -204,30 +239,35 @@ final class DamageRig implements AutoCloseable {
   /** Opens a damaged store in time. */
   private void attempt(
       Map<String, byte[]> damaged, String what, boolean clean, boolean mustBeNoticed) {
+    attempt(new Attempt(corpus, damaged, clean, mustBeNoticed), what);
+  }
+
+  private void attempt(Attempt attempt, String what) {
     long own = number++;
     if ((sample.only >= 0 && own != sample.only) || findings.violationCount() >= enough) {
       return;
     }
     findings.count("attempts", 1);
-    Attempt attempt = new Attempt(damaged, clean, mustBeNoticed);
     Watched.@Nullable Problem problem = watched.run(attempt);
     if (problem != null) {
       findings.violation(
           new Violation(
               "damage",
               rigCase + " --damage " + own,
-              (clean ? "closed store, " : "crashed store, ") + what + ": " + problem.what(),
+              (attempt.clean ? "closed store, " : "crashed store, ") + what + ": " + problem.what(),
               problem.cause()));
     }
   }
 
   /** One opening; answers what is wrong, or null. */
   private final class Attempt implements Callable<@Nullable String> {
+    private final DamageCorpus corpus;
     private final Map<String, byte[]> files;
     private final boolean clean;
     private final boolean mustBeNoticed;
 
-    Attempt(Map<String, byte[]> files, boolean clean, boolean mustBeNoticed) {
+    Attempt(DamageCorpus corpus, Map<String, byte[]> files, boolean clean, boolean mustBeNoticed) {
+      this.corpus = corpus;
       this.files = files;
       this.clean = clean;
       this.mustBeNoticed = mustBeNoticed;
