@@ -1,7 +1,7 @@
 /// Varve's embedded store. It needs nothing but the JDK.
 @SuppressWarnings("module") // it is exported to a module that need not be there
 module dev.varve.core {
-  requires jdk.jfr;
+  requires static jdk.jfr;
   requires static org.jspecify;
 
   exports dev.varve;

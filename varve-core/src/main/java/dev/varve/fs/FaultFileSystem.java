@@ -178,6 +178,11 @@ public final class FaultFileSystem implements FileSystem {
   }
 
   @Override
+  public boolean overwritesNeedSpace(Path directory) throws IOException {
+    return below.overwritesNeedSpace(directory);
+  }
+
+  @Override
   public String toString() {
     return "faults " + rules + " over " + below;
   }

@@ -106,4 +106,12 @@ public interface FileSystem {
   ///
   /// @throws IOException when the operating system cannot tell
   long usableSpace(Path directory) throws IOException;
+
+  /// Returns whether overwriting a preallocated file in this directory may need free space, as on a
+  /// copy-on-write file system. A store then rejects writes before the device is completely full.
+  ///
+  /// @throws IOException when the operating system cannot tell
+  default boolean overwritesNeedSpace(Path directory) throws IOException {
+    return false;
+  }
 }

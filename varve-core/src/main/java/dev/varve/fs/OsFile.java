@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -25,10 +26,9 @@ final class OsFile implements StoreFile {
   /* Bytes go through a RandomAccessFile because an interrupt does not close it. It has one position,
    * so a lock keeps calls apart.
    *
-   * A DATA sync needs fdatasync, which only a FileChannel offers, and an interrupt closes that. So
-   * the channel is a second descriptor that does nothing else. When it is lost to an interrupt, the
-   * RandomAccessFile's descriptor syncs in its place: the kernel reports a write-back error once per
-   * descriptor, hence an error that the lost channel swallowed is reported by the other. */
+   * Syncs go through a channel, a second descriptor: only a channel offers fdatasync, and on macOS
+   * only a channel flushes the drive. An AsynchronousFileChannel forces on the calling thread and,
+   * unlike a FileChannel, is not closed by an interrupt. */
 
   /** The most bytes that one call copies through a heap buffer. */
   private static final int CHUNK_BYTES = 256 << 10;
@@ -40,28 +40,36 @@ final class OsFile implements StoreFile {
   private final RandomAccessFile file;
   private final ReentrantLock position = new ReentrantLock();
 
-  /** Null for a file opened for reading, or after an interrupt closed it. */
-  private volatile @Nullable FileChannel dataSync;
+  private final Platform platform;
+
+  /** Null for a file opened for reading. */
+  private final @Nullable AsynchronousFileChannel syncChannel;
 
   private volatile boolean closed;
 
-  private OsFile(Path path, OpenMode mode, RandomAccessFile file, @Nullable FileChannel dataSync) {
+  private OsFile(
+      Path path,
+      OpenMode mode,
+      RandomAccessFile file,
+      Platform platform,
+      @Nullable AsynchronousFileChannel syncChannel) {
     this.path = path;
     this.mode = mode;
     this.file = file;
-    this.dataSync = dataSync;
+    this.platform = platform;
+    this.syncChannel = syncChannel;
   }
 
-  static OsFile open(Path path, OpenMode mode) throws IOException {
+  static OsFile open(Path path, OpenMode mode, Platform platform) throws IOException {
     if (Files.isDirectory(path)) {
       throw new FileSystemException(path.toString(), null, "is a directory");
     }
     if (mode == OpenMode.READ) {
-      return new OsFile(path, mode, randomAccess(path, "r"), null);
+      return new OsFile(path, mode, randomAccess(path, "r"), platform, null);
     }
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE);
+    AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE);
     try {
-      return new OsFile(path, mode, randomAccess(path, "rw"), channel);
+      return new OsFile(path, mode, randomAccess(path, "rw"), platform, channel);
     } catch (Throwable failure) {
       closeAfter(failure, channel);
       throw failure;
@@ -178,23 +186,27 @@ final class OsFile implements StoreFile {
 
   @Override
   public void sync(SyncMode syncMode) throws IOException {
-    FileChannel channel = dataSync;
-    if (syncMode == SyncMode.DATA && channel != null) {
-      try {
-        channel.force(false);
-        return;
-      } catch (ClosedChannelException lost) {
-        if (closed) {
-          throw lost;
-        }
-        dataSync = null;
-      }
+    if (closed) {
+      throw new ClosedChannelException();
     }
     try {
+      force(syncMode == SyncMode.FULL);
+    } catch (IOException e) {
+      // A new file may get its space as late as now. A failed DATA sync is never retried.
+      throw syncMode == SyncMode.FULL ? translated(e, path, CHUNK_BYTES) : e;
+    }
+  }
+
+  private void force(boolean metadata) throws IOException {
+    if (syncChannel != null) {
+      syncChannel.force(metadata);
+    } else if (platform == Platform.UNIX) {
       file.getFD().sync();
-    } catch (java.io.SyncFailedException e) {
-      // Space for what was written may be asked for as late as now.
-      throw translated(e, path, CHUNK_BYTES);
+    } else {
+      // Windows syncs only through a handle that may write.
+      try (var channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
+        channel.force(metadata);
+      }
     }
   }
 
@@ -218,7 +230,7 @@ final class OsFile implements StoreFile {
       arena.close();
       throw failure;
     }
-    return new OsMappedRegion(this, arena, mapped[0]);
+    return new OsMappedRegion(this, arena, mapped[0], platform);
   }
 
   @Override
@@ -227,12 +239,11 @@ final class OsFile implements StoreFile {
       return;
     }
     closed = true;
-    FileChannel channel = dataSync;
     try {
       file.close();
     } finally {
-      if (channel != null) {
-        channel.close();
+      if (syncChannel != null) {
+        syncChannel.close();
       }
     }
   }
@@ -246,7 +257,9 @@ final class OsFile implements StoreFile {
   /// may be translated; what remains is to look whether there is space.
   static IOException translated(IOException e, Path path, long bytes) {
     String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-    if (message.contains("no space left") || message.contains("quota exceeded")) {
+    if (message.contains("no space left")
+        || message.contains("quota exceeded")
+        || message.contains("not enough space on the disk")) {
       return new NoSpaceException(path, e);
     }
     try {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +21,18 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class OsFileSystem implements FileSystem {
   /// The one file system of this machine; it has no state.
-  public static final OsFileSystem INSTANCE = new OsFileSystem();
+  public static final OsFileSystem INSTANCE =
+      new OsFileSystem(Platform.of(System.getProperty("os.name", "")));
 
-  private OsFileSystem() {}
+  /** File system types that overwrite in place. Any other may be, or hide, a copy-on-write one. */
+  private static final Set<String> IN_PLACE =
+      Set.of("ext2", "ext3", "ext4", "xfs", "tmpfs", "vfat", "exfat", "fat32", "ntfs", "hfs");
+
+  private final Platform platform;
+
+  OsFileSystem(Platform platform) {
+    this.platform = platform;
+  }
 
   @Override
   public StoreFile create(Path path) throws IOException {
@@ -30,13 +41,13 @@ public final class OsFileSystem implements FileSystem {
     } catch (IOException e) {
       throw OsFile.translated(e, path, 1);
     }
-    return OsFile.open(path, OpenMode.READ_WRITE);
+    return OsFile.open(path, OpenMode.READ_WRITE, platform);
   }
 
   @Override
   public StoreFile open(Path path, OpenMode mode) throws IOException {
     OsDirectoryLock.requireNotHeldHere(path);
-    return OsFile.open(path, mode);
+    return OsFile.open(path, mode, platform);
   }
 
   @Override
@@ -107,6 +118,13 @@ public final class OsFileSystem implements FileSystem {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
+    if (platform == Platform.WINDOWS) {
+      // Java cannot sync a directory there. NTFS journals changes to names in order.
+      if (!Files.isDirectory(directory)) {
+        throw new NoSuchFileException(directory.toString());
+      }
+      return;
+    }
     UninterruptibleIo.run(
         () -> {
           try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -124,7 +142,19 @@ public final class OsFileSystem implements FileSystem {
 
   @Override
   public long usableSpace(Path directory) throws IOException {
-    return Files.getFileStore(existing(directory)).getUsableSpace();
+    // Finding the FileStore reads the mount table. File is cheap, but returns 0 on an error too.
+    long bytes = directory.toFile().getUsableSpace();
+    return bytes > 0 ? bytes : Files.getFileStore(existing(directory)).getUsableSpace();
+  }
+
+  @Override
+  public boolean overwritesNeedSpace(Path directory) {
+    try {
+      return !IN_PLACE.contains(
+          Files.getFileStore(existing(directory)).type().toLowerCase(Locale.ROOT));
+    } catch (IOException unknownMount) {
+      return true;
+    }
   }
 
   private static Path existing(Path path) {

@@ -10,16 +10,15 @@ import java.nio.file.Path;
 ///
 /// @threads safe
 final class OsMappedRegion implements MappedRegion {
-  /** Of Windows it is not said that a file is written with what was mapped of it before. */
-  private static final boolean SYNCS_WHAT_WAS_MAPPED =
-      !System.getProperty("os.name", "").startsWith("Windows");
+  private final Platform platform;
 
   private final StoreFile file;
   private final Path path;
   private final Arena arena;
   private final MemorySegment segment;
 
-  OsMappedRegion(StoreFile file, Arena arena, MemorySegment segment) {
+  OsMappedRegion(StoreFile file, Arena arena, MemorySegment segment, Platform platform) {
+    this.platform = platform;
     this.file = file;
     this.path = file.path();
     this.arena = arena;
@@ -33,6 +32,13 @@ final class OsMappedRegion implements MappedRegion {
 
   @Override
   public void force(long from, long to) throws IOException {
+    writeBack(from, to);
+    if (platform == Platform.MACOS) {
+      file.sync(SyncMode.DATA);
+    }
+  }
+
+  private void writeBack(long from, long to) throws IOException {
     try {
       segment.asSlice(from, to - from).force();
     } catch (UncheckedIOException e) {
@@ -42,8 +48,8 @@ final class OsMappedRegion implements MappedRegion {
 
   @Override
   public void forceAndClose(long from, long to) throws IOException {
-    if (!SYNCS_WHAT_WAS_MAPPED) {
-      force(from, to);
+    if (platform != Platform.UNIX) {
+      writeBack(from, to);
     }
     // While pages are mapped the system takes each one from every processor before it writes it:
     // that costs more than to write it, and disturbs whoever runs there.

@@ -163,6 +163,7 @@ final class Lane {
       boolean useReserve)
       throws IOException {
     long size = RecordHeader.size(payloadLength);
+    maker.margin().require(size, useReserve);
     Segment segment = segment();
     if (segment.remaining() - reserve(segment) < size) {
       segment = makeRoom(segment, size, durableThrough, useReserve);
@@ -546,7 +547,6 @@ final class Lane {
       throw new UsageException("the log does not reach back so far");
     }
     Segment next = maker.take(nextBytes, nextBytes, cut.segment());
-    Segment filled = segment();
     List<ClosedSegment> all = all();
     closed.clear();
     try {
@@ -554,7 +554,7 @@ final class Lane {
         segment.close();
       }
       unsynced.clear();
-      filled.close();
+      segment().close();
       writeBegin(next, cut, durableThrough);
       install(next, cut);
       next.force(next.end(), false);

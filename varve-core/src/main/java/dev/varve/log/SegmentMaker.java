@@ -46,6 +46,7 @@ final class SegmentMaker {
   private final int lane;
   private final int incarnation;
   private final int lanes;
+  private final SpaceMargin margin;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<Reusable> reusable = new ArrayDeque<>();
@@ -72,6 +73,12 @@ final class SegmentMaker {
     this.incarnation = incarnation;
     this.lanes = lanes;
     this.nextNumber = highestNumber + 1;
+    this.margin = new SpaceMargin(env);
+  }
+
+  /// Returns the free-space check for appends to the lane's segments.
+  SpaceMargin margin() {
+    return margin;
   }
 
   /// Has the next segment be made in the background, unless that is so already.
@@ -184,6 +191,7 @@ final class SegmentMaker {
   /** Makes a segment; called by one thread at a time, the one that set MAKING. */
   private Segment make(long wanted, long previous) throws IOException {
     long bytes = (wanted + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+    boolean copyOnWrite = margin.applies();
     SegmentPlace place;
     @Nullable Reusable old;
     lock.lock();
@@ -197,7 +205,7 @@ final class SegmentMaker {
     FileSystem fs = env.fileSystem();
     StoreFile file;
     if (old == null) {
-      if (fs.usableSpace(env.directory()) < bytes) {
+      if (fs.usableSpace(env.directory()) < bytes + (copyOnWrite ? SpaceMargin.RESERVE_BYTES : 0)) {
         throw new NoSpaceException(path);
       }
       file = fs.create(path);
@@ -217,7 +225,10 @@ final class SegmentMaker {
       fs.syncDirectory(env.directory());
       MappedRegion region = file.map(MapMode.READ_WRITE);
       Segment segment = new Segment(place, file, region);
-      segment.touch();
+      if (!copyOnWrite) {
+        // On a copy-on-write file system every touched page would need space again.
+        segment.touch();
+      }
       return segment;
     } catch (Throwable failure) {
       undo(file, path, failure);

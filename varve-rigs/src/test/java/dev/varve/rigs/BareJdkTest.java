@@ -112,6 +112,7 @@ final class BareJdkTest {
     compile(classes, "-cp", List.of(source(directory, "Program.java", PROGRAM)));
     String path = core() + System.getProperty("path.separator") + classes;
     run(directory, List.of("-cp", path, "bare.Program"));
+    run(directory, List.of("--limit-modules", "java.base", "-cp", path, "bare.Program"));
   }
 
   @Test
@@ -126,5 +127,6 @@ final class BareJdkTest {
             source(directory, "module-info.java", module)));
     String path = core() + System.getProperty("path.separator") + classes;
     run(directory, List.of("-p", path, "-m", "bare/bare.Program"));
+    run(directory, List.of("--limit-modules", "bare", "-p", path, "-m", "bare/bare.Program"));
   }
 }
