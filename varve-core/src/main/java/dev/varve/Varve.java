@@ -50,106 +50,103 @@ public final class Varve {
 
   private Varve() {}
 
-  /// Opens the store in a directory, or makes one when the directory is empty or missing. It works
-  /// as it did when it was last opened with options, or else with [StoreOptions#defaults].
+  /// Opens the store in a directory, or creates one if the directory is empty or missing. Uses the
+  /// options stored by the last open, or else [StoreOptions#defaults].
   ///
-  /// @throws dev.varve.kv.StoreLockedException when it is open already, here or elsewhere
-  /// @throws dev.varve.kv.CorruptionException when its files are damaged; nothing is changed
-  /// @throws dev.varve.kv.FormatException when the directory is no store's, or of another version;
+  /// @throws dev.varve.kv.StoreLockedException if this or another process has it open
+  /// @throws dev.varve.kv.CorruptionException if its files are corrupt; nothing is changed
+  /// @throws dev.varve.kv.FormatException if the directory is not a store or has an unknown format;
   ///   nothing is changed
-  /// @throws dev.varve.kv.StoreIoException when the operating system refuses
+  /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
   public static Store open(Path directory) {
     return StoreOpener.open(system(OsFileSystem.INSTANCE), directory, null, ProgressListener.NONE);
   }
 
-  /// As [#open(Path)], with these options, which the store keeps.
+  /// Like [#open(Path)], with options that are stored for later opens.
   public static Store open(Path directory, StoreOptions options) {
     return open(directory, options, ProgressListener.NONE);
   }
 
-  /// As [#open(Path, StoreOptions)], telling how far the recovery is.
+  /// Like [#open(Path, StoreOptions)], reporting recovery progress.
   ///
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static Store open(Path directory, StoreOptions options, ProgressListener listener) {
     return open(OsFileSystem.INSTANCE, directory, options, listener);
   }
 
-  /// As [#open(Path, StoreOptions, ProgressListener)], on another file system: one in memory that
-  /// can crash, or one that fails on demand, to test what your own code does then.
+  /// Like [#open(Path, StoreOptions, ProgressListener)], on another file system, such as one that
+  /// simulates crashes or injects faults.
   public static Store open(
       FileSystem fileSystem, Path directory, StoreOptions options, ProgressListener listener) {
     return StoreOpener.open(system(fileSystem), directory, options, listener);
   }
 
-  /// Opens the store that there is in a directory, with the options that it keeps, and never makes
-  /// one; tells how far the recovery is.
+  /// Opens an existing store with its stored options and reports recovery progress.
   ///
-  /// @throws dev.varve.kv.FormatException when there is no store; nothing is made
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws dev.varve.kv.FormatException if there is no store; nothing is created
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static Store openExisting(Path directory, ProgressListener listener) {
     return StoreOpener.openExisting(system(OsFileSystem.INSTANCE), directory, listener);
   }
 
-  /// A store that is gone when it is closed. It takes the same calls as any other.
+  /// Creates an in-memory store, whose data is discarded on close.
   public static Store inMemory() {
     return inMemory(StoreOptions.defaults());
   }
 
-  /// As [#inMemory()], with these options. Levels of durability mean nothing to it.
+  /// Like [#inMemory()], with these options. Durability levels have no effect.
   public static Store inMemory(StoreOptions options) {
     StoreEnvironment environment =
         StoreEnvironment.system(MemoryFileSystem.withoutCrashes(), ENGINES, true);
     return StoreOpener.open(environment, Path.of("memory"), options, ProgressListener.NONE);
   }
 
-  /// Makes a new store, in a directory that is empty or missing, of what is sound of a damaged one,
-  /// which is only read. The report says what could not be saved.
+  /// Copies the readable data of a corrupt store into a new store in an empty or missing directory.
+  /// The source is not modified. The report lists what was lost.
   ///
-  /// @throws dev.varve.kv.StoreLockedException when the damaged store is open
-  /// @throws dev.varve.kv.FormatException when there is nothing of a store in `from`
-  /// @throws dev.varve.kv.UsageException when `to` is not empty
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws dev.varve.kv.StoreLockedException if the corrupt store is open
+  /// @throws dev.varve.kv.FormatException if `from` holds no store files
+  /// @throws dev.varve.kv.UsageException if `to` is not empty
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static SalvageReport salvage(Path from, Path to, ProgressListener listener) {
     return Salvager.salvage(system(OsFileSystem.INSTANCE), from, to, listener);
   }
 
-  /// The backups that [Store#backup] put into a directory: to list, restore, check or remove them.
-  /// Touches nothing yet.
+  /// Returns a handle for listing, restoring, checking and pruning the backups that [Store#backup]
+  /// wrote to a directory. Performs no I/O.
   public static Backups backups(Path directory) {
     return backups(OsFileSystem.INSTANCE, directory);
   }
 
-  /// As [#backups(Path)], on another file system.
+  /// Like [#backups(Path)], on another file system.
   public static Backups backups(FileSystem fileSystem, Path directory) {
     return new BackupLibrary(system(fileSystem), directory);
   }
 
-  /// Makes a store of a backup in `from`, in a directory that is empty or missing, as
-  /// [Backups#restore] does.
+  /// Restores a backup in `from` to an empty or missing directory; see [Backups#restore].
   public static BackupReport restore(
       Path from, Path to, RestorePoint point, ProgressListener listener) {
     return backups(from).restore(point, to, listener);
   }
 
-  /// Reads what [Store#exportTo] wrote to its end and checks every byte, without a store.
+  /// Reads and validates a whole export from [Store#exportTo], without a store.
   ///
   /// @param source is not closed
-  /// @param name what errors call the source
-  /// @throws dev.varve.kv.CorruptionException when it is damaged, cut off, or no export; it names
-  ///   the byte
-  /// @throws dev.varve.kv.FormatException when it was written by a newer version
-  /// @throws dev.varve.kv.StoreIoException when the source refuses
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @param name the source's name in error messages
+  /// @throws dev.varve.kv.CorruptionException if it is corrupt, truncated or not an export; gives
+  ///   the offset
+  /// @throws dev.varve.kv.FormatException if it was written by a newer version
+  /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static ExportReport checkExport(InputStream source, Path name, ProgressListener listener) {
     return ExportCheck.check(source, name, listener);
   }
 
-  /// Describes one file of a store, without opening the store: what it is, what it holds, and what
-  /// is wrong with it.
+  /// Describes the kind, contents and problems of one file without opening its store.
   ///
-  /// @param itemsMax how many of its parts are listed at most
-  /// @throws dev.varve.kv.FormatException when it is no file of a store, or of a newer version
-  /// @throws dev.varve.kv.CorruptionException when its beginning is damaged
+  /// @param itemsMax the maximum number of parts to list
+  /// @throws dev.varve.kv.FormatException if it is not a store file or has a newer format
+  /// @throws dev.varve.kv.CorruptionException if its header is corrupt
   public static FileInspection inspect(Path file, int itemsMax) {
     return FileInspector.inspect(OsFileSystem.INSTANCE, file, itemsMax);
   }

@@ -5,30 +5,28 @@ import dev.varve.kv.ProgressListener;
 import java.io.IOException;
 import java.util.List;
 
-/// Writes entries to files aside that an engine then takes in by an ingest
-/// ([dev.varve.kv.MutationWriter#ingest]).
+/// Writes entries to files that an engine later ingests ([dev.varve.kv.MutationWriter#ingest]).
 ///
 /// @threads one at a time
 /// @lifetime until [#close], which deletes what was not committed
 public interface BulkWriter extends AutoCloseable {
   /// Adds an entry; of several with one key the last counts.
   ///
-  /// @throws java.util.concurrent.CancellationException when the engine was closed
-  /// @throws IOException when the device refuses; nothing but [#close] may be called then
+  /// @throws java.util.concurrent.CancellationException if the engine was closed
+  /// @throws IOException if an I/O error occurs; nothing but [#close] may be called then
   void put(byte[] key, byte[] value) throws IOException;
 
   /// Completes the files; they are durable when the call returns, and ready to be taken in.
   ///
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it, or the engine
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it, or the engine
   ///   was closed
-  /// @throws IOException when the device refuses
+  /// @throws IOException if an I/O error occurs
   List<IngestedFile> finish(ProgressListener listener) throws IOException;
 
-  /// Is told, before the ingest is handed to the log, that the files may be named there from now
-  /// on: [#close] leaves them alone.
+  /// Called before the ingest is logged; [#close] then keeps the files.
   void handOver();
 
-  /// Is told that the log has refused the ingest: the files are nobody's again.
+  /// Called if the log rejected the ingest; [#close] then deletes the files.
   void takeBack();
 
   @Override

@@ -7,8 +7,8 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one commit will keep in memory until a flush, beside its own bytes: a few bytes for each of
-/// many leaves keep all of these.
+/// Estimates the memory that a commit holds until a flush, beyond its own size. A small change to a
+/// leaf holds the whole leaf.
 ///
 /// @threads one at a time
 public final class CommitMemory {
@@ -25,15 +25,14 @@ public final class CommitMemory {
   private int parts;
   private long bytes;
 
-  /// Nothing so far; it may come to the store's memory, or half of the JVM's if that is more.
+  /// Starts at zero. The limit is the larger of the memory budget and half of the JVM heap.
   public CommitMemory(long storeBytes) {
     this.bytesMax = Math.max(storeBytes, JVM_SHARE_BYTES);
   }
 
-  /// Counts a part of an engine that the commit changes; behind the first few, once however often
-  /// it does.
+  /// Adds a part of an engine that the commit changes. After the first few parts, each counts once.
   ///
-  /// @throws LimitException when that is too much
+  /// @throws LimitException if the limit is exceeded
   public void add(Object part, long partBytes) {
     if (parts == FEW) {
       known = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -11,21 +11,21 @@ import dev.varve.fs.FileSystem;
 import dev.varve.kv.KeyspaceOptions;
 import java.nio.file.Path;
 
-/// What an engine is given of its store.
+/// The resources that a store provides to an engine.
 ///
 /// @param keyspace the number of its keyspace
 /// @param name the name of its keyspace
-/// @param options what the keyspace was made with
+/// @param options the keyspace's options
 /// @param fileSystem where its files are
 /// @param directory the store's directory
 /// @param store the store's identity
 /// @param visibility what readers see
 /// @param epochs tells when memory can be used again; its writer's side is free during
 ///   [Engine#apply] and [Engine#finish]
-/// @param budget what it accounts its memory to
-/// @param background runs what nobody waits for
+/// @param budget the memory budget
+/// @param background runs background work
 /// @param cache where blocks of files are kept, within the budget
-/// @param services what it may ask of its store
+/// @param services the store's services
 /// @param random for hash keys
 /// @param clock the time
 public record EngineContext(

@@ -2,30 +2,28 @@ package dev.varve.engine;
 
 import dev.varve.kv.ByteSlice;
 
-/// Walks over the entries of an engine at one moment; [dev.varve.kv.Cursor] without its checks.
-///
-/// The calls that need an order are made only on engines that have one. Key and value are asked for
-/// only on an entry.
+/// An engine's cursor over one snapshot: a [dev.varve.kv.Cursor] without checks. Callers use
+/// ordered operations only on ordered engines, and read key and value only when positioned.
 ///
 /// @threads one at a time
-/// @lifetime until [#close], and as long as its moment is pinned
+/// @lifetime until [#close], and as long as its snapshot is pinned
 public interface EngineCursor extends AutoCloseable {
-  /// Moves to the first entry of the range; answers whether there is one.
+  /// Moves to the first entry of the range; returns whether there is one.
   boolean seekToFirst();
 
-  /// Moves to the last entry of the range; answers whether there is one.
+  /// Moves to the last entry of the range; returns whether there is one.
   boolean seekToLast();
 
-  /// Moves to the first entry of the range at `key` or behind; answers whether there is one.
+  /// Moves to the first entry of the range at `key` or after; returns whether there is one.
   boolean seek(byte[] key);
 
-  /// Moves to the last entry of the range at `key` or before; answers whether there is one.
+  /// Moves to the last entry of the range at `key` or before; returns whether there is one.
   boolean seekForPrevious(byte[] key);
 
-  /// Moves on; answers whether there is an entry.
+  /// Moves on; returns whether there is an entry.
   boolean next();
 
-  /// Moves back; answers whether there is an entry.
+  /// Moves back; returns whether there is an entry.
   boolean previous();
 
   /// A copy of the key.
@@ -34,7 +32,7 @@ public interface EngineCursor extends AutoCloseable {
   /// A copy of the value.
   byte[] value();
 
-  /// How many bytes the value has.
+  /// Returns how many bytes the value has.
   long valueSize();
 
   /// Points `slice` at the key, which stays valid until the cursor moves, and returns it.
@@ -47,7 +45,7 @@ public interface EngineCursor extends AutoCloseable {
     return slice.wrap(value());
   }
 
-  /// Lets go of what it holds. A second call does nothing.
+  /// Releases the cursor. A second call does nothing.
   @Override
   default void close() {}
 }

@@ -4,14 +4,13 @@ import dev.varve.format.FileImage;
 import java.io.IOException;
 import java.util.List;
 
-/// The files that an engine has at one moment, for a copy of them. They stay readable, as they are
-/// told here, whatever the engine does meanwhile.
+/// An engine's files at one commit. They stay readable for copying while the engine continues.
 ///
 /// @threads one at a time
-/// @lifetime until [#close]; the store must keep what it deletes itself, which are snapshots and
-///   the files of keyspaces that are dropped
+/// @lifetime until [#close]; the store must retain snapshot files and files of dropped keyspaces,
+///   which it deletes itself
 public interface EngineImage extends AutoCloseable {
-  /// What an engine needs to find the copies; empty where the log has everything.
+  /// Returns the state that identifies the copied files; empty if the log holds everything.
   byte[] state();
 
   /// The files hold every commit up to this number, and none that is later than the moment.
@@ -19,7 +18,7 @@ public interface EngineImage extends AutoCloseable {
 
   /// The files: those that the state names, and those that only the log names.
   ///
-  /// @throws IOException when the device refuses
+  /// @throws IOException if an I/O error occurs
   List<FileImage> files() throws IOException;
 
   @Override

@@ -5,7 +5,7 @@ import dev.varve.kv.UsageException;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Makes an engine from its kind.
+/// Creates an engine from its kind.
 ///
 /// @param factories one for each kind that can be made
 public record EngineRegistry(Map<EngineKind, Function<EngineContext, Engine>> factories) {
@@ -13,9 +13,9 @@ public record EngineRegistry(Map<EngineKind, Function<EngineContext, Engine>> fa
     factories = Map.copyOf(factories);
   }
 
-  /// Makes the engine that the context's options name.
+  /// Creates the engine selected by the context's options.
   ///
-  /// @throws UsageException when nobody makes this kind
+  /// @throws UsageException if it has no factory
   public Engine make(EngineContext context) {
     EngineKind kind = context.options().engine();
     Function<EngineContext, Engine> factory = factories.get(kind);

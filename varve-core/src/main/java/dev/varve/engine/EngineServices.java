@@ -3,12 +3,11 @@ package dev.varve.engine;
 import dev.varve.base.Background;
 import java.time.Duration;
 
-/// What an engine that writes files by itself may ask of its store.
+/// Store services for engines that flush by themselves.
 ///
 /// @threads safe
 public interface EngineServices {
-  /// Whether the store takes commits. Until then it is being brought back, and nothing is written;
-  /// an engine of which a copy was made for a check never writes.
+  /// Returns whether the store accepts commits. False during recovery and for a verification copy.
   boolean isStarted();
 
   /// Runs `work` once, soon, in the background. Ignored once the store closes.
@@ -17,26 +16,25 @@ public interface EngineServices {
   /// Runs `work` once, when `delay` has passed. Dropped when the store closes.
   void submitAfter(Duration delay, Runnable work);
 
-  /// For work that may take long. Runs what it is given until the engine was told to [Engine#stop].
+  /// Returns the executor for long tasks, which runs until [Engine#stop].
   Background longWork();
 
-  /// Runs `work` while no commit is under way: each is visible, or has not begun. Answers false,
+  /// Runs `work` while no commit is under way: each is visible, or has not begun. Returns false,
   /// and does not run it, where this thread is applying one itself.
   boolean betweenCommits(Runnable work);
 
   /// Makes every commit up to `through`, which was applied, durable in the log: files must not hold
   /// what the log could lose.
   ///
-  /// @throws dev.varve.kv.StoreFailedException when the store has failed
+  /// @throws dev.varve.kv.StoreFailedException if the store has failed
   void syncLog(long through);
 
   /// Begins in the background what [#syncLog] will wait for.
   void beginLogSync(long through);
 
-  /// Is told that the engine's files hold more commits than before: some of the log may be of no
-  /// use any more.
+  /// Reports that the engine flushed, so log segments may be obsolete.
   void flushed();
 
-  /// Fails the store: what is on the device is unknown for good.
+  /// Fails the store because the state on disk is unknown.
   void fail(Throwable cause);
 }

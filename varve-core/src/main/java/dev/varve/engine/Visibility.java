@@ -1,24 +1,23 @@
 package dev.varve.engine;
 
-/// Which commits readers may see, and which moments are still being read.
+/// Tracks visible commits and pins. A pin is a sequence number read by a snapshot or cursor.
 ///
-/// A pin is a moment that a snapshot or cursor reads. Pins may appear at any time, but only at or
-/// past the `visibleThrough` of their time; so a revision that is not needed by what an engine
-/// reads here, in the order [#visibleThrough], then the pins, will never be needed.
+/// New pins are never older than the current `visibleThrough`. An engine that reads
+/// [#visibleThrough] first and the pins second can therefore drop any revision that neither needs.
 ///
 /// @threads safe
 public interface Visibility {
   /// Readers see every commit up to this number.
   long visibleThrough();
 
-  /// No moment before this number is pinned; [Long#MAX_VALUE] when none is.
+  /// Returns a lower bound of the pins, or [Long#MAX_VALUE] without pins.
   long oldestPinned();
 
-  /// No moment past this number, and not past `visibleThrough` as it was, is pinned; -1 when none
-  /// is.
+  /// Returns an upper bound of the pins up to the previously read `visibleThrough`, or -1 without
+  /// pins.
   long newestPinned();
 
-  /// The moments that may be read: those that are pinned and, as the last, `visibleThrough`.
-  /// Ascending, none twice. Whoever begins to read later reads at the last or later.
+  /// Returns the distinct pins in ascending order, ending with `visibleThrough`. Future readers use
+  /// that number or a later one.
   long[] readable();
 }

@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Has writers wait when they are ahead of what can be written to files: the further ahead, the
-/// longer, so that they come to the pace of the device without standing still.
+/// Delays writers in proportion to the flush backlog, so that they slow to the disk's throughput
+/// without stopping.
 ///
 /// @threads safe
 public final class WriteThrottle {
@@ -65,27 +65,27 @@ public final class WriteThrottle {
   private volatile double pace = FIRST_PACE;
   private final StallCounters stalls = new StallCounters();
 
-  /// What an engine has not written to its files yet.
+  /// An engine's unflushed data.
   ///
   /// @threads safe
   public interface Backlog {
-    /// What part of the pace of flushes writers get: 0 when nobody may go on, infinity when nobody
-    /// waits.
+    /// Returns the fraction of flush throughput granted to writers: 0 stops them, infinity is no
+    /// limit.
     double share();
 
-    /// How many bytes of memory come back when it is written.
+    /// Returns how many bytes of memory come back when it is written.
     long drainingBytes();
 
-    /// Has the background write what there is.
+    /// Requests a background flush.
     void request();
 
     /// Why it cannot be written, or null.
     @Nullable Exception failure();
 
-    /// What there is, for whoever is refused: "2 memtables of 10 bytes".
+    /// Describes the backlog for error messages: "2 memtables of 10 bytes".
     String text();
 
-    /// Puts what there is in an event.
+    /// Adds the backlog to an event.
     void describe(StallEvent event);
   }
 
@@ -96,26 +96,26 @@ public final class WriteThrottle {
     this.paidAt = new AtomicLong(context.clock().nanos() - BURST_NANOS);
   }
 
-  /// What part of the pace of flushes writers get: all of it half the way from where they begin to
-  /// wait to where they stop, and the less the nearer that is.
+  /// Returns the fraction of flush throughput granted to writers: 1 halfway between the slowdown
+  /// and stop thresholds, and less toward the stop.
   ///
   /// @param debt as [#debt] has it
   public static double share(double debt) {
     return debt == 0 ? Double.POSITIVE_INFINITY : (1 - debt) / debt;
   }
 
-  /// How far something is on its way from `slow`, as 0, to twice as much, as 1.
+  /// Scales a backlog so that `slow` is 0 and twice that is 1.
   public static double debt(long much, long slow) {
     return Math.clamp((double) (much - slow) / slow, 0, 1);
   }
 
-  /// How long `bytes` take with a share, in nanoseconds, when flushes write `pace` bytes in one.
+  /// Returns the nanoseconds that `bytes` cost at a share of `pace` bytes per nanosecond.
   static long nanos(long bytes, double share, double pace) {
     return (long) (bytes / Math.max(PACE_MIN, pace * share));
   }
 
-  /// For how long a writer sleeps that has to wait `owed` nanoseconds in all, and whose write costs
-  /// `cost` of them: not yet, or all of it.
+  /// Returns the sleep for a writer that owes `owed` nanoseconds, `cost` of them for this write:
+  /// none yet, or all.
   static long sleep(long owed, long cost) {
     long gathered =
         cost > DEAR_NANOS
@@ -124,20 +124,19 @@ public final class WriteThrottle {
     return owed < gathered ? 0 : Math.min(owed, SLEEP_NANOS_MAX);
   }
 
-  /// When a write is paid for that costs `cost` nanoseconds, after one that is at `before`. No more
-  /// is owed than one sleep takes: what was owed when the share was small is forgiven once it is
-  /// not.
+  /// Returns the time at which a write costing `cost` nanoseconds is paid, following one paid at
+  /// `before`. Debt is capped at one sleep, so it does not outlast a slowdown.
   static long paidAt(long before, long now, long cost) {
     long begin = Math.clamp(before, now - BURST_NANOS, now + SLEEP_NANOS_MAX);
     return begin + Math.min(cost, SLEEP_NANOS_MAX);
   }
 
-  /// Is told that a flush wrote what came of so many bytes of writes.
+  /// Records the written bytes that a flush covered.
   public void flushed(long bytes, long nanos) {
     pace = (1 - LAST_SHARE) * pace + LAST_SHARE * bytes / Math.max(1, nanos);
   }
 
-  /// As [Engine#awaitRoom].
+  /// Like [Engine#awaitRoom].
   public void await(long bytes, boolean mayRefuse) {
     double share = backlog.share();
     if (share == Double.POSITIVE_INFINITY || !context.services().isStarted()) {
@@ -195,12 +194,12 @@ public final class WriteThrottle {
     }
   }
 
-  /// As [Engine#drainingBytes].
+  /// Like [Engine#drainingBytes].
   public long drainingBytes() {
     return backlog.failure() == null ? backlog.drainingBytes() : 0;
   }
 
-  /// How writers were held up so far.
+  /// Returns the stall statistics.
   public StallStats stats() {
     return stalls.stats();
   }

@@ -1,7 +1,5 @@
-/// What a store asks of an engine: [Engine] and its surroundings.
-///
-/// A store gives each keyspace an engine of its own. It calls [Engine#apply] from one thread at a
-/// time, in the order of sequence numbers, and everything that reads from any thread at any time.
+/// The interface between a store and its engines. Each keyspace has its own [Engine]. The store
+/// calls [Engine#apply] from one thread at a time in commit order, and reads from any thread.
 @NullMarked
 package dev.varve.engine;
 

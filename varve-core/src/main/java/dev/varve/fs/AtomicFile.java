@@ -5,8 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 
-/// A file that appears whole or not at all: it is written under a temporary name and takes its own
-/// when it is complete and durable, in the place of any file that had the name.
+/// Replaces a file atomically by writing a temporary file, syncing it and renaming it.
 ///
 /// ```java
 /// try (AtomicFile file = AtomicFile.begin(fs, path, path.resolveSibling("CATALOG.tmp"))) {
@@ -31,9 +30,9 @@ public final class AtomicFile implements AutoCloseable {
     this.file = file;
   }
 
-  /// Begins the file under `temporary`, whose leftover of an earlier attempt is removed.
+  /// Creates the file at `temporary`, removing any leftover of an earlier attempt.
   ///
-  /// @throws IOException when it cannot be made
+  /// @throws IOException if it cannot be made
   public static AtomicFile begin(FileSystem fileSystem, Path path, Path temporary)
       throws IOException {
     if (fileSystem.exists(temporary)) {
@@ -44,15 +43,15 @@ public final class AtomicFile implements AutoCloseable {
 
   /// Writes at the end.
   ///
-  /// @throws IOException when the device refuses
+  /// @throws IOException if an I/O error occurs
   public void append(byte[] bytes, int offset, int length) throws IOException {
     long _ = file.append(MemorySegment.ofArray(bytes).asSlice(offset, length));
   }
 
-  /// Makes the content durable, then gives the file its name, durably.
+  /// Syncs the content, then durably renames the file.
   ///
-  /// @throws NoSpaceException when the device is full; the name stands for the old file
-  /// @throws IOException when a step failed; the name then stands for the old file or the new one
+  /// @throws NoSpaceException if the disk is full; the name stands for the old file
+  /// @throws IOException if a step failed; the name then stands for the old file or the new one
   public void commit() throws IOException {
     file.sync(SyncMode.FULL);
     file.close();

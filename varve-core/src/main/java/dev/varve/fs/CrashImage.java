@@ -1,7 +1,7 @@
 package dev.varve.fs;
 
-/// What a power cut leaves of a [MemoryFileSystem]: how much of the bytes and names that were never
-/// synced. The same seed and mode give the same image of the same state.
+/// Selects the unsynced data and directory entries of a [MemoryFileSystem] that survive a simulated
+/// power loss. The result is deterministic for a seed, mode and state.
 ///
 /// @param seed decides every choice that the mode leaves open
 /// @param mode which kind of damage
@@ -16,9 +16,9 @@ public record CrashImage(long seed, Mode mode) {
     RANDOM_BLOCKS,
     /// Any subset of the sectors of 512 bytes: writes torn in the middle.
     TORN_SECTORS,
-    /// Files as long as they were, the bytes past the synced length zero.
+    /// Files keep their length, with zeros past the synced length.
     GROWN_ZERO,
-    /// Files as long as they were, the bytes past the synced length somebody's old bytes.
+    /// Files keep their length, with stale data past the synced length.
     GROWN_STALE,
     /// All bytes, any subset of the names.
     NAMES_SUBSET,

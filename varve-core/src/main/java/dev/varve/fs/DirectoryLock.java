@@ -6,7 +6,7 @@ import java.io.IOException;
 ///
 /// @threads safe
 public interface DirectoryLock extends AutoCloseable {
-  /// Gives the lock back. A second call does nothing.
+  /// Releases the lock. A second call does nothing.
   @Override
   void close() throws IOException;
 }

@@ -5,12 +5,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 
-/// What goes wrong with a [FileOperation].
+/// A fault injected into a [FileOperation].
 public sealed interface Fault {
-  /// The operation is refused and does nothing.
+  /// The operation is rejected and does nothing.
   record Refused(Errno error) implements Fault {}
 
-  /// A read gives, or a write takes, only the first `bytes` bytes; then the error strikes.
+  /// A read or write transfers only the first `bytes` bytes, then fails.
   record CutShort(long bytes, Errno error) implements Fault {}
 
   /// A sync or force fails with an error and does to the pages what `failure` says.
@@ -24,8 +24,7 @@ public sealed interface Fault {
   /// The operation works, but only after `delay`.
   record Slow(Duration delay) implements Fault {}
 
-  /// A read gives the bytes with the lowest bit of the byte at `offset` from its begin flipped; a
-  /// write stores them so.
+  /// A read or write flips the lowest bit of its byte at `offset`.
   record BitFlip(long offset) implements Fault {}
 
   /// Errors of an operating system, by their names.

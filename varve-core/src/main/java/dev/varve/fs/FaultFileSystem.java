@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A file system that goes wrong when its rules say so, and tells an observer of every operation.
+/// A file system that injects faults by rule and reports each operation to an observer.
 ///
-/// Sync failures do to the pages what [SyncFailure] says where the file system below is a
-/// [MemoryFileSystem]; elsewhere the sync just fails without being done.
+/// Over a [MemoryFileSystem], a failed sync affects pages as [SyncFailure] describes; otherwise the
+/// sync is skipped and fails.
 ///
 /// @threads safe; rules may be added and removed at any time
 public final class FaultFileSystem implements FileSystem {
@@ -28,8 +28,7 @@ public final class FaultFileSystem implements FileSystem {
     this(below, operation -> {});
   }
 
-  /// With an observer that is told of every operation just before it is carried out, on the thread
-  /// that asks for it.
+  /// Creates a file system that notifies `observer` before each operation, on the calling thread.
   public FaultFileSystem(FileSystem below, Consumer<FileOperation> observer) {
     this.below = below;
     this.observer = observer;
@@ -46,7 +45,7 @@ public final class FaultFileSystem implements FileSystem {
     rules.clear();
   }
 
-  /// How many operations were asked for so far; the next one has this index.
+  /// Returns how many operations were asked for so far; the next one has this index.
   public long operationCount() {
     return operations.get();
   }

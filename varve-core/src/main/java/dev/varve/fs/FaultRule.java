@@ -9,9 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// When a [FaultFileSystem] has which fault strike: a condition on the operation and a [Fault].
-///
-/// Conditions compose and print themselves, so that a failing test can say what it did:
+/// A condition and the [Fault] that a [FaultFileSystem] injects when it holds. Conditions compose,
+/// and describe themselves for test failure messages.
 ///
 /// ```java
 /// FaultRule rule = FaultRule.when(FaultRule.kind(Kind.SYNC).and(FaultRule.path(".*log.*")))
@@ -73,7 +72,7 @@ public final class FaultRule {
           condition.and(new Condition("first " + count, op -> left.getAndDecrement() > 0)));
     }
 
-    /// The rule that has `fault` strike.
+    /// Returns the rule that injects `fault`.
     public FaultRule then(Fault fault) {
       return new FaultRule(condition, fault);
     }
@@ -125,8 +124,8 @@ public final class FaultRule {
         "path " + regex, op -> matcher.test(String.valueOf(op.path().getFileName())));
   }
 
-  /// Each operation with a chance from 0 to 1. Which ones depends on the seed and the file alone,
-  /// so that threads working on different files do not disturb one another's luck.
+  /// Matches with a probability from 0 to 1. The choice depends only on the seed and the file, so
+  /// threads on different files do not affect each other.
   public static Condition chance(double chance, long seed) {
     java.util.Map<String, SplittableRandom> perFile =
         new java.util.concurrent.ConcurrentHashMap<>();
@@ -142,7 +141,7 @@ public final class FaultRule {
         });
   }
 
-  /// The fault that strikes this operation, or null.
+  /// Returns the fault to inject into this operation, or null.
   public @Nullable Fault decide(FileOperation operation) {
     return condition.test.test(operation) ? fault : null;
   }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// @param position where it begins, or 0 where that means nothing
 /// @param length how many bytes it concerns, or 0 where that means nothing
 public record FileOperation(long index, Kind kind, Path path, long position, long length) {
-  /// What can be called.
+  /// The type of an operation.
   public enum Kind {
     CREATE(true),
     OPEN(false),
@@ -38,7 +38,7 @@ public record FileOperation(long index, Kind kind, Path path, long position, lon
       this.changes = changes;
     }
 
-    /// Whether it can change what a crash leaves; every kind either does or does not.
+    /// Returns whether it can change what a crash leaves; every kind either does or does not.
     public boolean changes() {
       return changes;
     }

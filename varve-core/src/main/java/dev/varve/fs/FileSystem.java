@@ -23,8 +23,8 @@ import java.util.List;
 /// - [java.nio.file.NoSuchFileException]: open, rename, link, delete or list of what is not there.
 /// - [java.nio.file.FileAlreadyExistsException]: create or link over what is there.
 /// - [NoSpaceException]: the device or a quota is full; what was asked for is not done.
-/// - [LockHeldException]: somebody else holds the lock.
-/// - any other [IOException]: the device or the operating system refused; after a failed write or
+/// - [LockHeldException]: the lock is already held.
+/// - any other [IOException]: the device or the operating system rejected; after a failed write or
 ///   sync nothing may be assumed of the bytes concerned, and trying again proves nothing.
 ///
 /// **Interrupts.** No call is cut short by [Thread#interrupt] and none closes a file because of it;
@@ -32,79 +32,77 @@ import java.util.List;
 ///
 /// @threads safe
 public interface FileSystem {
-  /// Makes an empty file and opens it for reading and writing.
+  /// Creates an empty file and opens it for reading and writing.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException when the name is taken
-  /// @throws java.nio.file.NoSuchFileException when the directory is missing
-  /// @throws NoSpaceException when the device is full
-  /// @throws IOException when the operating system refuses
+  /// @throws java.nio.file.FileAlreadyExistsException if the name is taken
+  /// @throws java.nio.file.NoSuchFileException if the directory is missing
+  /// @throws NoSpaceException if the disk is full
+  /// @throws IOException if an I/O error occurs
   StoreFile create(Path path) throws IOException;
 
   /// Opens an existing file.
   ///
-  /// @throws java.nio.file.NoSuchFileException when it is missing
-  /// @throws IOException when the operating system refuses, or the path is a directory
+  /// @throws java.nio.file.NoSuchFileException if it is missing
+  /// @throws IOException if an I/O error occurs, or the path is a directory
   StoreFile open(Path path, OpenMode mode) throws IOException;
 
-  /// Gives a file another name, in the place of any file that has that name.
+  /// Renames a file, replacing any file at the target.
   ///
-  /// @throws java.nio.file.NoSuchFileException when `from` is missing
-  /// @throws IOException when the operating system refuses
+  /// @throws java.nio.file.NoSuchFileException if `from` is missing
+  /// @throws IOException if an I/O error occurs
   void rename(Path from, Path to) throws IOException;
 
-  /// Gives a file a second name.
+  /// Creates a hard link.
   ///
-  /// @throws java.nio.file.NoSuchFileException when `existing` is missing
-  /// @throws java.nio.file.FileAlreadyExistsException when `added` is taken
-  /// @throws IOException when the operating system refuses or cannot link
+  /// @throws java.nio.file.NoSuchFileException if `existing` is missing
+  /// @throws java.nio.file.FileAlreadyExistsException if `added` is taken
+  /// @throws IOException if an I/O error occurs or cannot link
   void link(Path existing, Path added) throws IOException;
 
-  /// Removes a name. Open handles of the file go on working.
+  /// Removes a name. Open handles of the file keep working.
   ///
-  /// @throws java.nio.file.NoSuchFileException when it is missing
-  /// @throws IOException when the operating system refuses
+  /// @throws java.nio.file.NoSuchFileException if it is missing
+  /// @throws IOException if an I/O error occurs
   void delete(Path path) throws IOException;
 
   /// The names in a directory, sorted, without `.` and `..`.
   ///
-  /// @throws java.nio.file.NoSuchFileException when it is missing
-  /// @throws java.nio.file.NotDirectoryException when it is a file
-  /// @throws IOException when the operating system refuses
+  /// @throws java.nio.file.NoSuchFileException if it is missing
+  /// @throws java.nio.file.NotDirectoryException if it is a file
+  /// @throws IOException if an I/O error occurs
   List<String> list(Path directory) throws IOException;
 
-  /// Whether a file or directory of this name exists.
+  /// Returns whether a file or directory of this name exists.
   ///
-  /// @throws IOException when the operating system cannot tell
+  /// @throws IOException if an I/O error occurs
   boolean exists(Path path) throws IOException;
 
-  /// Whether this name is a directory.
+  /// Returns whether this name is a directory.
   ///
-  /// @throws IOException when the operating system cannot tell
+  /// @throws IOException if an I/O error occurs
   boolean isDirectory(Path path) throws IOException;
 
-  /// Makes a directory and the parents it lacks, all durable when the call returns.
+  /// Creates a directory and the parents it lacks, all durable when the call returns.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException when a file is in the way
-  /// @throws IOException when the operating system refuses
+  /// @throws java.nio.file.FileAlreadyExistsException if a file is in the way
+  /// @throws IOException if an I/O error occurs
   void createDirectories(Path directory) throws IOException;
 
   /// Makes the names in a directory durable.
   ///
-  /// @throws IOException when that failed; the names' durability is then unknown for good
+  /// @throws IOException if that failed; the names' durability is then unknown
   void syncDirectory(Path directory) throws IOException;
 
-  /// Takes the lock that the file `path` stands for, making the file when it is missing.
+  /// Locks the file `path`, creating it if missing. The lock excludes other processes and other
+  /// holders in this JVM, and is released when the process ends.
   ///
-  /// The lock keeps out other processes and every other holder in this JVM. It goes with the
-  /// process, however that ends.
-  ///
-  /// @throws LockHeldException when somebody holds it, named as far as known
-  /// @throws IOException when the operating system refuses
+  /// @throws LockHeldException if it is held; names the holder if known
+  /// @throws IOException if an I/O error occurs
   DirectoryLock lock(Path path) throws IOException;
 
   /// The bytes that may still be written to the device of this directory.
   ///
-  /// @throws IOException when the operating system cannot tell
+  /// @throws IOException if an I/O error occurs
   long usableSpace(Path directory) throws IOException;
 
   /// Returns whether overwriting a preallocated file in this directory may need free space, as on a

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The lock is held by somebody else.
+/// The lock is already held.
 public final class LockHeldException extends FileSystemException {
   private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ public final class LockHeldException extends FileSystemException {
         + holder.since();
   }
 
-  /// Who holds it, when the holder could be read.
+  /// Returns the holder, if known.
   public Optional<LockHolder> holder() {
     return Optional.ofNullable(holder);
   }

@@ -2,7 +2,7 @@ package dev.varve.fs;
 
 import java.time.Instant;
 
-/// Who holds a lock.
+/// The holder of a lock.
 ///
 /// @param processId the number of the holder's process
 /// @param since when the lock was taken

@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-/// What a mapping allows.
+/// The access mode of a mapping.
 public enum MapMode {
   READ_ONLY,
   READ_WRITE

@@ -3,27 +3,25 @@ package dev.varve.fs;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/// A file in memory: what is stored into [#segment] is in the file at once as far as other
-/// processes and a kill of this one are concerned, and durable once forced.
+/// A memory-mapped file. Writes to [#segment] are immediately visible to other processes and
+/// survive a process kill; they are durable once forced.
 ///
-/// Memory of a file can fault: when the device fails to deliver a page, or the file was cut by
-/// somebody, an access throws [InternalError].
+/// An access throws [InternalError] on an I/O error or if the file was truncated.
 ///
-/// @threads safe as far as the memory is: who writes where is the caller's affair
+/// @threads safe; the caller coordinates overlapping writes
 /// @lifetime the segment may be used until [#close]; later use throws [IllegalStateException]
 public interface MappedRegion extends AutoCloseable {
   /// The file's bytes; read-only for [MapMode#READ_ONLY].
   MemorySegment segment();
 
-  /// Makes the bytes from `from` to before `to` durable.
+  /// Makes the bytes from `from` inclusive to `to` exclusive durable.
   ///
-  /// @throws IOException when that failed; the bytes' durability is then unknown for good
+  /// @throws IOException if that failed; the bytes' durability is then unknown
   void force(long from, long to) throws IOException;
 
-  /// Makes the bytes from `from` to before `to` durable and ends the mapping: what nobody writes to
-  /// any more. As [#force] and [#close], where the system has no cheaper way.
+  /// Like [#force] followed by [#close], but may be cheaper. Use it after the last write.
   ///
-  /// @throws IOException when that failed; the bytes' durability is then unknown for good
+  /// @throws IOException if that failed; the bytes' durability is then unknown
   default void forceAndClose(long from, long to) throws IOException {
     force(from, to);
     close();

@@ -17,10 +17,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A file system in memory that knows what was synced and what was not.
-///
-/// [#crash] gives, at any moment and while others go on writing, what a power cut at that moment
-/// could have left on the device.
+/// An in-memory file system that tracks synced data. [#crash] simulates a power loss at any time,
+/// even during writes.
 ///
 /// @threads safe
 /// @lifetime its files live as long as it does
@@ -46,7 +44,7 @@ public final class MemoryFileSystem implements FileSystem {
     return new MemoryFileSystem(false);
   }
 
-  /// What a power cut now would leave, as a file system of its own.
+  /// Returns a new file system with the state that a power loss would leave.
   ///
   /// @throws IllegalStateException for a file system made by [#withoutCrashes]
   public synchronized MemoryFileSystem crash(CrashImage image) {
@@ -73,9 +71,8 @@ public final class MemoryFileSystem implements FileSystem {
     return after;
   }
 
-  /// What a kill of the process now would leave, as a file system of its own: every file as it is
-  /// seen now, no handle open and no lock held. What was synced stays apart from what was not, so
-  /// that the power may be cut afterwards. A capacity stays as well.
+  /// Returns a new file system with the state that a process kill would leave: the same files and
+  /// capacity, without handles or locks. Unsynced data stays unsynced, so a power loss can follow.
   public synchronized MemoryFileSystem kill() {
     MemoryFileSystem after = new MemoryFileSystem(durabilityKept);
     after.capacityBytes = capacityBytes;
@@ -87,7 +84,7 @@ public final class MemoryFileSystem implements FileSystem {
     return after;
   }
 
-  /// Sets how many bytes all files together may have; writes beyond are refused with
+  /// Sets how many bytes all files together may have; writes beyond are rejected with
   /// [NoSpaceException].
   public synchronized void limit(long bytes) {
     capacityBytes = bytes;
@@ -95,7 +92,7 @@ public final class MemoryFileSystem implements FileSystem {
 
   /// The bytes of a file, for looking at what a program wrote.
   ///
-  /// @throws NoSuchFileException when it is missing
+  /// @throws NoSuchFileException if it is missing
   public synchronized byte[] bytes(Path path) throws NoSuchFileException {
     return inode(path).bytes();
   }

@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-/// What a file is opened for.
+/// The access mode of a file.
 public enum OpenMode {
   READ,
   READ_WRITE

@@ -17,19 +17,19 @@ public interface StoreFile extends AutoCloseable {
 
   /// Its length in bytes.
   ///
-  /// @throws IOException when the operating system cannot tell
+  /// @throws IOException if an I/O error occurs
   long size() throws IOException;
 
-  /// Reads from `position` until `target` is full or the file ends; answers how many bytes were
+  /// Reads from `position` until `target` is full or the file ends; returns how many bytes were
   /// read, 0 at or past the end.
   ///
-  /// @throws IOException when the device cannot give the bytes
+  /// @throws IOException if an I/O error occurs
   int read(long position, MemorySegment target) throws IOException;
 
   /// Reads exactly the bytes that fill `target`.
   ///
-  /// @throws EOFException when the file ends before; it names file and position
-  /// @throws IOException when the device cannot give the bytes
+  /// @throws EOFException if the file ends before; it names file and position
+  /// @throws IOException if an I/O error occurs
   default void readFully(long position, MemorySegment target) throws IOException {
     int count = read(position, target);
     if (count < target.byteSize()) {
@@ -38,19 +38,18 @@ public interface StoreFile extends AutoCloseable {
     }
   }
 
-  /// Writes all of `source` at `position`, growing the file when it reaches past the end. Inside a
-  /// mapping of the file the bytes are seen at once. For mapped bytes that are forced at once this
-  /// is the cheaper way in: a store to mapped memory has the kernel take a fault at the first touch
-  /// of a page after each force.
+  /// Writes all of `source` at `position`, extending the file if needed. Mappings see the bytes
+  /// immediately. If a sync follows, this is cheaper than writing to a mapping, which takes a page
+  /// fault after each force.
   ///
-  /// @throws NoSpaceException when the device is full; part may be written
-  /// @throws IOException when the device refuses; part may be written
+  /// @throws NoSpaceException if the disk is full; part may be written
+  /// @throws IOException if an I/O error occurs; part may be written
   void write(long position, MemorySegment source) throws IOException;
 
-  /// Writes all of `source` at the end and answers the position where it begins.
+  /// Writes all of `source` at the end and returns the position where it begins.
   ///
-  /// @throws NoSpaceException when the device is full; part may be written
-  /// @throws IOException when the device refuses; part may be written
+  /// @throws NoSpaceException if the disk is full; part may be written
+  /// @throws IOException if an I/O error occurs; part may be written
   default long append(MemorySegment source) throws IOException {
     long position = size();
     write(position, source);
@@ -60,25 +59,25 @@ public interface StoreFile extends AutoCloseable {
   /// Grows the file to `size` bytes with real zeros, so that space is allotted and later writes
   /// inside need none. Does nothing for a file that is as long already. Not synced.
   ///
-  /// @throws NoSpaceException when the device is full; the file may have grown in part
-  /// @throws IOException when the device refuses
+  /// @throws NoSpaceException if the disk is full; the file may have grown in part
+  /// @throws IOException if an I/O error occurs
   void preallocate(long size) throws IOException;
 
-  /// Cuts the file to `size` bytes. A mapped file must not be cut.
+  /// Truncates the file to `size` bytes. A mapped file must not be truncated.
   ///
-  /// @throws IOException when the device refuses
+  /// @throws IOException if an I/O error occurs
   void truncate(long size) throws IOException;
 
   /// Makes what was written durable.
   ///
-  /// @throws IOException when that failed; the bytes' durability is then unknown for good, and a
-  ///   later sync that succeeds says nothing of them
+  /// @throws IOException if that failed; the bytes' durability is then unknown, and a later sync
+  ///   that succeeds says nothing of them
   void sync(SyncMode mode) throws IOException;
 
   /// Maps the whole file, at its present length, into memory. While a mapping is in use the file
   /// must not be cut or grown.
   ///
-  /// @throws IOException when the operating system refuses
+  /// @throws IOException if an I/O error occurs
   MappedRegion map(MapMode mode) throws IOException;
 
   @Override

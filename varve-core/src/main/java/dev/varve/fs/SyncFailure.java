@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-/// What a failed sync does to the bytes it was to make durable.
+/// The effect of a failed sync on unsynced data.
 ///
 /// @source Rebello et al., Can Applications Recover from fsync Failures?, USENIX ATC 2020, table 1
 public enum SyncFailure {

@@ -3,14 +3,14 @@ package dev.varve.kv;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What would serve a store better, and why.
+/// A tuning recommendation with its evidence.
 ///
-/// @param topic what it is about
+/// @param topic the subject
 /// @param keyspace the keyspace that it concerns, or null for the whole store
-/// @param engine the engine that would serve that better, or null where it is about something else
+/// @param engine the recommended engine, or null for other topics
 /// @param change what to do, in one sentence
 /// @param reason why, in one sentence
-/// @param figures the numbers that it comes from
+/// @param figures the supporting statistics
 public record Advice(
     Topic topic,
     @Nullable String keyspace,
@@ -18,39 +18,39 @@ public record Advice(
     String change,
     String reason,
     List<Figure> figures) {
-  /// What there is advice about.
+  /// The subject of a recommendation.
   public enum Topic {
-    /// Which engine a keyspace has.
+    /// The engine of a keyspace.
     ENGINE,
-    /// How much memory the store may use.
+    /// The memory budget.
     MEMORY,
-    /// When writes are acknowledged.
+    /// The durability level.
     DURABILITY,
-    /// How long the log gets before a flush.
+    /// The log size that triggers a flush.
     LOG,
-    /// How full a keyspace's files are.
+    /// Space use in a keyspace's files.
     FILES,
     /// Snapshots, cursors and transactions that stay open.
     HANDLES
   }
 
-  /// What a figure counts.
+  /// The unit of a statistic.
   public enum Unit {
-    /// Things.
+    /// A count.
     COUNT,
     /// Bytes.
     BYTES,
     /// Nanoseconds.
     NANOS,
-    /// Hundredths.
+    /// Percent.
     PERCENT
   }
 
-  /// A number behind it.
+  /// A supporting statistic.
   ///
-  /// @param name what it is of: `entries`
-  /// @param value how much
-  /// @param unit of what
+  /// @param name its name, such as `entries`
+  /// @param value its value
+  /// @param unit its unit
   public record Figure(String name, long value, Unit unit) {}
 
   public Advice {

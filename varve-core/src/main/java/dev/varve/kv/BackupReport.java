@@ -2,9 +2,9 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// A backup that was made or restored.
+/// The result of a backup or restore.
 ///
-/// @param backup which one
-/// @param sequenceNumber the last commit that it was made or restored with
-/// @param elapsed how long it took
+/// @param backup the backup
+/// @param sequenceNumber the last commit included
+/// @param elapsed the duration
 public record BackupReport(BackupInfo backup, long sequenceNumber, Duration elapsed) {}

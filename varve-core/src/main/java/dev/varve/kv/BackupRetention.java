@@ -2,11 +2,10 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// Which backups stay when others are removed: the last ones, and those that are young enough. The
-/// newest always stays.
+/// Selects the backups that pruning keeps, by count and age. The newest is always kept.
 ///
-/// @param last how many of the last ones stay, from 1
-/// @param newerThan older ones go, unless they are among the last; zero for no matter how old
+/// @param last the number of latest backups to keep, at least 1
+/// @param newerThan also keeps backups younger than this; zero keeps by count only
 public record BackupRetention(int last, Duration newerThan) {
   public BackupRetention {
     if (last < 1) {
@@ -17,19 +16,19 @@ public record BackupRetention(int last, Duration newerThan) {
     }
   }
 
-  /// The last ones.
+  /// Keeps the given number of latest backups.
   public static BackupRetention ofLast(int last) {
     return new BackupRetention(last, Duration.ZERO);
   }
 
-  /// Those that are younger than this, and the newest whatever its age.
+  /// Keeps the backups younger than the given age, and the newest.
   public static BackupRetention ofAge(Duration newerThan) {
     return new BackupRetention(1, newerThan);
   }
 
-  /// The same, also keeping those that are younger than this: `12h`, `30d`.
+  /// Returns a copy that also keeps backups younger than a duration such as `12h` or `30d`.
   ///
-  /// @throws UsageException when the text is no time
+  /// @throws UsageException if the text is not a duration
   public BackupRetention withNewerThan(String age) {
     return new BackupRetention(last, OptionText.duration("newer than", age));
   }

@@ -3,41 +3,41 @@ package dev.varve.kv;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The backups of a store in a directory of their own, which [Store#backup] adds to. Each can be
-/// restored, and removed, whatever becomes of the others. The store need not be there.
+/// A directory of backups written by [Store#backup]. Each can be restored or removed independently,
+/// without the original store.
 ///
-/// Every call throws [FormatException] when the directory has no backups but something else, and
-/// [StoreIoException] when the device refuses.
+/// Every method throws [FormatException] if the directory holds something else, and
+/// [StoreIoException] on an I/O error.
 ///
-/// @threads safe; who restores or checks while others remove backups may find some gone
+/// @threads safe; a concurrent prune can remove a backup that is being restored or checked
 public interface Backups {
   /// All backups, oldest first.
   ///
-  /// @throws CorruptionException when the manifest of one is damaged
+  /// @throws CorruptionException if the manifest of one is corrupt
   List<BackupInfo> list();
 
-  /// Makes a store as of `point` in a directory that is empty or missing; [dev.varve.Varve#open]
-  /// opens it like any other. Every byte is checked on its way. When the call returns, the store is
-  /// whole and durable; before, nothing opens there.
+  /// Restores the store as of `point` into an empty or missing directory, validating every byte. On
+  /// return the store is durable and [dev.varve.Varve#open] opens it; a partial restore cannot be
+  /// opened.
   ///
-  /// @throws FormatException when there is no such backup
-  /// @throws CorruptionException when the backup is damaged, incomplete or has another store's
-  ///   files; what was written is removed
-  /// @throws UsageException when the directory is not empty
-  /// @throws DiskFullException when the device is full; what was written is removed
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it; what was
+  /// @throws FormatException if there is no such backup
+  /// @throws CorruptionException if the backup is corrupt, incomplete or has another store's files;
+  ///   what was written is removed
+  /// @throws UsageException if the directory is not empty
+  /// @throws DiskFullException if the disk is full; what was written is removed
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it; what was
   ///   written is removed
   BackupReport restore(RestorePoint point, Path to, ProgressListener listener);
 
-  /// Reads every byte that a backup needs, and tells what is wrong.
+  /// Reads every byte that the backups need and reports problems.
   ///
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   VerifyReport check(ProgressListener listener);
 
-  /// Removes all backups but those that `retention` keeps, and what only they needed.
+  /// Removes the backups that `retention` does not keep, and the data that only they used.
   ///
-  /// @throws CorruptionException when a manifest is damaged, so that nobody knows what it needs;
-  ///   nothing was removed. Delete that manifest to give its backup up
-  /// @throws StoreLockedException when somebody makes or removes backups there now
+  /// @throws CorruptionException if a manifest is corrupt; nothing is removed. Delete that manifest
+  ///   to abandon its backup
+  /// @throws StoreLockedException if another backup or prune is running there
   PruneReport prune(BackupRetention retention);
 }

@@ -2,11 +2,10 @@ package dev.varve.kv;
 
 /// How blocks of files are compressed.
 public enum BlockCompression {
-  /// Not at all.
+  /// No compression.
   NONE,
-  /// With LZ4: fast, and blocks that it does not make smaller stay as they are.
+  /// LZ4: fast. Incompressible blocks are stored uncompressed.
   LZ4,
-  /// With Zstandard: slower, and smaller. It takes the module `varve-zstd`, to write as well as to
-  /// read.
+  /// Zstandard: slower and smaller. Reading and writing both require `varve-zstd`.
   ZSTD
 }

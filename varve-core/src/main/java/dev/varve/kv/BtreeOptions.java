@@ -3,18 +3,18 @@ package dev.varve.kv;
 import java.util.List;
 import java.util.Locale;
 
-/// What concerns the engine BTREE alone.
+/// Options of the BTREE engine.
 ///
-/// @param order how many entries a leaf has at most, and children an inner node (`order`, 3 to
-///   1000, default 64): larger leaves need fewer inner nodes and compress better, but each read
-///   that misses memory brings in, and each changed leaf writes, a whole one
-/// @param adaptiveOrder whether the order follows how full leaves are (`adaptive-order`, default
-///   false): looked at every 10,000 changes, it grows by a fifth where they are more than 85 % full
-///   and shrinks by a fifth where they are less than 35 % full; nodes made from then on have it
-/// @param fill how much of the heap's file live objects are to fill, in hundredths (`fill`, 50 to
-///   100, default 90): below it flushes move objects together and shorten the file, which costs
-///   writing; they leave room for the next flush until nothing is written for half a second
-/// @param warmUp what is brought into memory when the store is opened (`warm-up`, default `none`)
+/// @param order the maximum entries per leaf and children per inner node (`order`, 3 to 1000,
+///   default 64). Larger leaves need fewer inner nodes and compress better, but each cache miss
+///   reads, and each change writes, a whole leaf
+/// @param adaptiveOrder whether the order of new nodes adapts (`adaptive-order`, default false).
+///   Every 10,000 changes it grows by a fifth if leaves are over 85 % full, or shrinks by a fifth
+///   if they are under 35 % full
+/// @param fill the target percentage of live data in the heap file (`fill`, 50 to 100, default 90).
+///   Below it, flushes defragment and truncate the file at the cost of extra writes. Space for the
+///   next flush is kept until writes pause for half a second
+/// @param warmUp the leaves preloaded on open (`warm-up`, default `none`)
 public record BtreeOptions(int order, boolean adaptiveOrder, int fill, WarmUp warmUp) {
   static final List<String> NAMES = List.of("order", "adaptive-order", "fill", "warm-up");
 
@@ -23,20 +23,20 @@ public record BtreeOptions(int order, boolean adaptiveOrder, int fill, WarmUp wa
   private static final int FILL_MIN = 50;
   private static final int FILL_MAX = 100;
 
-  /// What is brought into memory, in the background, when the store is opened.
+  /// Selects the leaves loaded in the background when the store opens.
   public enum WarmUp {
-    /// Nothing: leaves come to memory when they are asked for.
+    /// None: leaves are loaded on demand.
     NONE,
-    /// What was written last, until half of the store's memory is in use.
+    /// The most recently written leaves, until half of the memory budget is used.
     RECENT,
-    /// Everything, in the order of the keys, until the store's memory is in use.
+    /// All leaves in key order, until the memory budget is used.
     FULL
   }
 
-  /// What works for most.
+  /// The default options.
   public static final BtreeOptions DEFAULTS = new BtreeOptions(64, false, 90, WarmUp.NONE);
 
-  /// @throws UsageException when a value is outside its limits
+  /// @throws UsageException if a value is outside its limits
   public BtreeOptions {
     if (order < ORDER_MIN || order > ORDER_MAX) {
       throw new UsageException(
@@ -48,22 +48,22 @@ public record BtreeOptions(int order, boolean adaptiveOrder, int fill, WarmUp wa
     }
   }
 
-  /// A copy with another [#order].
+  /// Returns a copy with the given [#order].
   public BtreeOptions withOrder(int value) {
     return new BtreeOptions(value, adaptiveOrder, fill, warmUp);
   }
 
-  /// A copy with another [#adaptiveOrder].
+  /// Returns a copy with the given [#adaptiveOrder].
   public BtreeOptions withAdaptiveOrder(boolean value) {
     return new BtreeOptions(order, value, fill, warmUp);
   }
 
-  /// A copy with another [#fill].
+  /// Returns a copy with the given [#fill].
   public BtreeOptions withFill(int value) {
     return new BtreeOptions(order, adaptiveOrder, value, warmUp);
   }
 
-  /// A copy with another [#warmUp].
+  /// Returns a copy with the given [#warmUp].
   public BtreeOptions withWarmUp(WarmUp value) {
     return new BtreeOptions(order, adaptiveOrder, fill, value);
   }

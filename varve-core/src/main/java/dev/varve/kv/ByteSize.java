@@ -20,29 +20,29 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     }
   }
 
-  /// So many bytes.
+  /// Returns a size in bytes.
   public static ByteSize ofBytes(long bytes) {
     return new ByteSize(bytes);
   }
 
-  /// So many times 1,024 bytes.
+  /// Returns a size in units of 1,024 bytes.
   public static ByteSize ofKibibytes(long kibibytes) {
     return new ByteSize(Math.multiplyExact(kibibytes, 1L << 10));
   }
 
-  /// So many times 1,048,576 bytes.
+  /// Returns a size in units of 1,048,576 bytes.
   public static ByteSize ofMebibytes(long mebibytes) {
     return new ByteSize(Math.multiplyExact(mebibytes, 1L << 20));
   }
 
-  /// So many times 1,073,741,824 bytes.
+  /// Returns a size in units of 1,073,741,824 bytes.
   public static ByteSize ofGibibytes(long gibibytes) {
     return new ByteSize(Math.multiplyExact(gibibytes, 1L << 30));
   }
 
-  /// Reads the text form.
+  /// Parses the text form.
   ///
-  /// @throws UsageException when it is none
+  /// @throws UsageException if the text is not a size
   public static ByteSize parse(String text) {
     Matcher matcher = TEXT.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (!matcher.matches()) {
@@ -82,7 +82,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return value + units[unit];
   }
 
-  /// The size for people, rounded to three digits: `1.25 MiB`.
+  /// Returns the size for display, rounded to three digits: `1.25 MiB`.
   public String rounded() {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
     double value = bytes;

@@ -1,8 +1,6 @@
 package dev.varve.kv;
 
-/// What a commit did to a keyspace, as [ChangeFeed] tells it.
-///
-/// Arrays are the receiver's own.
+/// One change to a keyspace, delivered by a [ChangeFeed]. The caller owns the arrays.
 public sealed interface Change {
   /// The keyspace's name.
   String keyspace();
@@ -10,22 +8,21 @@ public sealed interface Change {
   /// A value was set.
   record Put(String keyspace, byte[] key, byte[] value) implements Change {}
 
-  /// A key was made absent; it may have been so before.
+  /// A key was deleted; it may not have existed.
   record Delete(String keyspace, byte[] key) implements Change {}
 
-  /// The keys of a range were made absent.
+  /// A range of keys was deleted.
   record DeleteRange(String keyspace, KeyRange range) implements Change {}
 
-  /// A bulk load entered as files. Its entries are not told one by one: they are in the keyspace,
-  /// to be read there. What the reader finds may be newer than this commit; the changes that made
-  /// it so follow.
+  /// A bulk load was ingested as files. Its entries are not delivered: read them from the keyspace.
+  /// That read may include later changes, which the feed delivers afterwards.
   ///
-  /// @param entries how many there were
+  /// @param entries the number of entries
   record Load(String keyspace, long entries) implements Change {}
 
-  /// The keyspace was made.
+  /// The keyspace was created.
   record CreateKeyspace(String keyspace, KeyspaceOptions options) implements Change {}
 
-  /// The keyspace was ended, with all that it held.
+  /// The keyspace was dropped with its data.
   record DropKeyspace(String keyspace) implements Change {}
 }

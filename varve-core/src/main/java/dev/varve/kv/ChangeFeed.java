@@ -3,9 +3,8 @@ package dev.varve.kv;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The commits of a store from some point on, each once, whole and in order: first those of the
-/// past, then new ones as they are made. Indexes, caches and copies elsewhere follow a store with
-/// it.
+/// Delivers a store's commits from a given position, each once, complete and in order: first past
+/// commits, then new ones. Use it to maintain indexes, caches and replicas.
 ///
 /// ```java
 /// try (ChangeFeed feed = store.changes(after)) {
@@ -13,41 +12,38 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// A commit is told once it is durable, so nothing that was told is ever taken back; whoever waits
-/// for the next one has it synced. Commits are read from the log, one after the other, so a slow
-/// reader costs disk, not memory: the log is kept for him, up to `history-held`.
+/// Only durable commits are delivered, and waiting for a commit triggers its sync. The feed reads
+/// the log, so a slow consumer costs disk space, up to `history-held`, and no memory.
 ///
 /// @threads one at a time; [#close] any
-/// @lifetime until [#close]; a feed keeps the log behind its position and must be closed
+/// @lifetime until [#close]; a feed retains the log after its position and must be closed
 public interface ChangeFeed extends AutoCloseable {
-  /// The next commit if there is one by now.
+  /// Returns the next commit, or null if none is available.
   ///
-  /// @throws HistoryGoneException when the reader was so slow that it is gone
-  /// @throws CorruptionException when the log is damaged there
-  /// @throws StoreClosedException when the feed or the store is closed
+  /// @throws HistoryGoneException if the consumer fell behind the retained log
+  /// @throws CorruptionException if the log is corrupt there
+  /// @throws StoreClosedException if the feed or the store is closed
   default @Nullable Commit poll() {
     return next(Duration.ZERO);
   }
 
-  /// The next commit, or null when none comes in time. An interrupt ends the wait early and stays
-  /// set.
+  /// Returns the next commit, or null on timeout. An interrupt ends the wait and stays set.
   ///
-  /// @throws HistoryGoneException when the reader was so slow that it is gone
-  /// @throws CorruptionException when the log is damaged there
-  /// @throws StoreFailedException when there is none and the store has failed, so that none will
-  ///   come
-  /// @throws StoreClosedException when the feed or the store is closed, now or meanwhile
+  /// @throws HistoryGoneException if the consumer fell behind the retained log
+  /// @throws CorruptionException if the log is corrupt there
+  /// @throws StoreFailedException if there is none and the store has failed, so that none will come
+  /// @throws StoreClosedException if the feed or the store is closed, now or meanwhile
   @Nullable Commit next(Duration timeout);
 
-  /// The last commit that was told or left out: a feed that begins behind it goes on from here.
+  /// Returns the last commit delivered or filtered out. A feed opened after it resumes here.
   long position();
 
-  /// Says that the consumer has done with every commit up to this one: a later feed of his begins
-  /// behind it. That is made durable with the store's next flush and when it is closed; after a
-  /// crash the consumer may be told of a few commits again.
+  /// Records that the consumer has processed all commits up to this one; its next feed starts after
+  /// it. The position becomes durable at the next flush or close, so commits may be delivered again
+  /// after a crash.
   ///
   /// @param sequence at most [#position]
-  /// @throws UsageException when the feed was opened without a consumer's name
+  /// @throws UsageException if the feed was opened without a consumer's name
   void acknowledge(long sequence);
 
   /// Ends the feed. A second call does nothing.

@@ -2,12 +2,12 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// What a checkpoint holds, and what it cost.
+/// The result of a checkpoint.
 ///
-/// @param sequenceNumber it has every commit up to this number, and none that is later
+/// @param sequenceNumber the last commit it includes
 /// @param files how many files it has
-/// @param bytes how long they are together
-/// @param linkedBytes how much of that it shares with the store: no copy was needed
-/// @param elapsed how long it took
+/// @param bytes their total size
+/// @param linkedBytes the bytes shared with the store through hard links
+/// @param elapsed the duration
 public record CheckpointReport(
     long sequenceNumber, int files, long bytes, long linkedBytes, Duration elapsed) {}

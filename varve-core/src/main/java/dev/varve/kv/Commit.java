@@ -2,10 +2,10 @@ package dev.varve.kv;
 
 import java.util.List;
 
-/// A commit, as [ChangeFeed] tells it: whole, but for what the feed leaves out.
+/// A commit delivered by a [ChangeFeed], without the changes that the feed filters out.
 ///
-/// @param sequence its place in the order of commits
-/// @param changes what it did, in order; of several changes of one key the last counts
+/// @param sequence its sequence number
+/// @param changes its changes in order; the last change of a key wins
 public record Commit(long sequence, List<Change> changes) {
   public Commit {
     changes = List.copyOf(changes);

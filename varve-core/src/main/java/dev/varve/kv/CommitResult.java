@@ -2,10 +2,10 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// How a transaction ended that was to be committed. Whatever it was, the transaction has ended; if
-/// it was not [Committed], nothing of it is there or ever will be.
+/// The outcome of a commit attempt. The transaction has ended in every case, and has no effect
+/// unless the outcome is [Committed].
 public sealed interface CommitResult {
-  /// Whether it was committed.
+  /// Returns whether it was committed.
   default boolean isCommitted() {
     return this instanceof Committed;
   }
@@ -15,26 +15,24 @@ public sealed interface CommitResult {
   /// @param sequenceNumber of the commit, or 0 when it wrote nothing
   record Committed(long sequenceNumber) implements CommitResult {}
 
-  /// Somebody else wrote what it depends on. To run it again may help.
+  /// Another commit wrote data that the transaction depends on. A retry may succeed.
   ///
-  /// @param cause what of it
+  /// @param cause the kind of dependency
   /// @param keyspace the name of the keyspace, empty for [ConflictCause#HISTORY]
   /// @param sequenceNumber the commit that wrote it, 0 for [ConflictCause#HISTORY]
   record Conflict(ConflictCause cause, String keyspace, long sequenceNumber)
       implements CommitResult {}
 
-  /// It waited for a lock in a circle of transactions, and was the one to go. To run it again may
-  /// help.
+  /// The transaction was aborted to resolve a deadlock. A retry may succeed.
   record Deadlock() implements CommitResult {}
 
-  /// It waited too long for a lock that another transaction has on what it writes. To run it again
-  /// may help.
+  /// The transaction timed out waiting for the lock of a key it writes. A retry may succeed.
   ///
-  /// @param waited how long
+  /// @param waited the time waited
   record LockTimeout(Duration waited) implements CommitResult {}
 
-  /// It has run for longer than it may.
+  /// The transaction exceeded its timeout.
   ///
-  /// @param timeout how long it may
+  /// @param timeout the timeout
   record TimedOut(Duration timeout) implements CommitResult {}
 }

@@ -1,6 +1,6 @@
 package dev.varve.kv;
 
-/// What of a transaction somebody else wrote.
+/// The dependency of a transaction that another commit wrote.
 public enum ConflictCause {
   /// A key, or a key of a range, that it writes.
   WRITTEN,
@@ -8,6 +8,6 @@ public enum ConflictCause {
   READ,
   /// A key that it has locked.
   LOCKED,
-  /// Nobody knows: more was written while it ran than is kept to compare it with.
+  /// Unknown: more was committed during the transaction than the conflict history holds.
   HISTORY
 }

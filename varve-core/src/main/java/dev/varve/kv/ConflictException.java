@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// A transaction was refused and rolled back since somebody else wrote what it depends on. Run it
-/// again, or have [Store#transact(Isolation, TransactionFunction)] do so.
+/// A transaction was rolled back because another commit wrote data that it depends on. Retry it, or
+/// use [Store#transact(Isolation, TransactionFunction)].
 public final class ConflictException extends VarveException {
   private static final long serialVersionUID = 1L;
 

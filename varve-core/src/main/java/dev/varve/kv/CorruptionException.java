@@ -3,8 +3,8 @@ package dev.varve.kv;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes are not what Varve wrote. Nothing was changed; `varve salvage` makes a new store of what
-/// is sound.
+/// Stored data is corrupt. Nothing was changed; `varve salvage` copies the readable data to a new
+/// store.
 public final class CorruptionException extends VarveException {
   private static final long serialVersionUID = 1L;
 
@@ -13,15 +13,15 @@ public final class CorruptionException extends VarveException {
   private final String expected;
   private final String found;
 
-  /// @param file the damaged file
-  /// @param offset the byte in it where the damage shows
+  /// @param file the corrupt file
+  /// @param offset the offset at which the corruption was detected
   /// @param expected what should be there
   /// @param found what is there
   public CorruptionException(Path file, long offset, String expected, String found) {
     this(file, offset, expected, found, null);
   }
 
-  /// @param cause what showed the damage, if an exception did
+  /// @param cause the exception that revealed the corruption, if any
   public CorruptionException(
       Path file, long offset, String expected, String found, @Nullable Throwable cause) {
     this(
@@ -59,16 +59,16 @@ public final class CorruptionException extends VarveException {
     this.found = found;
   }
 
-  /// Of an export, which is no file of a store.
+  /// Creates the exception for an export.
   ///
-  /// @param name the file, or what else the stream is called
+  /// @param name the name of the file or stream
   public static CorruptionException ofExport(
       Path name, long offset, String expected, String found) {
     return new CorruptionException(
         name, offset, expected, found, "Export the store again, or restore the export", null);
   }
 
-  /// Of a file in a directory of backups.
+  /// Creates the exception for a backup file.
   public static CorruptionException ofBackup(
       Path file, long offset, String expected, String found) {
     return new CorruptionException(
@@ -80,22 +80,22 @@ public final class CorruptionException extends VarveException {
         null);
   }
 
-  /// The damaged file.
+  /// The corrupt file.
   public Path file() {
     return file;
   }
 
-  /// The byte in it where the damage shows.
+  /// Returns the file offset at which the corruption was detected.
   public long offset() {
     return offset;
   }
 
-  /// What should be there.
+  /// Describes the expected content.
   public String expected() {
     return expected;
   }
 
-  /// What is there.
+  /// Describes the actual content.
   public String found() {
     return found;
   }

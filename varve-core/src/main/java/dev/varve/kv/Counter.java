@@ -2,30 +2,28 @@ package dev.varve.kv;
 
 import dev.varve.base.Bytes;
 
-/// A number under one key of a keyspace, which any number of threads may count at a time: each call
-/// reads and writes in one commit, so that no step is lost, and what was acknowledged is as durable
-/// as the store's [Durability] says.
+/// An atomic 64-bit counter stored under one key. Each update is one read-modify-write commit at
+/// the store's [Durability].
 ///
-/// A counter is an entry of its keyspace like any other: its value is [#encode]d in 8 bytes, it can
-/// be read, put, deleted and batched with the calls of [Keyspace], and an absent one counts as 0. A
-/// call that leaves the number as it is writes nothing.
+/// A counter is an ordinary [Keyspace] entry whose value is [#encode]d in 8 bytes. A missing entry
+/// counts as 0. An update that does not change the number writes nothing.
 ///
-/// Every call throws [UsageException] when the value under the key has not 8 bytes, and what reads
-/// and writes of a [Keyspace] throw.
+/// Every method throws [UsageException] if the value is not 8 bytes long, and the exceptions of
+/// [Keyspace].
 ///
 /// @threads safe
-/// @lifetime as long as its keyspace; it needs no closing, and is no more than a keyspace and a key
+/// @lifetime as long as its keyspace; it needs no closing
 public interface Counter {
-  /// The 8 bytes of a counter's value: a signed number, its high byte first.
+  /// Encodes a number as 8 signed big-endian bytes.
   static byte[] encode(long number) {
     byte[] value = new byte[Long.BYTES];
     Bytes.putLongBigEndian(value, 0, number);
     return value;
   }
 
-  /// The number that a counter's value stands for.
+  /// Decodes a counter's value.
   ///
-  /// @throws UsageException when it has not 8 bytes
+  /// @throws UsageException if it is not 8 bytes long
   static long decode(byte[] value) {
     if (value.length != Long.BYTES) {
       throw new UsageException(
@@ -36,55 +34,53 @@ public interface Counter {
     return Bytes.getLongBigEndian(value, 0);
   }
 
-  /// The number now.
+  /// Returns the current number.
   long get();
 
-  /// Adds `delta` and answers the new number.
+  /// Adds `delta` and returns the new number.
   ///
-  /// @throws LimitException when the sum does not fit in 64 bits; nothing was changed
+  /// @throws LimitException if the sum does not fit in 64 bits; nothing was changed
   long increment(long delta);
 
-  /// Adds one and answers the new number.
+  /// Adds one and returns the new number.
   ///
-  /// @throws LimitException when it does not fit in 64 bits; nothing was changed
+  /// @throws LimitException if it does not fit in 64 bits; nothing was changed
   default long increment() {
     return increment(1);
   }
 
-  /// Takes `amount` away, but never more than leaves 0, and answers the new number. A number below
-  /// 0 stays as it is.
+  /// Subtracts `amount`, stopping at 0, and returns the new number. A negative number is unchanged.
   ///
-  /// @throws UsageException when `amount` is below 0
+  /// @throws UsageException if `amount` is below 0
   long decrement(long amount);
 
-  /// Multiplies by `factor` and answers the new number. What does not fit in 64 bits becomes the
-  /// number next to it that does: [Long#MAX_VALUE] or [Long#MIN_VALUE].
+  /// Multiplies by `factor` and returns the new number, saturating at [Long#MAX_VALUE] and
+  /// [Long#MIN_VALUE].
   long multiply(long factor);
 
-  /// Divides by `divisor`, leaving a fraction out, and answers the new number. What does not fit in
-  /// 64 bits, which is [Long#MIN_VALUE] by -1, becomes [Long#MAX_VALUE].
+  /// Divides by `divisor`, truncating, and returns the new number. [Long#MIN_VALUE] divided by -1
+  /// gives [Long#MAX_VALUE].
   ///
-  /// @throws UsageException when `divisor` is 0
+  /// @throws UsageException if `divisor` is 0
   long divide(long divisor);
 
-  /// Keeps `percent` hundredths of the number, leaving a fraction out, and answers the new number.
+  /// Scales the number to `percent` percent, truncating, and returns the new number.
   ///
-  /// @throws UsageException when `percent` is not from 0 to 100
+  /// @throws UsageException if `percent` is not from 0 to 100
   long percentage(int percent);
 
-  /// Sets the number to `updated` if it is `expected`. Answers what it was: when that is
-  /// `expected`, it was set.
+  /// Sets the number to `updated` if it equals `expected`, and returns the previous number.
   long compareAndExchange(long expected, long updated);
 
-  /// Sets the number to `updated` if it is `expected`. Answers whether it was.
+  /// Sets the number to `updated` if it is `expected`. Returns whether it was.
   default boolean compareAndSet(long expected, long updated) {
     return compareAndExchange(expected, updated) == expected;
   }
 
-  /// Sets the number, whatever it is, and answers what it was.
+  /// Sets the number and returns the previous one.
   long getAndSet(long number);
 
-  /// Sets the number to 0 and answers what it was.
+  /// Sets the number to 0 and returns what it was.
   default long reset() {
     return getAndSet(0);
   }

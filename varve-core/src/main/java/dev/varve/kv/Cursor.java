@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// Walks over the entries of a keyspace as they were when the cursor was made, whatever is written
-/// meanwhile. A new cursor stands on no entry until it is moved.
+/// Iterates over a snapshot of a keyspace, taken when the cursor is created. A new cursor is not
+/// positioned until its first seek.
 ///
 /// ```java
 /// try (Cursor cursor = users.cursor(KeyRange.prefix(prefix))) {
@@ -11,59 +11,59 @@ package dev.varve.kv;
 /// }
 /// ```
 ///
-/// Cursors of an engine without order ([EngineKind#isOrdered]) go through all entries, each once,
-/// by [#seekToFirst] and [#next] alone.
+/// On an unordered engine ([EngineKind#isOrdered]) only [#seekToFirst] and [#next] move the cursor;
+/// they visit each entry once.
 ///
-/// Every call but [#close] throws [StoreClosedException] once the cursor or its store is closed.
+/// Every method but [#close] throws [StoreClosedException] once the cursor or its store is closed.
 ///
 /// @threads one at a time
 /// @lifetime until [#close]; a cursor keeps old revisions alive and must be closed
 public interface Cursor extends AutoCloseable {
-  /// Moves to the first entry of the range. Answers [#isValid].
+  /// Moves to the first entry of the range. Returns [#isValid].
   boolean seekToFirst();
 
-  /// Moves to the last entry of the range. Answers [#isValid].
+  /// Moves to the last entry of the range. Returns [#isValid].
   ///
-  /// @throws UsageException when the engine has no order
+  /// @throws UsageException if the engine has no order
   boolean seekToLast();
 
-  /// Moves to the first entry of the range whose key is `key` or greater. Answers [#isValid].
+  /// Moves to the first entry of the range whose key is `key` or greater. Returns [#isValid].
   ///
-  /// @throws UsageException when the engine has no order
+  /// @throws UsageException if the engine has no order
   boolean seek(byte[] key);
 
-  /// Moves to the last entry of the range whose key is `key` or less. Answers [#isValid].
+  /// Moves to the last entry of the range whose key is `key` or less. Returns [#isValid].
   ///
-  /// @throws UsageException when the engine has no order
+  /// @throws UsageException if the engine has no order
   boolean seekForPrevious(byte[] key);
 
-  /// Moves to the next entry. Answers [#isValid].
+  /// Moves to the next entry. Returns [#isValid].
   ///
-  /// @throws java.util.NoSuchElementException when the cursor stands on no entry
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   boolean next();
 
-  /// Moves to the previous entry. Answers [#isValid].
+  /// Moves to the previous entry. Returns [#isValid].
   ///
-  /// @throws UsageException when the engine has no order
-  /// @throws java.util.NoSuchElementException when the cursor stands on no entry
+  /// @throws UsageException if the engine has no order
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   boolean previous();
 
-  /// Whether the cursor stands on an entry.
+  /// Returns whether the cursor is positioned at an entry.
   boolean isValid();
 
-  /// The key of the entry, the caller's own.
+  /// Returns a copy of the current key.
   ///
-  /// @throws java.util.NoSuchElementException when the cursor stands on no entry
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   byte[] key();
 
-  /// The value of the entry, the caller's own.
+  /// Returns a copy of the current value.
   ///
-  /// @throws java.util.NoSuchElementException when the cursor stands on no entry
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   byte[] value();
 
-  /// How many bytes the value has, without copying it.
+  /// Returns the length of the current value without copying it.
   ///
-  /// @throws java.util.NoSuchElementException when the cursor stands on no entry
+  /// @throws java.util.NoSuchElementException if the cursor is not positioned at an entry
   long valueSize();
 
   /// Returns the key without allocating. The cursor reuses the slice, which is valid until the
@@ -82,7 +82,7 @@ public interface Cursor extends AutoCloseable {
     return new ByteSlice().wrap(value());
   }
 
-  /// Ends the walk. A second call does nothing.
+  /// Releases the cursor. A second call does nothing.
   @Override
   void close();
 }

@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// Transactions waited for one another in a circle, and this one was rolled back so that the others
-/// can go on. Run it again, or have [Store#transact(Isolation, TransactionFunction)] do so.
+/// The transaction was rolled back to resolve a deadlock. Retry it, or use
+/// [Store#transact(Isolation, TransactionFunction)].
 public final class DeadlockException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// The device is full. The write was refused before anything was acknowledged; reads and deletes go
-/// on, and writes go on by themselves once there is space.
+/// The disk is full, and the write was rejected. Reads and deletes still work; writes resume once
+/// space is available.
 public final class DiskFullException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -1,18 +1,16 @@
 package dev.varve.kv;
 
-/// The implementations that a keyspace can have.
+/// The storage engines available to a keyspace.
 public enum EngineKind {
-  /// Unordered slots searched one after the other: for sets of at most a few hundred entries.
+  /// An unordered in-memory array with linear search, for up to a few hundred entries.
   ARRAY(1, false),
-  /// A red-black tree in memory: for ordered sets that fit.
+  /// A red-black tree, for ordered data that fits in memory.
   RBTREE(2, true),
-  /// A hash table in memory: for point access to sets that fit.
+  /// A hash table, for point access to data that fits in memory.
   HASH(3, false),
-  /// A B+Tree over leaves that are cached in memory and kept in a heap of slots on the device; for
-  /// ordered sets of any size that are read as much as written.
+  /// A disk-based B+Tree with cached leaves, for read-heavy ordered data of any size.
   BTREE(4, true),
-  /// A log-structured merge tree: sorted files on the device, what was written last in memory; for
-  /// ordered sets larger than memory.
+  /// A log-structured merge tree, for ordered data of any size.
   LSM(5, true);
 
   private final int code;
@@ -23,31 +21,31 @@ public enum EngineKind {
     this.ordered = ordered;
   }
 
-  /// The number that stands for it in files; never given to another kind.
+  /// Returns the engine's code in files. Codes are never reused.
   public int code() {
     return code;
   }
 
-  /// Whether it keeps keys in order. Without order there is no range, seek, first, last or
+  /// Returns whether it keeps keys in order. Without order there is no range, seek, first, last or
   /// previous.
   public boolean isOrdered() {
     return ordered;
   }
 
-  /// Whether it knows how many entries it has. Others, which do not look at what they overwrite,
-  /// have a guess until somebody counts.
+  /// Returns whether the engine keeps an exact entry count. Others report an estimate and count by
+  /// scanning.
   public boolean isCounted() {
     return this != LSM;
   }
 
-  /// Whether all its entries are in memory. One that is not keeps them in files.
+  /// Returns whether all its entries are in memory. One that is not keeps them in files.
   public boolean isResident() {
     return this != LSM && this != BTREE;
   }
 
   /// The kind of this number.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static EngineKind ofCode(int code) {
     for (EngineKind kind : values()) {
       if (kind.code == code) {

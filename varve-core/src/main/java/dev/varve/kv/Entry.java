@@ -2,7 +2,7 @@ package dev.varve.kv;
 
 import java.util.Arrays;
 
-/// A key and its value. The arrays are the receiver's own.
+/// A key and its value. The caller owns the arrays.
 public record Entry(byte[] key, byte[] value) {
   @Override
   public boolean equals(Object other) {
@@ -16,7 +16,7 @@ public record Entry(byte[] key, byte[] value) {
     return 31 * Arrays.hashCode(key) + Arrays.hashCode(value);
   }
 
-  /// Says only how long they are: keys and values do not belong in logs.
+  /// Returns only the lengths, to keep keys and values out of logs.
   @Override
   public String toString() {
     return "Entry[key=" + key.length + " B, value=" + value.length + " B]";

@@ -3,21 +3,20 @@ package dev.varve.kv;
 import java.time.Duration;
 import java.util.List;
 
-/// What an export holds, and how long it took to write, to check or to import it.
+/// The result of writing, checking or importing an export.
 ///
-/// @param sequenceNumber the moment that it is of: it shows every commit up to this number; 0 of
-///   what is none of a store ([ImportSource])
+/// @param sequenceNumber the last commit included; 0 for an [ImportSource]
 /// @param keyspaces its keyspaces, by name
-/// @param entries how many entries they have together
-/// @param bytes how many bytes the export has; of what is none, its keys and values
-/// @param elapsed how long it took
+/// @param entries the total number of entries
+/// @param bytes the size of the export, or of the keys and values of an [ImportSource]
+/// @param elapsed the duration
 public record ExportReport(
     long sequenceNumber, List<Keyspace> keyspaces, long entries, long bytes, Duration elapsed) {
 
   /// A keyspace of an export.
   ///
   /// @param name its name
-  /// @param options what it was made with, as text
+  /// @param options its options, as text
   /// @param entries how many entries it has
   public record Keyspace(String name, String options, long entries) {}
 

@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// Somebody who follows a store's commits and whom the store remembers.
+/// A registered change-feed consumer.
 ///
-/// @param name his name
-/// @param position the last commit that he has done with
+/// @param name its name
+/// @param position the last commit it acknowledged
 public record FeedConsumer(String name, long position) {}

@@ -3,13 +3,12 @@ package dev.varve.kv;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a [ChangeFeed] tells.
+/// Options of a [ChangeFeed].
 ///
-/// @param after it begins behind this commit; 0 for the first of the store, [#NOW] for the next to
-///   come
-/// @param consumer the name of whom the store is to remember, or null. If it knows him already the
-///   feed begins where he was, whatever `after` says
-/// @param keyspaces the names of the keyspaces whose changes are told; none for all
+/// @param after the feed starts after this commit; 0 for all commits, [#NOW] for future ones
+/// @param consumer the name to register, or null. A registered consumer resumes at its stored
+///   position and ignores `after`
+/// @param keyspaces the keyspaces to include; empty for all
 public record FeedOptions(long after, @Nullable String consumer, Set<String> keyspaces) {
   /// Stands for the last commit.
   public static final long NOW = -1;
@@ -25,7 +24,7 @@ public record FeedOptions(long after, @Nullable String consumer, Set<String> key
     keyspaces = Set.copyOf(keyspaces);
   }
 
-  /// All commits behind this one.
+  /// Selects all commits after the given one.
   public static FeedOptions after(long sequence) {
     return new FeedOptions(sequence, null, Set.of());
   }
@@ -35,12 +34,12 @@ public record FeedOptions(long after, @Nullable String consumer, Set<String> key
     return after(NOW);
   }
 
-  /// A copy for a consumer whom the store remembers.
+  /// Returns a copy for a registered consumer.
   public FeedOptions withConsumer(String name) {
     return new FeedOptions(after, name, keyspaces);
   }
 
-  /// A copy that tells the changes of these keyspaces only.
+  /// Returns a copy limited to these keyspaces.
   public FeedOptions withKeyspaces(String... names) {
     return new FeedOptions(after, consumer, Set.of(names));
   }

@@ -3,12 +3,12 @@ package dev.varve.kv;
 import java.util.List;
 import java.util.Map;
 
-/// What is in one file of a store, read without the store.
+/// The contents of one store file, read without opening the store.
 ///
 /// @param kind what kind of file it is
-/// @param properties what its header says, by name, in order
+/// @param properties its header fields, in order
 /// @param items its parts, in order
-/// @param problems what is wrong with it, one sentence each; empty for a sound file
+/// @param problems what is wrong with it, one sentence each; empty for a valid file
 public record FileInspection(
     String kind, Map<String, String> properties, List<Item> items, List<String> problems) {
 
@@ -17,7 +17,7 @@ public record FileInspection(
   /// @param offset where it begins
   /// @param length how many bytes it takes
   /// @param what what it is
-  /// @param detail more of it, for people
+  /// @param detail a description for display
   public record Item(long offset, long length, String what, String detail) {}
 
   public FileInspection {

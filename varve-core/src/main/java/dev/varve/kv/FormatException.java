@@ -2,8 +2,8 @@ package dev.varve.kv;
 
 import java.nio.file.Path;
 
-/// A directory or file is no store's, or of a format that this version of Varve does not know.
-/// Nothing was changed.
+/// A directory or file does not belong to a store, or has a format unknown to this version. Nothing
+/// was changed.
 public final class FormatException extends VarveException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class FormatException extends VarveException {
     this.file = file;
   }
 
-  /// What was looked at.
+  /// Returns the directory or file.
   public Path file() {
     return file;
   }

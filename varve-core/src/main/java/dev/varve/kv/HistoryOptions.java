@@ -2,16 +2,14 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// How much of the log a store keeps for those who follow its commits ([Store#changes]), though its
-/// engines' files have what it holds. The log is kept in whole segments.
+/// Controls how much flushed log is retained for [Store#changes], in whole segments.
 ///
-/// @param bytes how much is kept for whoever asks later (`history-bytes`, default 0: as far as
-///   `history-age` says)
-/// @param age for how long it is kept for whoever asks later (`history-age`, default 0: as far as
-///   `history-bytes` says). Where both are 0 nothing is kept, where both are set the lower limit
-///   counts
-/// @param heldMax how much those who follow already, and registered consumers, may hold back; who
-///   is further behind loses its place (`history-held`, default 4 GiB)
+/// @param bytes the size retained for future feeds (`history-bytes`, default 0: only `history-age`
+///   applies)
+/// @param age the time retained for future feeds (`history-age`, default 0: only `history-bytes`
+///   applies). If both are 0 nothing is retained; if both are set the tighter limit applies
+/// @param heldMax the most that open feeds and registered consumers can retain; one that lags
+///   further loses its position (`history-held`, default 4 GiB)
 public record HistoryOptions(ByteSize bytes, Duration age, ByteSize heldMax) {
   private static final Duration AGE_MAX = Duration.ofDays(3650);
 
@@ -22,22 +20,22 @@ public record HistoryOptions(ByteSize bytes, Duration age, ByteSize heldMax) {
     }
   }
 
-  /// Nothing for who comes later, 4 GiB for who follows already.
+  /// Retains nothing for future feeds and up to 4 GiB for existing ones.
   public static HistoryOptions defaults() {
     return new HistoryOptions(ByteSize.ofBytes(0), Duration.ZERO, ByteSize.ofGibibytes(4));
   }
 
-  /// A copy with another [#bytes].
+  /// Returns a copy with the given [#bytes].
   public HistoryOptions withBytes(ByteSize bytes) {
     return new HistoryOptions(bytes, age, heldMax);
   }
 
-  /// A copy with another [#age].
+  /// Returns a copy with the given [#age].
   public HistoryOptions withAge(Duration age) {
     return new HistoryOptions(bytes, age, heldMax);
   }
 
-  /// A copy with another [#heldMax].
+  /// Returns a copy with the given [#heldMax].
   public HistoryOptions withHeldMax(ByteSize heldMax) {
     return new HistoryOptions(bytes, age, heldMax);
   }

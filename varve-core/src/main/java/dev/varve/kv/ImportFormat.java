@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads any
 public interface ImportFormat {
-  /// What `varve import --from` calls it.
+  /// Returns the name used by `varve import --from`.
   String name();
 
-  /// Opens a store to read it. Nothing in it is changed.
+  /// Opens a store for reading without modifying it.
   ///
-  /// @param types how keys and values were written, such as `bytes` or `string,bytes`, where the
-  ///   product's files do not say; null as long as nobody said
-  /// @throws UsageException for types where files do say, for types that there are not, and for a
-  ///   store that no keyspaces can be made of
-  /// @throws StoreLockedException when somebody has it open who would have to close it first
-  /// @throws IOException when it is damaged, or none; the message is for people
+  /// @param types the key and value encodings, such as `bytes` or `string,bytes`, for files that do
+  ///   not record them; null if not given
+  /// @throws UsageException if the types are unknown or not applicable, or the store has nothing
+  ///   importable
+  /// @throws StoreLockedException if the store is in use and must be closed first
+  /// @throws IOException if it is corrupt or not a store; the message is shown to users
   Opened open(Path path, @Nullable String types) throws IOException;
 
   /// A store that is open.
@@ -30,10 +30,10 @@ public interface ImportFormat {
   /// @threads one at a time
   /// @lifetime until [#close], as are its sources
   interface Opened extends AutoCloseable {
-    /// What becomes keyspaces, each with the name and the options that suit it.
+    /// Returns the importable keyspaces with their names and options.
     List<? extends ImportSource> sources();
 
-    /// What it has besides, that cannot become keyspaces, for people.
+    /// Describes the contents that cannot be imported.
     default List<String> leftOut() {
       return List.of();
     }

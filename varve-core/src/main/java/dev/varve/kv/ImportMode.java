@@ -1,9 +1,9 @@
 package dev.varve.kv;
 
-/// What an import does with keyspaces that have entries already.
+/// Selects how an import treats keyspaces that are not empty.
 public enum ImportMode {
-  /// It is refused, and nothing is changed.
+  /// The import is rejected, and nothing is changed.
   INTO_EMPTY,
-  /// They are cleared first, so that afterwards they hold what the export says.
+  /// Their contents are replaced by the imported entries.
   OVERWRITE
 }

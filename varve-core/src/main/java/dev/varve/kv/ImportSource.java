@@ -7,27 +7,27 @@ import java.io.IOException;
 ///
 /// @threads one at a time
 public interface ImportSource {
-  /// The name that the keyspace is to have.
+  /// Returns the name of the target keyspace.
   String keyspace();
 
-  /// What the keyspace is made with, should there be none of its name.
+  /// Returns the options used if the keyspace must be created.
   KeyspaceOptions options();
 
-  /// How many entries it has, or -1 where only reading them tells.
+  /// Returns the number of entries, or -1 if unknown.
   long count();
 
   /// Gives every entry to `receiver`, in any order, each key once.
   ///
-  /// @throws IOException when that is not possible; the message is for people
+  /// @throws IOException if reading fails; the message is shown to users
   void readTo(Receiver receiver) throws IOException;
 
-  /// Who takes entries.
+  /// Receives entries.
   interface Receiver {
-    /// Takes an entry, and keeps the arrays.
+    /// Accepts an entry and takes ownership of the arrays.
     ///
     /// @throws VarveException as [Store#importFrom(java.util.List, java.nio.file.Path, ImportMode,
     ///   ProgressListener)] says: the source lets it through
-    /// @throws java.util.concurrent.CancellationException when the import was stopped: likewise
+    /// @throws java.util.concurrent.CancellationException if the import was stopped: likewise
     void put(byte[] key, byte[] value);
   }
 }

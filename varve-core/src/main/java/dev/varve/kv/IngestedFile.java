@@ -1,12 +1,11 @@
 package dev.varve.kv;
 
-/// A file of sorted entries that was written aside and enters a keyspace as a whole, as the commit
-/// that takes it in names it.
+/// A sorted file that a bulk-load commit adds to a keyspace.
 ///
 /// @param number its file's number within its keyspace
 /// @param fileBytes its length
 /// @param entries how many entries it has
-/// @param seed what was drawn for it: another file under the same number has another
+/// @param seed a random value that distinguishes files with the same number
 public record IngestedFile(long number, long fileBytes, long entries, long seed) {
   public IngestedFile {
     if (number < 1 || fileBytes < 1 || entries < 1) {

@@ -4,7 +4,7 @@ import dev.varve.base.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The keys from one key on and before another, either of which may be missing.
+/// A range of keys with an inclusive lower and an exclusive upper bound, both optional.
 ///
 /// @threads immutable
 public final class KeyRange {
@@ -53,12 +53,12 @@ public final class KeyRange {
     return new KeyRange(null, nextOrNull(to));
   }
 
-  /// `from` itself and every key up to, but not with, `to`. Empty when `to` is not greater.
+  /// Returns the range from `from` inclusive to `to` exclusive; empty unless `to` is greater.
   public static KeyRange of(byte[] from, byte[] to) {
     return new KeyRange(from.clone(), to.clone());
   }
 
-  /// `from` itself and every key up to, and with, `to`.
+  /// Returns the range from `from` to `to`, both inclusive.
   public static KeyRange closed(byte[] from, byte[] to) {
     return new KeyRange(from.clone(), nextOrNull(to));
   }
@@ -69,37 +69,37 @@ public final class KeyRange {
     return next.length == 0 ? null : next;
   }
 
-  /// The least key in the range, or null when it has no lower end.
+  /// Returns the inclusive lower bound, or null if unbounded.
   public byte @Nullable [] from() {
     return from == null ? null : from.clone();
   }
 
-  /// The least key past the range, or null when it has no upper end.
+  /// Returns the exclusive upper bound, or null if unbounded.
   public byte @Nullable [] to() {
     return to == null ? null : to.clone();
   }
 
-  /// Whether the range has neither end.
+  /// Returns whether the range is unbounded on both sides.
   public boolean isAll() {
     return from == null && to == null;
   }
 
-  /// Whether no key can be in it.
+  /// Returns whether no key can be in it.
   public boolean isEmpty() {
     return to != null && (to.length == 0 || (from != null && Bytes.compare(from, to) >= 0));
   }
 
-  /// Whether `key` is in it.
+  /// Returns whether `key` is in it.
   public boolean contains(byte[] key) {
     return !isBelow(key) && !isAbove(key);
   }
 
-  /// Whether `key` is less than every key in it.
+  /// Returns whether `key` is less than every key in it.
   public boolean isBelow(byte[] key) {
     return from != null && Bytes.compare(key, from) < 0;
   }
 
-  /// Whether `key` is greater than every key in it.
+  /// Returns whether `key` is greater than every key in it.
   public boolean isAbove(byte[] key) {
     return to != null && Bytes.compare(key, to) >= 0;
   }
@@ -123,7 +123,7 @@ public final class KeyRange {
     return 31 * Arrays.hashCode(from) + Arrays.hashCode(to);
   }
 
-  /// Says only how long the ends are: keys do not belong in logs.
+  /// Returns only the lengths of the bounds, to keep keys out of logs.
   @Override
   public String toString() {
     return "KeyRange["

@@ -6,67 +6,65 @@ import java.nio.ByteBuffer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A named map from keys to values, with an engine of its own. Keyspaces of a store share one log
-/// and one order of commits.
+/// A named map from keys to values with its own engine. The keyspaces of a store share one log and
+/// one commit order.
 ///
-/// Each call that writes is one commit, durable as the store's [Durability] says when it returns.
-/// Besides what [KeyspaceView] lists, writes throw
-///
-/// - [LimitException] for a value of more than 1 GiB, or when the store's memory is used up;
-/// - [DiskFullException] when the log cannot grow;
-/// - [StoreFailedException] once the store has failed.
+/// Each write is one commit at the store's [Durability]. In addition to the exceptions of
+/// [KeyspaceView], writes throw [LimitException] for a value over 1 GiB or an exhausted memory
+/// budget, [DiskFullException] if the log cannot grow, and [StoreFailedException] once the store
+/// has failed.
 ///
 /// @threads safe
 /// @lifetime as long as its store is open and it is not dropped; it needs no closing
 public interface Keyspace extends KeyspaceView {
-  /// Its name.
+  /// Returns the name.
   String name();
 
-  /// Its number in the store's catalog; never given to another keyspace, dropped or not.
+  /// Returns the id in the store's catalog. Ids are never reused.
   int id();
 
-  /// What it was made with.
+  /// Returns the options.
   KeyspaceOptions options();
 
-  /// The changes of keys in `range` from now on, each commit that has some once and in order.
+  /// Opens a feed of future changes to keys in `range`.
   ///
-  /// @see Store#changes(FeedOptions) for those of the past, and of several keyspaces
+  /// @see Store#changes(FeedOptions) for past changes and several keyspaces
   ChangeFeed watch(KeyRange range);
 
   /// Sets the value of `key`.
   void put(byte[] key, byte[] value);
 
-  /// Sets the value of `key`, acknowledged as `durability` says.
+  /// Sets the value of `key`, at the given durability.
   void put(byte[] key, byte[] value, Durability durability);
 
-  /// As [#put(byte\[\], byte\[\])], from memory of any kind.
+  /// Like [#put(byte\[\], byte\[\])], from memory of any kind.
   default void put(MemorySegment key, MemorySegment value) {
     put(key.toArray(ValueLayout.JAVA_BYTE), value.toArray(ValueLayout.JAVA_BYTE));
   }
 
-  /// As [#put(byte\[\], byte\[\])], from the remaining bytes of buffers, which are left as they
+  /// Like [#put(byte\[\], byte\[\])], from the remaining bytes of buffers, which are left as they
   /// were.
   default void put(ByteBuffer key, ByteBuffer value) {
     put(MemorySegment.ofBuffer(key), MemorySegment.ofBuffer(value));
   }
 
-  /// Makes `key` absent. To delete what is absent is no error.
+  /// Deletes `key`. Deleting a missing key is not an error.
   void delete(byte[] key);
 
-  /// Makes `key` absent, acknowledged as `durability` says.
+  /// Deletes `key`, at the given durability.
   void delete(byte[] key, Durability durability);
 
-  /// Sets the value of `key` and answers the value it had, or null.
+  /// Sets the value of `key` and returns the previous value, or null.
   byte @Nullable [] getAndPut(byte[] key, byte[] value);
 
-  /// Makes `key` absent and answers the value it had, or null.
+  /// Deletes `key` and returns the previous value, or null.
   byte @Nullable [] remove(byte[] key);
 
-  /// Sets the value of `key` if it has none. Answers the value it has already, or null when it was
+  /// Sets the value of `key` if it has none. Returns the value it has already, or null when it was
   /// set.
   byte @Nullable [] putIfAbsent(byte[] key, byte[] value);
 
-  /// Sets the value of `key` if it has one. Answers the value it had, or null when there was none
+  /// Sets the value of `key` if it has one. Returns the previous value, or null when there was none
   /// and nothing was set.
   byte @Nullable [] replace(byte[] key, byte[] value);
 
@@ -74,12 +72,12 @@ public interface Keyspace extends KeyspaceView {
   /// side: with `expected` null it creates, with `updated` null it deletes.
   SwapResult compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] updated);
 
-  /// Sets the value of `key` to what `function` makes of it, null standing for absent on either
-  /// side. Answers the new value. The function runs outside every lock, and again when another
-  /// writer came in between.
+  /// Atomically replaces the value of `key` with the result of `function` and returns it. Null
+  /// means absent, as argument and as result. The function runs without locks and is retried after
+  /// a concurrent write.
   byte @Nullable [] update(byte[] key, UnaryOperator<byte @Nullable []> function);
 
-  /// As [#update], but answers the value before.
+  /// Like [#update], but returns the previous value.
   default byte @Nullable [] getAndUpdate(byte[] key, UnaryOperator<byte @Nullable []> function) {
     byte @Nullable [] current = get(key);
     while (true) {
@@ -93,54 +91,54 @@ public interface Keyspace extends KeyspaceView {
     }
   }
 
-  /// Adds `delta` to the counter at `key` and answers its new value; as [Counter#increment(long)].
+  /// Adds `delta` to the counter at `key` and returns its new value; as [Counter#increment(long)].
   ///
-  /// @throws UsageException when the value at `key` has not 8 bytes
-  /// @throws LimitException when the sum does not fit in 64 bits; nothing was changed
+  /// @throws UsageException if the value at `key` is not 8 bytes long
+  /// @throws LimitException if the sum does not fit in 64 bits; nothing was changed
   long increment(byte[] key, long delta);
 
-  /// The counter at `key`, whether there is one or not.
+  /// Returns a handle to the counter at `key`, which need not exist.
   Counter counter(byte[] key);
 
-  /// Removes the entry with the least key and answers it, or null when there is none. Needs order.
+  /// Removes the entry with the smallest key and returns it, or null when there is none. Needs an
+  /// ordered engine.
   default @Nullable Entry popFirst() {
     return popFirst(KeyRange.all());
   }
 
-  /// Removes the entry with the least key in `range` and answers it, or null when there is none.
-  /// Needs order.
+  /// Removes the entry with the smallest key in `range` and returns it, or null when there is none.
+  /// Needs an ordered engine.
   @Nullable Entry popFirst(KeyRange range);
 
-  /// Removes the entry with the greatest key and answers it, or null when there is none. Needs
-  /// order.
+  /// Removes the entry with the greatest key and returns it, or null when there is none. Needs an
+  /// ordered engine.
   default @Nullable Entry popLast() {
     return popLast(KeyRange.all());
   }
 
-  /// Removes the entry with the greatest key in `range` and answers it, or null when there is none.
-  /// Needs order.
+  /// Removes the entry with the greatest key in `range` and returns it, or null when there is none.
+  /// Needs an ordered engine.
   @Nullable Entry popLast(KeyRange range);
 
-  /// Makes every key in `range` absent, in one commit. A range other than [KeyRange#all] needs
-  /// order. The other writers of the store wait meanwhile.
+  /// Deletes every key in `range` in one commit, blocking the store's other writers meanwhile. A
+  /// range other than [KeyRange#all] requires an ordered engine.
   ///
-  /// @throws LimitException when an end of the range is longer than a key can be
+  /// @throws LimitException if a bound exceeds the key size limit
   void deleteRange(KeyRange range);
 
-  /// Makes every key absent, in one commit.
+  /// Deletes every key in one commit.
   default void clear() {
     deleteRange(KeyRange.all());
   }
 
-  /// Begins to gather many entries that enter in one commit, without passing through the log where
-  /// the engine keeps its entries in files.
+  /// Starts a [BulkLoad], which adds many entries in one commit.
   BulkLoad bulkLoad();
 
   /// The keyspace as it was when `snapshot` was taken, to be read until the snapshot is closed.
   ///
-  /// @throws UsageException when the snapshot is another store's, or older than the keyspace
+  /// @throws UsageException if the snapshot is another store's, or older than the keyspace
   KeyspaceView at(Snapshot snapshot);
 
-  /// Its statistics now.
+  /// Returns the current statistics.
   KeyspaceStats stats();
 }

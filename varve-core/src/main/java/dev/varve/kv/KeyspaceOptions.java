@@ -7,19 +7,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a keyspace is made. The store keeps it; a keyspace that exists keeps what it was made with.
-///
-/// All but the engine concern engines that keep entries in files, and are refused for others, as
-/// are options of another engine.
+/// Options of a keyspace, stored when it is created. Options that do not apply to the chosen engine
+/// are rejected; in-memory engines have none.
 ///
 /// @param engine the implementation (`engine`)
 /// @param compression how blocks and leaves are compressed (`compression`, `none`, `lz4` or `zstd`,
 ///   default `lz4`)
-/// @param blobThreshold from how many bytes on a value is kept apart, so that it is not moved with
-///   its neighbours: by the engine LSM in a blob file, by BTREE in an object of its own
-///   (`blob-threshold`, 256 B to 1 GiB, default 32 KiB for LSM and 4 KiB for BTREE)
-/// @param lsm what concerns the engine LSM alone
-/// @param btree what concerns the engine BTREE alone
+/// @param blobThreshold the size from which a value is stored separately, so that it is not
+///   rewritten with its neighbours (`blob-threshold`, 256 B to 1 GiB, default 32 KiB for LSM and 4
+///   KiB for BTREE)
+/// @param lsm the LSM options
+/// @param btree the BTREE options
 public record KeyspaceOptions(
     EngineKind engine,
     BlockCompression compression,
@@ -41,21 +39,20 @@ public record KeyspaceOptions(
     return engine == EngineKind.BTREE ? ByteSize.ofKibibytes(4) : ByteSize.ofKibibytes(32);
   }
 
-  /// Combinations of options of the engine LSM for kinds of use.
+  /// LSM option sets for common workloads.
   public enum Preset {
-    /// More reads than writes: filters that let one absent key in 300 pass (12 bits), and files
-    /// that are merged as soon as there are two, so that a read looks into few. Costs a quarter
-    /// more memory for filters, and more rewriting.
+    /// For read-heavy use: 12-bit filters (one false positive in 300) and compaction at two level-0
+    /// files. Costs a quarter more filter memory and more write amplification.
     READ_OPTIMIZED,
-    /// More writes than reads: memtables of 64 MiB, eight files merged at a time, and blocks of 16
-    /// KiB, so that less is rewritten and files are smaller. Costs reads, and memory for writes.
+    /// For write-heavy use: 64 MiB memtables, compaction at eight level-0 files and 16 KiB blocks.
+    /// Reduces write amplification and file size at the cost of reads and memory.
     WRITE_OPTIMIZED,
-    /// Little memory: memtables of 1 MiB, filters of 8 bits, and files that are merged as soon as
-    /// there are two. Works in a store of 2 MiB: see [StoreOptions.Preset#EDGE].
+    /// For little memory: 1 MiB memtables, 8-bit filters and compaction at two level-0 files. Works
+    /// in a 2 MiB budget; see [StoreOptions.Preset#EDGE].
     EDGE
   }
 
-  /// @throws UsageException when a value is outside its limits, or of no effect on the engine
+  /// @throws UsageException if a value is outside its limits, or of no effect on the engine
   public KeyspaceOptions {
     if (blobThreshold.compareTo(BLOB_THRESHOLD_MIN) < 0
         || blobThreshold.compareTo(BLOB_THRESHOLD_MAX) > 0) {
@@ -102,7 +99,7 @@ public record KeyspaceOptions(
             + owner);
   }
 
-  /// With this engine.
+  /// Returns the default options of an engine.
   public static KeyspaceOptions of(EngineKind engine) {
     return new KeyspaceOptions(
         engine,
@@ -128,7 +125,7 @@ public record KeyspaceOptions(
 
   /// The preset of this name, in any case, with `-` or `_` between words.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static Preset presetOf(String name) {
     return OptionText.enumValue(Preset.class, "preset", name);
   }
@@ -140,57 +137,57 @@ public record KeyspaceOptions(
         .toList();
   }
 
-  /// A copy with another [#compression].
+  /// Returns a copy with the given [#compression].
   public KeyspaceOptions withCompression(BlockCompression value) {
     return new KeyspaceOptions(engine, value, blobThreshold, lsm, btree);
   }
 
-  /// A copy with another [#blobThreshold].
+  /// Returns a copy with the given [#blobThreshold].
   public KeyspaceOptions withBlobThreshold(ByteSize value) {
     return new KeyspaceOptions(engine, compression, value, lsm, btree);
   }
 
-  /// A copy with other options of the engine LSM.
+  /// Returns a copy with the given options of the LSM engine.
   public KeyspaceOptions withLsm(LsmOptions value) {
     return new KeyspaceOptions(engine, compression, blobThreshold, value, btree);
   }
 
-  /// A copy with other options of the engine BTREE.
+  /// Returns a copy with the given options of the BTREE engine.
   public KeyspaceOptions withBtree(BtreeOptions value) {
     return new KeyspaceOptions(engine, compression, blobThreshold, lsm, value);
   }
 
-  /// A copy with other [LsmOptions#filterBits].
+  /// Returns a copy with the given [LsmOptions#filterBits].
   public KeyspaceOptions withFilterBits(int value) {
     return withLsm(lsm.withFilterBits(value));
   }
 
-  /// A copy with another [LsmOptions#block].
+  /// Returns a copy with the given [LsmOptions#block].
   public KeyspaceOptions withBlock(ByteSize value) {
     return withLsm(lsm.withBlock(value));
   }
 
-  /// A copy with another [LsmOptions#levelZeroFiles].
+  /// Returns a copy with the given [LsmOptions#levelZeroFiles].
   public KeyspaceOptions withLevelZeroFiles(int value) {
     return withLsm(lsm.withLevelZeroFiles(value));
   }
 
-  /// A copy with another [LsmOptions#memtable].
+  /// Returns a copy with the given [LsmOptions#memtable].
   public KeyspaceOptions withMemtable(@Nullable ByteSize value) {
     return withLsm(lsm.withMemtable(value));
   }
 
-  /// A copy with another [BtreeOptions#order].
+  /// Returns a copy with the given [BtreeOptions#order].
   public KeyspaceOptions withOrder(int value) {
     return withBtree(btree.withOrder(value));
   }
 
-  /// A copy with another [BtreeOptions#warmUp].
+  /// Returns a copy with the given [BtreeOptions#warmUp].
   public KeyspaceOptions withWarmUp(BtreeOptions.WarmUp value) {
     return withBtree(btree.withWarmUp(value));
   }
 
-  /// Reads the text form.
+  /// Parses the text form.
   ///
   /// @throws UsageException for an unknown name or value
   public static KeyspaceOptions parse(String text) {
@@ -223,7 +220,7 @@ public record KeyspaceOptions(
 
   /// The engine of this name, in any case.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static EngineKind engineKind(String name) {
     return OptionText.enumValue(EngineKind.class, "engine", name);
   }

@@ -9,65 +9,65 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What can be read of a keyspace: its newest state ([Keyspace]) or its state at a snapshot
-/// ([Keyspace#at]).
+/// Read access to a keyspace: its latest state ([Keyspace]) or a snapshot ([Keyspace#at]).
 ///
-/// Calls that need an order throw [UsageException] on an engine without ([EngineKind#isOrdered]).
-/// Every call throws [StoreClosedException] after the store, the snapshot or the keyspace is gone,
-/// and [LimitException] for a key of 0 or of more than 65,536 bytes.
+/// Ordered operations throw [UsageException] on an unordered engine ([EngineKind#isOrdered]). Every
+/// method throws [StoreClosedException] once the store, snapshot or keyspace is closed or dropped,
+/// and [LimitException] for a key of 0 or more than 65,536 bytes.
 ///
-/// @threads safe; readers never wait for writers
+/// @threads safe; readers do not take the commit lock
 public interface KeyspaceView {
   /// The value of `key`, or null when there is none.
   byte @Nullable [] get(byte[] key);
 
-  /// As [#get(byte\[\])], with the key in memory of any kind.
+  /// Like [#get(byte\[\])], with the key in memory of any kind.
   default byte @Nullable [] get(MemorySegment key) {
     return get(key.toArray(ValueLayout.JAVA_BYTE));
   }
 
-  /// As [#get(byte\[\])], with the key in the remaining bytes of a buffer, which is left as it was.
+  /// Like [#get(byte\[\])], with the key in the remaining bytes of a buffer, which is left as it
+  /// was.
   default byte @Nullable [] get(ByteBuffer key) {
     return get(MemorySegment.ofBuffer(key));
   }
 
-  /// Whether `key` has a value.
+  /// Returns whether `key` has a value.
   boolean contains(byte[] key);
 
-  /// The values of `keys`, in their order, null where there is none; all of one moment.
+  /// Returns the values of `keys` from one snapshot, in order, with null for missing keys.
   List<byte @Nullable []> getAll(Collection<byte[]> keys);
 
-  /// The entry with the least key, or null when there is none. Needs order.
+  /// The entry with the smallest key, or null when there is none. Needs an ordered engine.
   default @Nullable Entry first() {
     return first(KeyRange.all());
   }
 
-  /// The entry with the least key in `range`, or null. Needs order.
+  /// The entry with the smallest key in `range`, or null. Needs an ordered engine.
   default @Nullable Entry first(KeyRange range) {
     try (Cursor cursor = cursor(range)) {
       return cursor.seekToFirst() ? new Entry(cursor.key(), cursor.value()) : null;
     }
   }
 
-  /// The entry with the greatest key, or null when there is none. Needs order.
+  /// The entry with the greatest key, or null when there is none. Needs an ordered engine.
   default @Nullable Entry last() {
     return last(KeyRange.all());
   }
 
-  /// The entry with the greatest key in `range`, or null. Needs order.
+  /// The entry with the greatest key in `range`, or null. Needs an ordered engine.
   default @Nullable Entry last(KeyRange range) {
     try (Cursor cursor = cursor(range)) {
       return cursor.seekToLast() ? new Entry(cursor.key(), cursor.value()) : null;
     }
   }
 
-  /// The entry with the greatest key that is less than `key`, or null. Needs order.
+  /// The entry with the greatest key that is less than `key`, or null. Needs an ordered engine.
   default @Nullable Entry below(byte[] key) {
     Limits.checkKey(key);
     return last(KeyRange.lessThan(key));
   }
 
-  /// The entry with the least key that is greater than `key`, or null. Needs order.
+  /// The entry with the smallest key that is greater than `key`, or null. Needs an ordered engine.
   default @Nullable Entry above(byte[] key) {
     Limits.checkKey(key);
     return first(KeyRange.greaterThan(key));
@@ -95,8 +95,8 @@ public interface KeyspaceView {
     return new RangeEstimate(count, bytes);
   }
 
-  /// How many entries there are in `range`, counted one by one. A range other than [KeyRange#all]
-  /// needs order.
+  /// Returns how many entries there are in `range`, counted one by one. A range other than
+  /// [KeyRange#all] needs an ordered engine.
   default long count(KeyRange range) {
     long count = 0;
     try (Cursor cursor = cursor(range)) {
@@ -107,18 +107,17 @@ public interface KeyspaceView {
     return count;
   }
 
-  /// A checksum of all entries, by which two keyspaces can be compared, or one at two moments; as
+  /// Returns a checksum of all entries, for comparing keyspaces or snapshots; see
   /// [#checksum(KeyRange)].
   default long checksum() {
     return checksum(KeyRange.all());
   }
 
-  /// A checksum of the entries in `range`: the same for the same entries, whatever engine holds
-  /// them and in whatever order; 0 of none. It reads them all. A range other than [KeyRange#all]
-  /// needs order.
+  /// Scans `range` and returns a checksum that is independent of engine and order; 0 if empty. A
+  /// range other than [KeyRange#all] requires an ordered engine.
   ///
-  /// Each entry counts with 64 bits: SipHash-1-3 of its value, under the key of two words that are
-  /// SipHash-1-3 of its key, under the key 0 0, and 0. The checksum is their sum modulo 2^64.
+  /// The checksum is the sum modulo 2^64 of SipHash-1-3 of each value, keyed with (h, 0), where h
+  /// is SipHash-1-3 of the entry's key, keyed with (0, 0).
   default long checksum(KeyRange range) {
     EntryChecksum checksum = new EntryChecksum();
     try (Cursor cursor = cursor(range)) {
@@ -129,7 +128,7 @@ public interface KeyspaceView {
     return checksum.value();
   }
 
-  /// Whether there is no entry.
+  /// Returns whether there is no entry.
   default boolean isEmpty() {
     try (Cursor cursor = cursor()) {
       return !cursor.seekToFirst();
@@ -141,7 +140,8 @@ public interface KeyspaceView {
     return cursor(KeyRange.all());
   }
 
-  /// A cursor over the entries in `range`. A range other than [KeyRange#all] needs order.
+  /// A cursor over the entries in `range`. A range other than [KeyRange#all] needs an ordered
+  /// engine.
   Cursor cursor(KeyRange range);
 
   /// The entries of `range`, at most `limit` of them, in order where the engine has one.

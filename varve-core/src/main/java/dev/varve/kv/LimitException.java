@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// A limit would be passed: the size of a key, a value or a batch, or the store's memory. Nothing
-/// was written.
+/// A limit would be exceeded, such as the size of a key, value or batch, or the memory budget.
+/// Nothing was written.
 public final class LimitException extends VarveException {
   private static final long serialVersionUID = 1L;
 

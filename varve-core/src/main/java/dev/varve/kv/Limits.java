@@ -1,24 +1,24 @@
 package dev.varve.kv;
 
-/// What is the most that Varve takes.
+/// Size limits.
 public final class Limits {
-  /// The most bytes of a key.
+  /// The maximum key length in bytes.
   public static final int KEY_BYTES_MAX = 64 << 10;
 
-  /// The most bytes of a value.
+  /// The maximum value length in bytes.
   public static final int VALUE_BYTES_MAX = 1 << 30;
 
-  /// The most bytes of a write batch, keys, values and a few bytes for each entry together.
+  /// The maximum size of a write batch: keys, values and a few bytes per entry.
   public static final int BATCH_BYTES_MAX = (1 << 30) + (1 << 20);
 
-  /// The most bytes of a keyspace's name in UTF-8.
+  /// The maximum length of a keyspace name in UTF-8 bytes.
   public static final int NAME_BYTES_MAX = 255;
 
   private Limits() {}
 
   /// Checks a key.
   ///
-  /// @throws LimitException when it is empty or too long
+  /// @throws LimitException if it is empty or too long
   public static void checkKey(byte[] key) {
     if ((key.length - 1) >>> 16 != 0) {
       throw new LimitException(
@@ -28,7 +28,7 @@ public final class Limits {
 
   /// Checks a value.
   ///
-  /// @throws LimitException when it is too long
+  /// @throws LimitException if it is too long
   public static void checkValue(byte[] value) {
     if (value.length > VALUE_BYTES_MAX) {
       throw new LimitException(

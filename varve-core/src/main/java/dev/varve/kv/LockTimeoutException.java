@@ -1,7 +1,7 @@
 package dev.varve.kv;
 
-/// Another transaction had a lock for longer than this one waits. When it came from a read, the
-/// transaction can go on; when from a commit, it was rolled back.
+/// A wait for a lock timed out. After a read the transaction can continue; after a commit it has
+/// been rolled back.
 public final class LockTimeoutException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package dev.varve.kv;
 
-/// Figures of the log since the store was opened.
+/// Statistics of the log since the store was opened.
 ///
 /// @param records how many records were appended
 /// @param bytes how many bytes they took
@@ -11,10 +11,9 @@ package dev.varve.kv;
 /// @param segmentBytes how many bytes they take
 /// @param unsyncedBytes how many bytes no sync has covered yet
 /// @param unsyncedAgeNanos for how long the oldest of them has been waiting, 0 when there is none
-/// @param segmentsMade how many segments were made with zeros
-/// @param segmentsReused how many segments were made of old ones
-/// @param segmentWaits how often a writer had to wait for a segment to be made; each lane's first
-///   is one
+/// @param segmentsMade the segments newly allocated
+/// @param segmentsReused the segments recycled
+/// @param segmentWaits the times a writer waited for a new segment, including each lane's first
 public record LogStats(
     long records,
     long bytes,

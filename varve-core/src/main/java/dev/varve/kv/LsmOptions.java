@@ -4,27 +4,22 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What concerns the engine LSM alone.
+/// Options of the LSM engine.
 ///
-/// @param filterBits how many bits of a filter each key has, so that most reads of absent keys need
-///   no block (`filter-bits`, 0 to 24, default 10: one absent key in a hundred passes; 0: no
-///   filter)
-/// @param block how many bytes of entries a block has at most, unless one entry has more (`block`,
-///   1 KiB to 1 MiB, default 4 KiB): a read brings in and decompresses a whole block, but larger
-///   ones compress better and need a smaller index
-/// @param levelZeroFiles how many files, each written from a full memtable, gather before they are
-///   merged into the levels below (`level-zero-files`, 1 to 64, default 4): a read may have to look
-///   into each of them, but merging more of them at once writes less
-/// @param memtable how much is gathered in memory before it is written to a file (`memtable`, at
-///   least 64 KiB; never more than a quarter of the store's memory is used), or null for an eighth
-///   of the store's memory, at least 256 KiB and at most 64 MiB
-/// @param compactionRate how many bytes of keys and values merges may read in a second
-///   (`compaction-rate`, default 0 for no limit): they leave more of the device to others, but
-///   writers who are ahead of them for long wait
-/// @param tombstoneAge how long after it was written a file with deletes is merged though nothing
-///   else asks for it, so that what was deleted leaves the device (`tombstone-age`, at least 1 s,
-///   default 0 for never). A delete itself goes once nothing older lies beneath it and no snapshot
-///   needs it, whatever its age
+/// @param filterBits Bloom filter bits per key (`filter-bits`, 0 to 24, default 10 for 1 % false
+///   positives; 0 disables filters)
+/// @param block the block size, exceeded only by a single large entry (`block`, 1 KiB to 1 MiB,
+///   default 4 KiB). A read decompresses a whole block; larger blocks compress better and need a
+///   smaller index
+/// @param levelZeroFiles the number of level-0 files that triggers compaction (`level-zero-files`,
+///   1 to 64, default 4). More files slow reads and reduce write amplification
+/// @param memtable the memtable size (`memtable`, at least 64 KiB, capped at a quarter of the
+///   memory budget), or null for an eighth of the budget, between 256 KiB and 64 MiB
+/// @param compactionRate the key and value bytes that compaction may read per second
+///   (`compaction-rate`, default 0 for no limit). Writers stall if compaction falls too far behind
+/// @param tombstoneAge the age at which a file with tombstones is compacted regardless of other
+///   triggers (`tombstone-age`, at least 1 s, default 0 for never). A tombstone is dropped only
+///   when no older data or snapshot needs it
 public record LsmOptions(
     int filterBits,
     ByteSize block,
@@ -50,11 +45,11 @@ public record LsmOptions(
   private static final Duration AGE_MIN = Duration.ofSeconds(1);
   private static final Duration AGE_MAX = Duration.ofDays(36_500);
 
-  /// What works for most.
+  /// The default options.
   public static final LsmOptions DEFAULTS =
       new LsmOptions(10, ByteSize.ofKibibytes(4), 4, null, ByteSize.ofBytes(0), Duration.ZERO);
 
-  /// @throws UsageException when a value is outside its limits
+  /// @throws UsageException if a value is outside its limits
   public LsmOptions {
     if (filterBits < 0 || filterBits > FILTER_BITS_MAX) {
       throw new UsageException(
@@ -81,33 +76,33 @@ public record LsmOptions(
     }
   }
 
-  /// A copy with other [#filterBits].
+  /// Returns a copy with the given [#filterBits].
   public LsmOptions withFilterBits(int value) {
     return new LsmOptions(value, block, levelZeroFiles, memtable, compactionRate, tombstoneAge);
   }
 
-  /// A copy with another [#block].
+  /// Returns a copy with the given [#block].
   public LsmOptions withBlock(ByteSize value) {
     return new LsmOptions(
         filterBits, value, levelZeroFiles, memtable, compactionRate, tombstoneAge);
   }
 
-  /// A copy with another [#levelZeroFiles].
+  /// Returns a copy with the given [#levelZeroFiles].
   public LsmOptions withLevelZeroFiles(int value) {
     return new LsmOptions(filterBits, block, value, memtable, compactionRate, tombstoneAge);
   }
 
-  /// A copy with another [#memtable].
+  /// Returns a copy with the given [#memtable].
   public LsmOptions withMemtable(@Nullable ByteSize value) {
     return new LsmOptions(filterBits, block, levelZeroFiles, value, compactionRate, tombstoneAge);
   }
 
-  /// A copy with another [#compactionRate].
+  /// Returns a copy with the given [#compactionRate].
   public LsmOptions withCompactionRate(ByteSize value) {
     return new LsmOptions(filterBits, block, levelZeroFiles, memtable, value, tombstoneAge);
   }
 
-  /// A copy with another [#tombstoneAge].
+  /// Returns a copy with the given [#tombstoneAge].
   public LsmOptions withTombstoneAge(Duration value) {
     return new LsmOptions(filterBits, block, levelZeroFiles, memtable, compactionRate, value);
   }

@@ -3,20 +3,18 @@ package dev.varve.kv;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Figures of a keyspace of the engine LSM. What is counted, is counted since the store was opened;
-/// what recovery reads from the log is written once more, and counts.
+/// Statistics of an LSM keyspace. Counters start when the store opens and include replayed writes.
 ///
 /// @param levels the levels, from 0 down to the deepest that has files
-/// @param memtables what is in memory and not in files
-/// @param reads what look-ups of single keys cost
-/// @param flushes what was written of memtables
-/// @param compactions what was rewritten
-/// @param stalls how writers were held up
+/// @param memtables unflushed data
+/// @param reads point lookups
+/// @param flushes memtable flushes
+/// @param compactions compactions
+/// @param stalls write stalls
 /// @param writtenBytes the bytes of all keys and values that callers wrote, keys of deletes
 ///   included
-/// @param liveFileBytes about how many bytes of the files hold what is the newest of its key: those
-///   of the deepest files, and of the files above them that overlap no deeper one. A guess that is
-///   good once most of the data is in the deepest level
+/// @param liveFileBytes the estimated size of live data: the files that overlap no deeper file.
+///   Accurate once most data is in the deepest level
 public record LsmStats(
     List<Level> levels,
     Memtables memtables,
@@ -31,34 +29,33 @@ public record LsmStats(
   ///
   /// @param level its number; 0 has what was flushed last
   /// @param files how many files it has
-  /// @param bytes how long they are together
+  /// @param bytes their total size
   /// @param entries how many entries they have, tombstones included
   public record Level(int level, int files, long bytes, long entries) {}
 
   /// Memtables.
   ///
-  /// @param activeBytes the memory of the one that takes what is written, in bytes
+  /// @param activeBytes the size of the active memtable
   /// @param sealed how many are full and wait to be written
   /// @param sealedBytes their memory, in bytes
-  /// @param bytesMax with so many bytes one is full
+  /// @param bytesMax the size at which a memtable is sealed
   public record Memtables(long activeBytes, int sealed, long sealedBytes, long bytesMax) {}
 
-  /// Look-ups of single keys.
+  /// Point lookups.
   ///
   /// @param gets how many there were
-  /// @param files how many files they asked in all, be it their filters alone
-  /// @param blocks how many blocks of entries they looked into, from the cache or the device
-  /// @param filterUseful how often a filter knew that its file has no entry of the key
-  /// @param filterFalsePositives how often a filter let a key pass of which its file had no entry,
-  ///   or only newer ones than were asked for
+  /// @param files the files consulted, including by filter only
+  /// @param blocks the data blocks searched, cached or not
+  /// @param filterUseful the times a filter ruled out a file
+  /// @param filterFalsePositives the times a filter passed a key with no visible entry in the file
   public record Reads(
       long gets, long files, long blocks, long filterUseful, long filterFalsePositives) {
-    /// Files asked per look-up; 0 when there was none.
+    /// Returns the files consulted per lookup, or 0 without lookups.
     public double filesPerGet() {
       return ratio(files, gets);
     }
 
-    /// The read amplification: blocks looked into per look-up; 0 when there was none.
+    /// The read amplification: blocks looked into per lookup; 0 when there was none.
     public double blocksPerGet() {
       return ratio(blocks, gets);
     }
@@ -67,15 +64,15 @@ public record LsmStats(
   /// Flushes.
   ///
   /// @param count how many memtables were written
-  /// @param bytes the length of the files that made
+  /// @param bytes the size of the files written
   /// @param nanos how long that took, in nanoseconds
-  /// @param failed how many attempts failed, and are made again
+  /// @param failed how many attempts failed, and are retried
   /// @param lastFailure why the last attempt failed, or null when it did not
   public record Flushes(
       long count, long bytes, long nanos, long failed, @Nullable String lastFailure) {}
 
-  /// Compactions. `submitted` is always the sum of `succeeded`, `failed`, `cancelled`, `coalesced`
-  /// and `running`: one is decided on only when a thread is free for it, so none waits in a queue.
+  /// Compactions. `submitted` is the sum of `succeeded`, `failed`, `cancelled`, `coalesced` and
+  /// `running`; a compaction is picked only when a thread is free, so none is queued.
   ///
   /// @param submitted merges and moves that were begun, and manual ones that joined another
   /// @param succeeded how many of them were installed
@@ -108,13 +105,13 @@ public record LsmStats(
   }
 
   /// The write amplification of flushes: bytes of files they wrote per byte that callers wrote; 0
-  /// while that is nothing. The log's is [StoreStats#logAmplification].
+  /// before the first write. The log's is [StoreStats#logAmplification].
   public double flushAmplification() {
     return ratio(flushes.bytes, writtenBytes);
   }
 
   /// The write amplification of compactions: bytes of files they wrote per byte that callers wrote;
-  /// 0 while that is nothing.
+  /// 0 before the first write.
   public double compactionAmplification() {
     return ratio(compactions.bytesWritten, writtenBytes);
   }

@@ -8,27 +8,26 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads mutations that a [MutationWriter] encoded, one behind the other, without copying.
-///
-/// Reading is total: whatever the bytes, [#next] answers true for a mutation within [Limits] or
-/// false, and [#problem] tells the end from damage.
+/// Decodes the mutations of a [MutationWriter] in order, without copying. On any input, [#next]
+/// returns true for a mutation within [Limits], or else false; [#problem] distinguishes corruption
+/// from the end.
 ///
 /// @threads one at a time
-/// @lifetime keys and values lie in [#array] and are valid as long as its owner leaves it alone
+/// @lifetime keys and values are in [#array] and stay valid until it is modified
 public final class MutationReader {
-  /// What a mutation does.
+  /// The type of a mutation.
   public enum Kind {
     /// Sets a value.
     PUT,
-    /// Makes a key absent.
+    /// Deletes a key.
     DELETE,
-    /// Makes the keys of a range absent.
+    /// Deletes a range of keys.
     DELETE_RANGE,
-    /// Makes a keyspace.
+    /// Creates a keyspace.
     CREATE_KEYSPACE,
-    /// Ends a keyspace.
+    /// Drops a keyspace.
     DROP_KEYSPACE,
-    /// Takes files that were written aside into a keyspace.
+    /// Adds bulk-loaded files to a keyspace.
     INGEST
   }
 
@@ -47,10 +46,10 @@ public final class MutationReader {
   private List<IngestedFile> ingested = List.of();
   private @Nullable String problem;
 
-  /// A reader of nothing, until [#reset].
+  /// Creates an empty reader; call [#reset] to use it.
   public MutationReader() {}
 
-  /// Begins with the mutations from `offset` to before `end`.
+  /// Starts reading from `offset` inclusive to `end` exclusive.
   public MutationReader reset(byte[] newArray, int offset, int end) {
     array = newArray;
     at = offset;
@@ -194,17 +193,17 @@ public final class MutationReader {
     return false;
   }
 
-  /// Where the current mutation ends in [#array].
+  /// Returns where the current mutation ends in [#array].
   int end() {
     return at;
   }
 
-  /// What is wrong with the bytes, or null while nothing is.
+  /// Describes the corruption found, or returns null.
   public @Nullable String problem() {
     return problem;
   }
 
-  /// What the current mutation does.
+  /// Returns the type of the current mutation.
   public Kind kind() {
     return kind;
   }
@@ -214,12 +213,12 @@ public final class MutationReader {
     return keyspace;
   }
 
-  /// Where keys and values lie.
+  /// Returns the array that holds keys and values.
   public byte[] array() {
     return array;
   }
 
-  /// Where the key of a put or delete begins.
+  /// Returns where the key of a put or delete begins.
   public int keyOffset() {
     return keyOffset;
   }
@@ -229,7 +228,7 @@ public final class MutationReader {
     return keyLength;
   }
 
-  /// Where the value of a put begins.
+  /// Returns where the value of a put begins.
   public int valueOffset() {
     return valueOffset;
   }
@@ -267,12 +266,12 @@ public final class MutationReader {
     return List.copyOf(ingested);
   }
 
-  /// The name of a keyspace that is made.
+  /// The name of a keyspace being created.
   public String name() {
     return new String(array, keyOffset, keyLength, StandardCharsets.UTF_8);
   }
 
-  /// The options' text of a keyspace that is made.
+  /// The options' text of a keyspace being created.
   public String optionsText() {
     return new String(array, valueOffset, valueLength, StandardCharsets.UTF_8);
   }

@@ -8,8 +8,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes mutations, one behind the other, in the form that the log, the change feed and replicas
-/// share; `docs/format/mutations.md` has the bytes. [MutationReader] reads them.
+/// Encodes mutations, in order, in the form that the log, the change feed and replicas share;
+/// `docs/format/mutations.md` has the bytes. [MutationReader] reads them.
 ///
 /// The encoding begins [#HEADROOM_BYTES] into [#array], so that the log can put its record header
 /// in front and copy both at once.
@@ -28,7 +28,7 @@ public final class MutationWriter {
   static final int HAS_FROM = 1;
   static final int HAS_TO = 2;
 
-  /// The bytes behind the encoding that the array has at least, for the log's padding.
+  /// The minimum free bytes after the encoding, for the log's padding.
   public static final int TAILROOM_BYTES = 8;
 
   /** More than an operation takes besides its keys, values and names: a code and three varints. */
@@ -45,14 +45,14 @@ public final class MutationWriter {
   private int end = HEADROOM_BYTES;
   private int count;
 
-  /// With room for about `bytes` bytes; it grows as needed.
+  /// Creates a writer with an initial capacity of about `bytes`.
   public MutationWriter(int bytes) {
     this(bytes, Limits.BATCH_BYTES_MAX);
   }
 
-  /// As [#MutationWriter(int)], taking no more than `bytesMax` bytes.
+  /// Like [#MutationWriter(int)], taking no more than `bytesMax` bytes.
   ///
-  /// @throws LimitException when that is more than [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if that is more than [Limits#BATCH_BYTES_MAX]
   public MutationWriter(int bytes, int bytesMax) {
     if (bytesMax > Limits.BATCH_BYTES_MAX) {
       throw new LimitException(
@@ -73,24 +73,24 @@ public final class MutationWriter {
     return array;
   }
 
-  /// The offset behind the last mutation.
+  /// Returns the offset after the last mutation.
   public int end() {
     return end;
   }
 
-  /// How many bytes the encoding takes.
+  /// Returns how many bytes the encoding takes.
   public int byteSize() {
     return end - HEADROOM_BYTES;
   }
 
-  /// How many mutations were written.
+  /// Returns how many mutations were written.
   public int count() {
     return count;
   }
 
   /// Writes a put. Key and value must be within [Limits].
   ///
-  /// @throws LimitException when the encoding would pass [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void put(int keyspace, byte[] key, byte[] value) {
     ensure((long) key.length + value.length);
     byte[] a = array;
@@ -105,7 +105,7 @@ public final class MutationWriter {
 
   /// Writes a delete. The key must be within [Limits].
   ///
-  /// @throws LimitException when the encoding would pass [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void delete(int keyspace, byte[] key) {
     ensure(key.length);
     int at = begin(DELETE, keyspace);
@@ -114,7 +114,7 @@ public final class MutationWriter {
 
   /// Writes a range delete.
   ///
-  /// @throws LimitException when an end is longer than a key can be, or the encoding would pass
+  /// @throws LimitException if an end is longer than a key can be, or the encoding would exceed
   ///   [Limits#BATCH_BYTES_MAX]
   public void deleteRange(int keyspace, KeyRange range) {
     byte @Nullable [] from = range.from();
@@ -140,9 +140,9 @@ public final class MutationWriter {
     }
   }
 
-  /// Writes the making of a keyspace.
+  /// Encodes the creation of a keyspace.
   ///
-  /// @throws LimitException when the encoding would pass [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void createKeyspace(int keyspace, String name, KeyspaceOptions options) {
     byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
     byte[] optionBytes = options.toText().getBytes(StandardCharsets.UTF_8);
@@ -151,17 +151,17 @@ public final class MutationWriter {
     finish(bytes(bytes(at, nameBytes), optionBytes));
   }
 
-  /// Writes the end of a keyspace.
+  /// Encodes the dropping of a keyspace.
   ///
-  /// @throws LimitException when the encoding would pass [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void dropKeyspace(int keyspace) {
     ensure(0);
     finish(begin(DROP_KEYSPACE, keyspace));
   }
 
-  /// Writes that files which were written aside enter a keyspace.
+  /// Encodes the ingestion of bulk-loaded files.
   ///
-  /// @throws LimitException when the encoding would pass [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void ingest(int keyspace, List<IngestedFile> files) {
     ensure(Varints.SIZE_MAX + (long) files.size() * (3 * Varints.SIZE_MAX + Long.BYTES));
     int at = begin(INGEST, keyspace);
@@ -192,7 +192,7 @@ public final class MutationWriter {
     count++;
   }
 
-  /// Takes away each put and delete that a later one of the same key makes void.
+  /// Removes each put and delete that a later one of the same key supersedes.
   void deduplicate() {
     BatchKeys keys = new BatchKeys(this);
     BitSet superseded = keys.superseded();

@@ -2,9 +2,9 @@ package dev.varve.kv;
 
 import java.time.Duration;
 
-/// Figures of the transactions that are prepared and not resolved.
+/// Statistics of the transactions that are prepared and not resolved.
 ///
 /// @param count how many there are
-/// @param oldest for how long the oldest has been prepared, by the clock on the wall; zero when
-///   there is none. One that gets old was forgotten by whoever decides on it, and holds its keys
+/// @param oldest the age of the oldest, or zero. A growing age suggests that its coordinator
+///   abandoned it; its keys stay locked
 public record PreparedStats(int count, Duration oldest) {}

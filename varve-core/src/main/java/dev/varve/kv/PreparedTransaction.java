@@ -5,10 +5,10 @@ import java.util.List;
 
 /// A transaction that is prepared and waits for [Store#commitPrepared] or [Store#rollbackPrepared].
 ///
-/// @param id what it was prepared as
-/// @param preparedAt when, by the clock on the wall
-/// @param keyspaces the names of the keyspaces that it writes, or holds something of
-/// @param byteSize what it keeps in the store: what it writes, and the keys that it holds
+/// @param id its id
+/// @param preparedAt the time it was prepared
+/// @param keyspaces the keyspaces in which it writes or locks keys
+/// @param byteSize the stored size of its writes and locked keys
 public record PreparedTransaction(
     String id, Instant preparedAt, List<String> keyspaces, long byteSize) {
   public PreparedTransaction {

@@ -1,15 +1,16 @@
 package dev.varve.kv;
 
-/// Hears how far long work is, and may stop it. The work waits for its answer: it may read and
-/// write, but it must not begin other long work with the same store, such as a flush, nor close it.
+/// Receives progress reports and can cancel the operation, which waits for each call. A listener
+/// may read and write, but must not close the store or start another long operation on it, such as
+/// a flush.
 ///
-/// @threads called on the thread that works, about ten times a second at most
+/// @threads called on the working thread, at most about ten times a second
 @FunctionalInterface
 public interface ProgressListener {
-  /// Nobody listens.
+  /// A listener that ignores progress.
   ProgressListener NONE = progress -> true;
 
-  /// Takes notice. Answering false stops the work, which then throws
-  /// [java.util.concurrent.CancellationException] and leaves nothing half done.
+  /// Receives a report. Returning false cancels the operation, which cleans up and throws
+  /// [java.util.concurrent.CancellationException].
   boolean onProgress(Progress progress);
 }

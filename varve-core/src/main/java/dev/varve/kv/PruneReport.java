@@ -3,12 +3,12 @@ package dev.varve.kv;
 import java.time.Duration;
 import java.util.List;
 
-/// Which backups were removed.
+/// The result of pruning backups.
 ///
-/// @param removed these
+/// @param removed the removed backups
 /// @param kept how many are left
-/// @param freedBytes what was given back of the device
-/// @param elapsed how long it took
+/// @param freedBytes the disk space released
+/// @param elapsed the duration
 public record PruneReport(List<BackupInfo> removed, int kept, long freedBytes, Duration elapsed) {
   public PruneReport {
     removed = List.copyOf(removed);

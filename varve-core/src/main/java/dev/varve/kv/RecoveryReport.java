@@ -3,19 +3,19 @@ package dev.varve.kv;
 import java.time.Duration;
 import java.util.List;
 
-/// What opening a store found and did.
+/// The result of recovery on open.
 ///
-/// @param created whether the store was made just now
-/// @param clean whether it had been closed in order by whoever made the last commit
+/// @param created whether this open created the store
+/// @param clean whether the last writing process closed it cleanly
 /// @param lastSequence the number of the last commit recovered
 /// @param snapshotEntries how many entries came from the engines' own files
 /// @param segments how many segments of the log were read
 /// @param logBytes how many bytes of records were read
 /// @param commits how many commits were replayed
-/// @param tailBytesDropped how many bytes of incomplete, never acknowledged writes were left behind
-/// @param tailRecordsDropped how many whole records lay among them, past a gap
-/// @param notices what lies in the directory and is no part of the store, one sentence each
-/// @param elapsed how long all of it took
+/// @param tailBytesDropped the bytes of incomplete, unacknowledged writes that were ignored
+/// @param tailRecordsDropped the complete records among them, after a gap
+/// @param notices descriptions of files in the directory that are not part of the store
+/// @param elapsed the duration
 public record RecoveryReport(
     boolean created,
     boolean clean,

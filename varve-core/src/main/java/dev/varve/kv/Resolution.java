@@ -1,12 +1,11 @@
 package dev.varve.kv;
 
-/// What became of a prepared transaction.
+/// The outcome of a prepared transaction.
 public enum Resolution {
   /// It is committed.
   COMMITTED,
-  /// It was rolled back; nothing of it is there.
+  /// It was rolled back.
   ROLLED_BACK,
-  /// There is none of this id: there never was, or it was resolved so long ago that the store has
-  /// forgotten it.
+  /// The id was never prepared, or its outcome is no longer retained.
   UNKNOWN
 }

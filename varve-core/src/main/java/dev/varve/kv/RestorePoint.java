@@ -2,7 +2,7 @@ package dev.varve.kv;
 
 import java.time.Instant;
 
-/// What a store is restored to.
+/// The state to restore.
 public sealed interface RestorePoint {
   /// The newest backup.
   record Newest() implements RestorePoint {}
@@ -10,10 +10,10 @@ public sealed interface RestorePoint {
   /// This backup.
   record Backup(long number) implements RestorePoint {}
 
-  /// Right behind the commit of this number: that of a backup, or one between two backups that were
-  /// made for [BackupOptions#everyCommit].
+  /// The state after a commit: that of a backup, or one between two backups taken with
+  /// [BackupOptions#everyCommit].
   record Commit(long sequenceNumber) implements RestorePoint {}
 
-  /// The newest backup that was made at this time or before. Commits have no time of their own.
+  /// The newest backup taken at or before a time. Commits have no timestamps.
   record Time(Instant time) implements RestorePoint {}
 }

@@ -3,13 +3,13 @@ package dev.varve.kv;
 import java.time.Duration;
 import java.util.List;
 
-/// What was saved from a damaged store, and what was not.
+/// The data recovered from a corrupt store, and the losses.
 ///
 /// @param keyspaces how many keyspaces the new store has
 /// @param entries how many entries it has
 /// @param commits how many commits of the log went into it
 /// @param losses what could not be read, one sentence each
-/// @param elapsed how long it took
+/// @param elapsed the duration
 public record SalvageReport(
     int keyspaces, long entries, long commits, List<String> losses, Duration elapsed) {
   public SalvageReport {

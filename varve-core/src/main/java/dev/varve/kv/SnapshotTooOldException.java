@@ -1,7 +1,6 @@
 package dev.varve.kv;
 
-/// A snapshot was given up, since it was open for longer, or more was written meanwhile, than the
-/// store's options allow. Take a new one.
+/// A snapshot expired because it exceeded the store's age or write-volume limit. Take a new one.
 public final class SnapshotTooOldException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -2,9 +2,9 @@ package dev.varve.kv;
 
 import java.nio.file.Path;
 
-/// The store met a failure after which nothing more may be written: a failed write or sync, or a
-/// state that must not be. Reads go on; [#getCause] is the first failure. Whether the write that
-/// threw this will be there after a reopen is unknown.
+/// The store rejects writes after a failed write or sync, or a broken invariant. Reads continue,
+/// and [#getCause] is the first failure. The outcome of the write that threw is unknown until the
+/// store is reopened.
 public final class StoreFailedException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package dev.varve.kv;
 
 import java.io.IOException;
 
-/// The operating system or the device refused something that the store needs.
+/// An I/O operation failed.
 public final class StoreIoException extends VarveException {
   private static final long serialVersionUID = 1L;
 

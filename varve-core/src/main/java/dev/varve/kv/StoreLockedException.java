@@ -15,7 +15,7 @@ public final class StoreLockedException extends VarveException {
   private final @Nullable Instant since;
 
   /// @param holder the process that has the store open, or -1 when unknown
-  /// @param since since when, or null when unknown
+  /// @param since the time the lock was taken, or null when unknown
   public StoreLockedException(
       Path directory, long holder, @Nullable Instant since, Throwable cause) {
     this(
@@ -45,10 +45,10 @@ public final class StoreLockedException extends VarveException {
             + (since == null ? "" : " since " + since);
   }
 
-  /// Of a directory of backups, which one process at a time may change.
+  /// Creates the exception for a backup directory, which one process at a time may modify.
   ///
   /// @param holder the process that changes it, or -1 when unknown
-  /// @param since since when, or null when unknown
+  /// @param since the time the lock was taken, or null when unknown
   public static StoreLockedException ofBackups(
       Path directory, long holder, @Nullable Instant since, Throwable cause) {
     return new StoreLockedException(
@@ -67,7 +67,7 @@ public final class StoreLockedException extends VarveException {
     return holder < 0 ? OptionalLong.empty() : OptionalLong.of(holder);
   }
 
-  /// Since when it has, where known.
+  /// Returns the time the lock was taken, if known.
   public Optional<Instant> since() {
     return Optional.ofNullable(since);
   }

@@ -6,37 +6,33 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// How a store works. Every option has an effect, a default that needs no thought, and a text form,
-/// `name=value`, which the store keeps and prints.
+/// Options of a store. Each has a default and a `name=value` text form, in which it is stored.
 ///
 /// @param durability when a write is acknowledged (`durability`, default `group`)
 /// @param groupBatchMax under [Durability#GROUP] with a wait: how many commits end the wait early
 ///   (`group-batch-max`, 1 to 1,000,000, default 1000)
-/// @param groupWait under [Durability#GROUP]: how long the one who syncs waits for others to join
-///   (`group-wait`, at most 1 s, default 0: whoever waits already is taken along)
+/// @param groupWait under [Durability#GROUP]: how long a sync waits for more commits to join
+///   (`group-wait`, at most 1 s, default 0)
 /// @param periodicInterval under [Durability#PERIODIC]: how long after a sync the next begins
 ///   (`periodic-interval`, 1 ms to 1 h, default 50 ms)
-/// @param memory what all parts of the store together may use (`memory`, at least 1 MiB, default
-///   half of what the JVM may use)
-/// @param segment how long a segment of the log gets (`segment`, 4 KiB to 1 GiB, default 16 MiB);
-///   the first ones of a store are shorter
+/// @param memory the memory budget (`memory`, at least 1 MiB, default half of the maximum heap)
+/// @param segment the maximum size of a log segment (`segment`, 4 KiB to 1 GiB, default 16 MiB);
+///   the first ones are smaller
 /// @param lanes how many parts of the log are written independently (`lanes`, 1 to 16, default 1)
-/// @param checkpointAfter how much log makes the engines in memory write their snapshot files, so
-///   that the log can be reused; it also bounds the time of a recovery (`checkpoint-after`, at
-///   least 4 KiB, default 256 MiB, or the size of the entries where that is more)
-/// @param defaultEngine the engine of keyspaces made without naming one (`default-engine`, default
-///   `rbtree`)
+/// @param checkpointAfter the log size that triggers a flush of the whole store, which bounds
+///   recovery time (`checkpoint-after`, at least 4 KiB, default 256 MiB, or the size of the entries
+///   if larger)
+/// @param defaultEngine the engine of keyspaces created without options (`default-engine`, default
+///   `lsm`)
 /// @param createIfMissing whether opening an empty directory makes a store (`create-if-missing`,
 ///   default true)
-/// @param leakDetection whether a handle that was forgotten is reported with the place that opened
-///   it (`leak-detection`, default true). Of more than a thousand cursors the places of only a part
-///   are known until one is forgotten
-/// @param snapshotAge how long a snapshot may be open; then commits give it up, and its reader gets
-///   a [SnapshotTooOldException] (`snapshot-age`, at most 365 days, default 0 for no limit)
+/// @param leakDetection whether leak reports name the code that opened the handle
+///   (`leak-detection`, default true). After 1,000 cursors this is sampled, until a leak occurs
+/// @param snapshotAge the age at which commits expire a snapshot, causing [SnapshotTooOldException]
+///   (`snapshot-age`, at most 365 days, default 0 for no limit)
 /// @param snapshotBytes how many bytes may be committed while a snapshot is open, which bounds what
 ///   is kept for it (`snapshot-bytes`, default 0 for no limit)
-/// @param history how much of the log is kept for those who follow it (`history-bytes`,
-///   `history-age`, `history-held`)
+/// @param history log retention for change feeds (`history-bytes`, `history-age`, `history-held`)
 public record StoreOptions(
     Durability durability,
     int groupBatchMax,
@@ -77,11 +73,10 @@ public record StoreOptions(
   private static final ByteSize SEGMENT_MIN = ByteSize.ofKibibytes(4);
   private static final ByteSize SEGMENT_MAX = ByteSize.ofGibibytes(1);
 
-  /// Combinations of options for kinds of machines. The sizes are those of the three systems that
-  /// Varve comes from.
+  /// Option sets for common machines.
   public enum Preset {
-    /// A board with little memory and a memory card: 2 MiB, short segments, a sync every 50 ms.
-    /// What fits it is [KeyspaceOptions.Preset#EDGE].
+    /// A board with little memory and a memory card: 2 MiB, small segments, a sync every 50 ms. Use
+    /// it with [KeyspaceOptions.Preset#EDGE].
     EDGE,
     /// A robot: 64 MiB, a sync every 50 ms, two lanes.
     ROBOTICS,
@@ -134,7 +129,7 @@ public record StoreOptions(
     }
   }
 
-  /// What a store has when nothing is said.
+  /// Returns the default options.
   public static StoreOptions defaults() {
     return new StoreOptions(
         Durability.GROUP,
@@ -187,19 +182,19 @@ public record StoreOptions(
 
   /// The preset of this name, in any case.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static Preset presetOf(String name) {
     return OptionText.enumValue(Preset.class, "preset", name);
   }
 
   /// The level of this name, in any case.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static Durability durabilityOf(String name) {
     return OptionText.enumValue(Durability.class, "durability", name);
   }
 
-  /// Reads the text form; what it does not name has its default.
+  /// Parses the text form; missing options take their defaults.
   ///
   /// @throws UsageException for an unknown name or a value out of range
   public static StoreOptions parse(String text) {
@@ -273,7 +268,7 @@ public record StoreOptions(
     return Arrays.stream(Preset.values()).map(p -> p.name().toLowerCase(Locale.ROOT)).toList();
   }
 
-  /// A copy with another [#durability].
+  /// Returns a copy with the given [#durability].
   public StoreOptions withDurability(Durability durability) {
     return new StoreOptions(
         durability,
@@ -292,7 +287,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#groupBatchMax].
+  /// Returns a copy with the given [#groupBatchMax].
   public StoreOptions withGroupBatchMax(int groupBatchMax) {
     return new StoreOptions(
         durability,
@@ -311,7 +306,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#groupWait].
+  /// Returns a copy with the given [#groupWait].
   public StoreOptions withGroupWait(Duration groupWait) {
     return new StoreOptions(
         durability,
@@ -330,7 +325,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#periodicInterval].
+  /// Returns a copy with the given [#periodicInterval].
   public StoreOptions withPeriodicInterval(Duration periodicInterval) {
     return new StoreOptions(
         durability,
@@ -349,14 +344,14 @@ public record StoreOptions(
         history);
   }
 
-  /// The same, but with the default [#memory] where this asks for more than nine tenths of what the
-  /// JVM may use: options that a store keeps may come from a larger machine.
+  /// Returns a copy with the default [#memory] if the budget exceeds 90 % of the maximum heap,
+  /// since stored options may come from a larger machine.
   public StoreOptions fittingHeap() {
     long bytesMax = Runtime.getRuntime().maxMemory() / 10 * 9;
     return memory.bytes() > bytesMax ? withMemory(defaults().memory) : this;
   }
 
-  /// A copy with another [#memory].
+  /// Returns a copy with the given [#memory].
   public StoreOptions withMemory(ByteSize memory) {
     return new StoreOptions(
         durability,
@@ -375,7 +370,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#segment].
+  /// Returns a copy with the given [#segment].
   public StoreOptions withSegment(ByteSize segment) {
     return new StoreOptions(
         durability,
@@ -394,7 +389,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#lanes].
+  /// Returns a copy with the given [#lanes].
   public StoreOptions withLanes(int lanes) {
     return new StoreOptions(
         durability,
@@ -413,7 +408,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#checkpointAfter].
+  /// Returns a copy with the given [#checkpointAfter].
   public StoreOptions withCheckpointAfter(ByteSize checkpointAfter) {
     return new StoreOptions(
         durability,
@@ -432,7 +427,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#defaultEngine].
+  /// Returns a copy with the given [#defaultEngine].
   public StoreOptions withDefaultEngine(EngineKind defaultEngine) {
     return new StoreOptions(
         durability,
@@ -451,7 +446,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#createIfMissing].
+  /// Returns a copy with the given [#createIfMissing].
   public StoreOptions withCreateIfMissing(boolean createIfMissing) {
     return new StoreOptions(
         durability,
@@ -470,7 +465,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#leakDetection].
+  /// Returns a copy with the given [#leakDetection].
   public StoreOptions withLeakDetection(boolean leakDetection) {
     return new StoreOptions(
         durability,
@@ -489,7 +484,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#snapshotAge].
+  /// Returns a copy with the given [#snapshotAge].
   public StoreOptions withSnapshotAge(Duration snapshotAge) {
     return new StoreOptions(
         durability,
@@ -508,7 +503,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#snapshotBytes].
+  /// Returns a copy with the given [#snapshotBytes].
   public StoreOptions withSnapshotBytes(ByteSize snapshotBytes) {
     return new StoreOptions(
         durability,
@@ -527,7 +522,7 @@ public record StoreOptions(
         history);
   }
 
-  /// A copy with another [#history].
+  /// Returns a copy with the given [#history].
   public StoreOptions withHistory(HistoryOptions history) {
     return new StoreOptions(
         durability,

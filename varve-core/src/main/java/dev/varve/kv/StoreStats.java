@@ -3,16 +3,16 @@ package dev.varve.kv;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Figures of a store at one moment.
+/// Statistics of a store.
 ///
 /// @param visibleThrough readers see every commit up to this number
 /// @param durableThrough every commit up to this number survives a power cut
 /// @param flushedThrough the engines' own files hold every commit up to this number
 /// @param commits how many commits were made since the store was opened
-/// @param memoryBytes what all parts hold in memory, payload included
-/// @param memoryBytesMax what they may hold
+/// @param memoryBytes the memory in use, including data
+/// @param memoryBytesMax the memory budget
 /// @param snapshots how many snapshots and cursors are open
-/// @param leakedHandles how many handles were forgotten since the store was opened
+/// @param leakedHandles the handles leaked since the store opened
 /// @param failed whether the store has failed
 /// @param diskBytes the bytes of its log and of its keyspaces' files; the catalog and the
 ///   manifests, some KiB, are not counted
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 ///   until one succeeds
 /// @param acceptedBytes the bytes of the commits made since the store was opened, as they were
 ///   handed to the log: keys, values and a few bytes for each mutation
-/// @param cache the block cache's own
-/// @param log the log's own
-/// @param prepared of transactions that are prepared and not resolved
-/// @param keyspaces the keyspaces', by number
+/// @param cache block cache statistics
+/// @param log log statistics
+/// @param prepared statistics of unresolved prepared transactions
+/// @param keyspaces keyspace statistics, ordered by id
 public record StoreStats(
     long visibleThrough,
     long durableThrough,

@@ -2,22 +2,22 @@ package dev.varve.kv;
 
 import org.jspecify.annotations.Nullable;
 
-/// What [Keyspace#compareAndSet] found and did. Null stands for an absent value.
+/// The outcome of [Keyspace#compareAndSet]. Null means absent.
 public sealed interface SwapResult {
-  /// Whether the value was set.
+  /// Returns whether the value was set.
   default boolean isSwapped() {
     return this instanceof Swapped;
   }
 
-  /// It was as expected and is set.
+  /// The value matched and was replaced.
   ///
-  /// @param previous what it was
-  /// @param updated what it is now
+  /// @param previous the old value
+  /// @param updated the new value
   record Swapped(byte @Nullable [] previous, byte @Nullable [] updated) implements SwapResult {}
 
-  /// It was not as expected and is left alone.
+  /// The value did not match and is unchanged.
   ///
-  /// @param current what it is
-  /// @param proposed what it was to become
+  /// @param current the current value
+  /// @param proposed the rejected value
   record Refused(byte @Nullable [] current, byte @Nullable [] proposed) implements SwapResult {}
 }

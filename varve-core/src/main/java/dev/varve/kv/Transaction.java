@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes that take effect together, or not at all.
+/// Reads and writes that commit atomically.
 ///
 /// ```java
 /// try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
@@ -14,130 +14,122 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// What it writes is its own until the commit; what it reads it sees with its own writes over it.
-/// [Store#transact(Isolation, TransactionFunction)] begins, commits, and tries again.
+/// A transaction reads its own writes, which are invisible to others until it commits.
+/// [Store#transact(Isolation, TransactionFunction)] begins, commits and retries.
 ///
-/// A transaction that runs for longer than its [TransactionOptions#timeout] is rolled back, and
-/// says so with [LimitException]; one whose writes take more than [TransactionOptions#bytesMax]
-/// refuses the next with the same and can go on. Once it has ended, every call but [#rollback] and
-/// [#close] throws [StoreClosedException].
+/// Past [TransactionOptions#timeout] it is rolled back with [LimitException]. A write past
+/// [TransactionOptions#bytesMax] throws the same exception, but the transaction can continue. After
+/// it ends, every method but [#rollback] and [#close] throws [StoreClosedException].
 ///
 /// @threads one at a time
 /// @lifetime until it is committed or rolled back; it keeps old revisions alive and must be closed
 public interface Transaction extends AutoCloseable {
-  /// What it works with.
+  /// Returns the options.
   TransactionOptions options();
 
-  /// The keyspace as the transaction sees it, its own writes included.
-  ///
-  /// A cursor of it sees what the transaction writes ahead of where it stands.
+  /// Returns the keyspace as the transaction sees it. Cursors also see later writes of the
+  /// transaction ahead of their position.
   ///
   /// @lifetime as the transaction
-  /// @throws UsageException when the keyspace is another store's
+  /// @throws UsageException if the keyspace is another store's
   KeyspaceView view(Keyspace keyspace);
 
   /// The value of a key, or null when there is none.
   byte @Nullable [] get(Keyspace keyspace, byte[] key);
 
-  /// As [#get], of a key that is locked until the transaction ends: another that asks for the lock,
-  /// or that is to commit a write of the key, waits. Who writes it outside of a transaction does
-  /// not wait; then this one is refused.
+  /// Like [#get], and locks the key until the transaction ends. Other transactions wait to lock it
+  /// or to commit a write to it. A write outside a transaction does not wait, and makes this
+  /// transaction conflict. If nothing has been read yet, the snapshot advances to the time the lock
+  /// is granted.
   ///
-  /// As long as nothing was read at the transaction's moment, the moment comes forward to when the
-  /// lock was given.
-  ///
-  /// @throws LockTimeoutException when another transaction keeps the lock too long; this one can go
-  ///   on
-  /// @throws DeadlockException when the transaction was rolled back for others that wait
-  /// @throws ConflictException when the key was written since the transaction's moment; it was
+  /// @throws LockTimeoutException if another transaction keeps the lock too long; this one can
+  ///   continue
+  /// @throws DeadlockException if the transaction was rolled back to resolve a deadlock
+  /// @throws ConflictException if the key was written since the transaction's snapshot; it was
   ///   rolled back
-  /// @throws UsageException when the transaction only reads
+  /// @throws UsageException if the transaction is read-only
   byte @Nullable [] getForUpdate(Keyspace keyspace, byte[] key);
 
-  /// As [#getForUpdate], of many keys, which are locked in their order: transactions that lock all
-  /// they need by one such call never wait for one another in a circle.
+  /// Like [#getForUpdate], locking the keys in key order. Transactions that take all their locks in
+  /// one such call cannot deadlock.
   List<byte @Nullable []> getAllForUpdate(Keyspace keyspace, Collection<byte[]> keys);
 
-  /// As [#getForUpdate], with what may be in the way as an answer.
+  /// Like [#getForUpdate], returning timeouts, deadlocks and conflicts as a result.
   LockResult tryGetForUpdate(Keyspace keyspace, byte[] key);
 
   /// Sets the value of a key.
   ///
-  /// @throws LimitException when the key, the value or the transaction gets too long
-  /// @throws UsageException when the transaction only reads
+  /// @throws LimitException if the key, the value or the transaction gets too long
+  /// @throws UsageException if the transaction is read-only
   Transaction put(Keyspace keyspace, byte[] key, byte[] value);
 
-  /// Makes a key absent.
+  /// Deletes a key.
   ///
-  /// @throws LimitException when the key or the transaction gets too long
-  /// @throws UsageException when the transaction only reads
+  /// @throws LimitException if the key or the transaction gets too long
+  /// @throws UsageException if the transaction is read-only
   Transaction delete(Keyspace keyspace, byte[] key);
 
-  /// Makes every key in a range absent.
+  /// Deletes every key in a range.
   ///
-  /// @throws LimitException when an end of the range is longer than a key can be, or the
-  ///   transaction gets too long
-  /// @throws UsageException when the engine has no order and the range is not [KeyRange#all], or
-  ///   the transaction only reads
+  /// @throws LimitException if a bound exceeds the key size limit, or the transaction gets too long
+  /// @throws UsageException if the engine has no order and the range is not [KeyRange#all], or the
+  ///   transaction is read-only
   Transaction deleteRange(Keyspace keyspace, KeyRange range);
 
-  /// A point to go back to. Savepoints nest.
+  /// Creates a savepoint. Savepoints nest.
   Savepoint savepoint();
 
-  /// Undoes what was written since a savepoint, which stays; later ones are gone. Locks are kept,
-  /// and what was read counts as read.
+  /// Undoes the writes since a savepoint and discards later savepoints. Locks and the read set are
+  /// kept.
   ///
-  /// @throws UsageException when the savepoint is gone, or another transaction's
+  /// @throws UsageException if the savepoint is gone, or another transaction's
   void rollbackTo(Savepoint savepoint);
 
-  /// Forgets a savepoint and later ones; what was written stays.
+  /// Discards a savepoint and later ones, keeping the writes.
   ///
-  /// @throws UsageException when the savepoint is gone, or another transaction's
+  /// @throws UsageException if the savepoint is gone, or another transaction's
   void release(Savepoint savepoint);
 
-  /// Makes what was written one commit, durable as [TransactionOptions#durability] says. Whether it
-  /// returns or throws, the transaction has ended.
+  /// Commits the writes at [TransactionOptions#durability]. The transaction ends even if this
+  /// throws.
   ///
-  /// @throws ConflictException when somebody else wrote what the transaction depends on
-  /// @throws DeadlockException when it was rolled back for others that wait
-  /// @throws LockTimeoutException when another transaction has a lock on what it writes too long
-  /// @throws LimitException when it has run for too long, or the store's memory is used up
-  /// @throws DiskFullException when the log cannot grow
-  /// @throws StoreFailedException when the store has failed; whether the transaction is committed
-  ///   the next opening shows
+  /// @throws ConflictException if another commit wrote data that the transaction depends on
+  /// @throws DeadlockException if it was rolled back to resolve a deadlock
+  /// @throws LockTimeoutException if another transaction has a lock on what it writes too long
+  /// @throws LimitException if it has run for too long, or the memory budget is exhausted
+  /// @throws DiskFullException if the log cannot grow
+  /// @throws StoreFailedException if the store has failed; the outcome is unknown until it is
+  ///   reopened
   void commit();
 
-  /// As [#commit], with what may be in the way as an answer; what is wrong with the store is
+  /// Like [#commit], returning conflicts, deadlocks and timeouts as a result. Store errors are
   /// thrown.
   CommitResult tryCommit();
 
-  /// Makes the transaction ready for a commit that nothing refuses any more: for one that is part
-  /// of something larger, which decides later, maybe in another process. When this returns, what it
-  /// writes survives a power cut, whatever the store's durability, and nobody sees it yet;
-  /// [Store#commitPrepared] or [Store#rollbackPrepared] ends it, in this process or the next.
-  /// Whether it returns or throws, this object has ended.
+  /// Prepares the transaction for two-phase commit. On return its writes are durable at any
+  /// durability level, invisible, and can no longer conflict. [Store#commitPrepared] or
+  /// [Store#rollbackPrepared] resolves it, also after a restart. This object ends even if the call
+  /// throws.
   ///
-  /// Until it is resolved, nobody writes what it writes, has locked or, at
-  /// [Isolation#SERIALIZABLE], has read: transactions wait at their commit as long as their
-  /// [TransactionOptions#lockTimeout], other writes for a second, and then fail with
-  /// [LockTimeoutException]. Readers do not wait. Its timeout does not count any more.
+  /// Until then, others cannot write the keys it wrote, locked or, at [Isolation#SERIALIZABLE],
+  /// read. Transactions wait for their [TransactionOptions#lockTimeout] and other writes for a
+  /// second, then throw [LockTimeoutException]. Readers do not wait. Its timeout no longer applies.
   ///
   /// @param id 1 to 255 bytes in UTF-8, never used before
-  /// @throws UsageException when the id was used before, or the transaction only reads
-  /// @throws ConflictException when somebody else wrote what the transaction depends on
-  /// @throws DeadlockException when it was rolled back for others that wait
-  /// @throws LockTimeoutException when another transaction keeps what it needs for too long
-  /// @throws LimitException when it has run for too long, or the store's memory is used up
-  /// @throws DiskFullException when the log cannot grow
-  /// @throws StoreFailedException when the store has failed; whether the transaction is prepared
-  ///   the next opening shows
+  /// @throws UsageException if the id was used before, or the transaction is read-only
+  /// @throws ConflictException if another commit wrote data that the transaction depends on
+  /// @throws DeadlockException if it was rolled back to resolve a deadlock
+  /// @throws LockTimeoutException if another transaction keeps what it needs for too long
+  /// @throws LimitException if it has run for too long, or the memory budget is exhausted
+  /// @throws DiskFullException if the log cannot grow
+  /// @throws StoreFailedException if the store has failed; the outcome is unknown until it is
+  ///   reopened
   void prepare(String id);
 
-  /// Ends the transaction and leaves nothing of it. A second call, or one after the end, does
-  /// nothing.
+  /// Discards the writes and ends the transaction. Does nothing if it has ended.
   void rollback();
 
-  /// As [#rollback].
+  /// Like [#rollback].
   @Override
   void close();
 }

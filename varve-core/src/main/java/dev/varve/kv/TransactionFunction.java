@@ -2,8 +2,7 @@ package dev.varve.kv;
 
 import org.jspecify.annotations.Nullable;
 
-/// What is to be done in a transaction, and again when it was refused: so it should have no effect
-/// but through the transaction.
+/// The body of a transaction. It may be retried, so it should have no other side effects.
 @FunctionalInterface
 public interface TransactionFunction<T> {
   /// Reads and writes through `transaction`, which is committed when the function returns and

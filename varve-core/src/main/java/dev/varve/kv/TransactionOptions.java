@@ -3,20 +3,20 @@ package dev.varve.kv;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How a transaction works.
+/// Options of a transaction.
 ///
-/// @param isolation what it is kept from noticing of others
-/// @param readOnly whether it only reads; then it is never refused, and nobody need take note of it
+/// @param isolation the isolation level
+/// @param readOnly whether it only reads; it then never conflicts and is not tracked
 /// @param timeout after this long it is rolled back and can do nothing more (1 ms to 1 day, default
 ///   1 minute)
 /// @param lockTimeout how long it waits for a lock (0 to 1 day, default 1 s)
-/// @param bytesMax what it may keep in memory of what it has written and, at
-///   [Isolation#SERIALIZABLE], read (at most 1 GiB, default 64 MiB)
-/// @param priority of transactions that wait for one another in a circle the one with the least
-///   goes (default 0), of several the youngest
+/// @param bytesMax the memory limit for its write set and, at [Isolation#SERIALIZABLE], its read
+///   set (at most 1 GiB, default 64 MiB)
+/// @param priority a deadlock aborts the lowest priority, and on a tie the youngest transaction
+///   (default 0)
 /// @param attempts how often [Store#transact(TransactionOptions, TransactionFunction)] tries before
 ///   it gives up (1 to 1,000,000, default 100)
-/// @param durability when its commit is acknowledged; null, the default, for as the store says
+/// @param durability its durability, or null (the default) for the store's
 public record TransactionOptions(
     Isolation isolation,
     boolean readOnly,
@@ -48,7 +48,7 @@ public record TransactionOptions(
     }
   }
 
-  /// What a transaction of this level has when nothing else is said.
+  /// Returns the default options for an isolation level.
   public static TransactionOptions of(Isolation isolation) {
     return new TransactionOptions(
         isolation,
@@ -61,43 +61,43 @@ public record TransactionOptions(
         null);
   }
 
-  /// A copy with another [#readOnly].
+  /// Returns a copy with the given [#readOnly].
   public TransactionOptions withReadOnly(boolean readOnly) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with another [#timeout].
+  /// Returns a copy with the given [#timeout].
   public TransactionOptions withTimeout(Duration timeout) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with another [#lockTimeout].
+  /// Returns a copy with the given [#lockTimeout].
   public TransactionOptions withLockTimeout(Duration lockTimeout) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with another [#bytesMax].
+  /// Returns a copy with the given [#bytesMax].
   public TransactionOptions withBytesMax(ByteSize bytesMax) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with another [#priority].
+  /// Returns a copy with the given [#priority].
   public TransactionOptions withPriority(int priority) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with other [#attempts].
+  /// Returns a copy with the given [#attempts].
   public TransactionOptions withAttempts(int attempts) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);
   }
 
-  /// A copy with another [#durability].
+  /// Returns a copy with the given [#durability].
   public TransactionOptions withDurability(Durability durability) {
     return new TransactionOptions(
         isolation, readOnly, timeout, lockTimeout, bytesMax, priority, attempts, durability);

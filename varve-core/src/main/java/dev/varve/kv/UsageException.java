@@ -2,9 +2,8 @@ package dev.varve.kv;
 
 import org.jspecify.annotations.Nullable;
 
-/// The call cannot be served as asked: an unknown name, an option out of range, an ordered call on
-/// an engine without order, a value that is no counter. The message names what to use instead.
-/// Nothing was written.
+/// The call is invalid: for example an unknown name, an option out of range, or an ordered
+/// operation on an unordered engine. The message gives the remedy. Nothing was written.
 public final class UsageException extends VarveException {
   private static final long serialVersionUID = 1L;
 

@@ -2,8 +2,8 @@ package dev.varve.kv;
 
 import org.jspecify.annotations.Nullable;
 
-/// Everything that can go wrong at the contract. Messages say what happened, where, and what to do;
-/// they never hold a key or a value.
+/// The base class of Varve's exceptions. Messages give the cause, location and remedy, and never
+/// contain keys or values.
 public abstract sealed class VarveException extends RuntimeException
     permits ConflictException,
         CorruptionException,

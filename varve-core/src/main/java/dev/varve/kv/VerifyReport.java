@@ -3,14 +3,14 @@ package dev.varve.kv;
 import java.time.Duration;
 import java.util.List;
 
-/// What a check of a store looked at and found.
+/// The result of verifying a store.
 ///
 /// @param files how many files were read
 /// @param bytes how many bytes
 /// @param entries how many entries were compared, in a deep check
-/// @param problems what is wrong, one sentence each; empty for a sound store
-/// @param notices what lies beside the store's files and is no damage, one sentence each
-/// @param elapsed how long it took
+/// @param problems what is wrong, one sentence each; empty for a valid store
+/// @param notices descriptions of harmless extra files
+/// @param elapsed the duration
 public record VerifyReport(
     int files,
     long bytes,
@@ -23,7 +23,7 @@ public record VerifyReport(
     notices = List.copyOf(notices);
   }
 
-  /// Whether nothing is wrong.
+  /// Returns whether no problem was found.
   public boolean isSound() {
     return problems.isEmpty();
   }

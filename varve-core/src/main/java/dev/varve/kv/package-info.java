@@ -1,14 +1,12 @@
-/// What a user programs against: [Store], [Keyspace], [Cursor], [WriteBatch], [Snapshot], options,
-/// statistics and the exceptions. No I/O and no engine is here.
+/// The key-value API: [Store], [Keyspace], [Cursor], [WriteBatch], [Snapshot], options, statistics
+/// and exceptions.
 ///
-/// **Keys and values** are any bytes: keys of 1 B to 64 KiB, values of 0 B to 1 GiB. Keys order as
-/// unsigned bytes. Arrays that go in are copied before a call returns, arrays that come out are the
-/// caller's own.
+/// **Keys** are 1 B to 64 KiB and sort as unsigned bytes. **Values** are 0 B to 1 GiB. Argument
+/// arrays are copied, and the caller owns returned arrays unless stated otherwise.
 ///
-/// **Absent is null**, never an exception; a parameter or result that may be null says so.
+/// **A missing value is null**, never an exception. Nullable parameters and results are annotated.
 ///
-/// **Errors** are [VarveException]s. Besides them, a null where none is allowed is a
-/// [NullPointerException].
+/// **Errors** are [VarveException]s, or [NullPointerException] for a null that is not allowed.
 @NullMarked
 package dev.varve.kv;
 
