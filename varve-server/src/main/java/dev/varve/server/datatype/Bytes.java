@@ -1,0 +1,58 @@
+package dev.varve.server.datatype;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/// Reads and writes big-endian fields in byte arrays.
+final class Bytes {
+  static final byte[] EMPTY = {};
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private Bytes() {}
+
+  static int intAt(byte[] bytes, int at) {
+    return (int) INT.get(bytes, at);
+  }
+
+  static long longAt(byte[] bytes, int at) {
+    return (long) LONG.get(bytes, at);
+  }
+
+  static void putInt(byte[] bytes, int at, int value) {
+    INT.set(bytes, at, value);
+  }
+
+  static void putLong(byte[] bytes, int at, long value) {
+    LONG.set(bytes, at, value);
+  }
+
+  static byte[] ofLongs(long... values) {
+    return prefixed(EMPTY, values);
+  }
+
+  /// Returns the numbers of `prefix` followed by `rest`.
+  static byte[] prefixed(byte[] rest, long... prefix) {
+    byte[] bytes = after(prefix.length * Long.BYTES, rest);
+    for (int i = 0; i < prefix.length; i++) {
+      putLong(bytes, i * Long.BYTES, prefix[i]);
+    }
+    return bytes;
+  }
+
+  /// Returns `gap` zero bytes followed by `rest`.
+  static byte[] after(int gap, byte[] rest) {
+    byte[] bytes = new byte[gap + rest.length];
+    System.arraycopy(rest, 0, bytes, gap, rest.length);
+    return bytes;
+  }
+
+  static byte[] tail(byte[] bytes, int from) {
+    return Arrays.copyOfRange(bytes, from, bytes.length);
+  }
+}

@@ -1,0 +1,112 @@
+package dev.varve.server.datatype;
+
+import dev.varve.server.shard.View;
+import java.util.Arrays;
+
+/// The numbered databases of one shard.
+public final class Databases {
+  public static final int COUNT = 16;
+
+  /// The most entries that one step of expiry or cleanup removes.
+  private static final int STEP = 512;
+
+  final Storage storage;
+  final KeyListener listener;
+  final Allowance allowance;
+
+  private final View view;
+  private final Database[] databases = new Database[COUNT];
+  private long epoch;
+  private long now;
+  private long expiredKeys;
+
+  /// Opens the databases.
+  ///
+  /// @param readLimitBytes the most data that one command may hold in memory
+  /// @throws dev.varve.kv.UsageException if a newer release wrote the data
+  public Databases(View view, KeyListener listener, long readLimitBytes) {
+    this.view = view;
+    this.listener = listener;
+    storage = new Storage(view);
+    allowance = new Allowance(readLimitBytes);
+    Arrays.setAll(databases, index -> new Database(this, index));
+    load();
+  }
+
+  private void load() {
+    storage.load();
+    for (Database database : databases) {
+      database.load();
+    }
+    epoch = view.epoch();
+  }
+
+  /// Starts a command that sees `nowMillis` as the current time.
+  public void begin(long nowMillis) {
+    now = nowMillis;
+    allowance.reset();
+    if (epoch != view.epoch()) {
+      load();
+    }
+  }
+
+  long now() {
+    return now;
+  }
+
+  public Database get(int index) {
+    return databases[index];
+  }
+
+  /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
+  public boolean maintain(long nowMillis) {
+    begin(nowMillis);
+    boolean more = false;
+    for (Database database : databases) {
+      int removed = database.removeExpired(STEP);
+      expiredKeys += removed;
+      more |= removed == STEP;
+    }
+    return storage.clean(STEP) || more;
+  }
+
+  /// Returns the number of expired keys that [#maintain] has removed since startup.
+  public long expiredKeys() {
+    return expiredKeys;
+  }
+
+  /// Returns the number of deleted values and flushed databases that await cleanup.
+  public long cleanupBacklog() {
+    return storage.backlog();
+  }
+
+  /// Empties a database in constant time.
+  public void flush(int index) {
+    Database database = databases[index];
+    if (database.size() == 0) {
+      return;
+    }
+    byte[] prefix = database.prefix();
+    int newest = Arrays.stream(databases).mapToInt(Database::generation).max().orElse(0);
+    database.replace(Math.incrementExact(newest), 0, 0);
+    if (Arrays.stream(databases).allMatch(each -> each.size() == 0)) {
+      storage.discardAll();
+    } else {
+      storage.discardDatabase(prefix);
+    }
+    listener.replaced(index);
+  }
+
+  /// Exchanges the contents of two databases in constant time.
+  public void swap(int first, int second) {
+    Database a = databases[first];
+    Database b = databases[second];
+    int generation = a.generation();
+    long size = a.size();
+    long expiring = a.expiring();
+    a.replace(b.generation(), b.size(), b.expiring());
+    b.replace(generation, size, expiring);
+    listener.replaced(first);
+    listener.replaced(second);
+  }
+}

@@ -1,0 +1,188 @@
+package dev.varve.server.datatype;
+
+import dev.varve.server.reply.CommandException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// A key and its record. An expired key reads as missing; the next write removes what it left.
+public final class Entry {
+  private final Database db;
+  private final byte[] key;
+  private final byte[] storedKey;
+  private Header stored;
+  private byte[] record;
+  private Type type;
+  private long expiresAt;
+  private Parts parts;
+
+  Entry(Database db, byte[] key, byte[] storedKey, byte @Nullable [] record) {
+    this.db = db;
+    this.key = key;
+    this.storedKey = storedKey;
+    this.record = record == null ? Bytes.EMPTY : record;
+    stored = record == null ? Header.ABSENT : Header.of(record);
+    Header live = stored.isLiveAt(db.now()) ? stored : Header.ABSENT;
+    type = live.type();
+    expiresAt = live.expiresAt();
+    parts = new Parts(db.storage(), live.id(), live.lastNumber());
+  }
+
+  public boolean exists() {
+    return type != Type.NONE;
+  }
+
+  public Type type() {
+    return type;
+  }
+
+  /// Returns the expiry time in milliseconds since the epoch, or 0 if there is none.
+  public long expiresAt() {
+    return expiresAt;
+  }
+
+  /// Returns whether the key's record holds the whole value.
+  public boolean isInline() {
+    return parts.id() == 0;
+  }
+
+  /// Returns the stored bytes before compression. Reads the whole value.
+  public long storedBytes() {
+    long[] total = {(long) storedKey.length + record.length};
+    parts.forEach((partKey, value) -> total[0] += (long) partKey.length + value.length);
+    return total[0];
+  }
+
+  /// Forgets the value and its expiry, so that the next save replaces them. Returns this entry.
+  public Entry reset() {
+    type = Type.NONE;
+    expiresAt = 0;
+    if (!isInline()) {
+      parts = new Parts(db.storage(), 0, 0);
+    }
+    return this;
+  }
+
+  /// Replaces a value of any type with a string that expires at `time`, or never for 0.
+  public void setString(byte[] value, long time) {
+    reset();
+    expiresAt = time;
+    save(Type.STRING, value);
+  }
+
+  /// Sets the expiry time of an existing key, or deletes the key if that time has come.
+  public void expireAt(long time) {
+    if (time <= db.now()) {
+      delete();
+    } else {
+      expiresAt = time;
+      save(type, body());
+    }
+  }
+
+  /// Removes the expiry time and returns whether there was one.
+  public boolean persist() {
+    if (expiresAt == 0) {
+      return false;
+    }
+    expiresAt = 0;
+    save(type, body());
+    return true;
+  }
+
+  /// Deletes the key in constant time and returns whether it existed.
+  public boolean delete() {
+    boolean existed = exists();
+    reset();
+    if (stored.type() != Type.NONE) {
+      db.storage().keys.delete(storedKey);
+      replaceHeader(Header.ABSENT);
+    }
+    return existed;
+  }
+
+  /// Moves the value and its expiry to a different key without reading its parts.
+  public void moveTo(Entry target) {
+    saveAs(target, parts);
+    stored = new Header(stored.type(), stored.expiresAt(), 0, 0); // The target owns the parts now.
+    delete();
+  }
+
+  /// Copies the value and its expiry to a different key.
+  public void copyTo(Entry target) {
+    saveAs(target, parts.copy(allowance()));
+  }
+
+  private void saveAs(Entry target, Parts targetParts) {
+    target.parts = targetParts;
+    target.expiresAt = expiresAt;
+    target.save(type, body());
+  }
+
+  /// Returns whether the key exists.
+  ///
+  /// @throws CommandException if it has another type
+  boolean holds(Type expected) {
+    if (type != expected && exists()) {
+      throw CommandException.wrongType();
+    }
+    return exists();
+  }
+
+  /// Returns the body of a collection, which is empty if the key is missing.
+  Packed packed(Type expected) {
+    return holds(expected) ? new Packed(body()) : Packed.EMPTY;
+  }
+
+  Allowance allowance() {
+    return db.allowance();
+  }
+
+  Parts parts() {
+    return parts;
+  }
+
+  byte[] record() {
+    return record;
+  }
+
+  int bodyOffset() {
+    return stored.length();
+  }
+
+  private byte[] body() {
+    return Bytes.tail(record, bodyOffset());
+  }
+
+  /// Saves a collection, or deletes the key if the collection is empty.
+  void saveOrDelete(Type newType, long size, Packed body) {
+    if (size == 0) {
+      delete();
+    } else {
+      save(newType, body.bytes());
+    }
+  }
+
+  void save(Type newType, byte[] body) {
+    if (key.length > Database.KEY_BYTES_MAX) {
+      throw CommandException.error("key is longer than " + Database.KEY_BYTES_MAX + " bytes");
+    }
+    parts.flush();
+    type = newType;
+    Header header = new Header(type, expiresAt, parts.id(), parts.lastNumber());
+    byte[] updated = header.encode(body);
+    // Changing an element of a large value often leaves the record as it is.
+    if (isInline() || !header.equals(stored) || !Arrays.equals(updated, record)) {
+      db.storage().keys.put(storedKey, updated);
+    }
+    record = updated;
+    replaceHeader(header);
+  }
+
+  private void replaceHeader(Header header) {
+    if (stored.id() != 0 && stored.id() != header.id()) {
+      db.storage().discardValue(stored.id());
+    }
+    db.changed(key, stored, header);
+    stored = header;
+  }
+}

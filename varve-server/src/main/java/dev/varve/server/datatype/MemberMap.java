@@ -1,0 +1,199 @@
+package dev.varve.server.datatype;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.shard.Scan;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A map of byte strings whose members also have the indexes 0 to `size - 1`.
+///
+/// A small map is one packed array in insertion order. A large map stores two parts per member:
+/// name to index and value, and index to name. Removal moves the last member into the gap. The
+/// dense indexes give uniform random picks and a scan cursor that needs no state.
+public sealed class MemberMap permits Members {
+  private static final int INLINE_MEMBERS_MAX = 128;
+  private static final int INLINE_BYTES_MAX = 2048;
+  private static final int LARGE_TAG = 1;
+
+  /// Longer names are stored under a prefix of this length and their SHA-256 hash.
+  private static final int NAME_BYTES_MAX = 128;
+
+  private final Parts parts;
+  private Packed inline = Packed.EMPTY;
+  private long size;
+
+  /// The part number of the entries by name, or 0 if inline. The entries by index have the next.
+  private long names;
+
+  MemberMap(Parts parts, Packed encoded) {
+    this.parts = parts;
+    if (encoded.tag() == LARGE_TAG) {
+      names = encoded.longAt(0, 0);
+      size = encoded.longAt(0, 8);
+    } else {
+      inline = encoded;
+      size = encoded.size() / 2;
+    }
+  }
+
+  final Packed encode() {
+    return names == 0 ? inline : Packed.of(LARGE_TAG, Bytes.ofLongs(names, size));
+  }
+
+  public final long size() {
+    return size;
+  }
+
+  public final boolean contains(byte[] name) {
+    return get(name) != null;
+  }
+
+  public final byte @Nullable [] get(byte[] name) {
+    if (names == 0) {
+      int at = find(name);
+      return at < 0 ? null : inline.get(at + 1);
+    }
+    byte[] stored = parts.get(names, nameKey(name));
+    return stored == null ? null : Bytes.tail(stored, Long.BYTES);
+  }
+
+  public final byte[] nameAt(long index) {
+    return names == 0
+        ? inline.get(2 * (int) index)
+        : requireNonNull(parts.get(names + 1, Bytes.ofLongs(index)));
+  }
+
+  /// Sets a member's value and returns whether the member is new.
+  public final boolean put(byte[] name, byte[] value) {
+    if (names == 0) {
+      return putInline(name, value);
+    }
+    byte[] key = nameKey(name);
+    byte[] old = parts.get(names, key);
+    if (old == null) {
+      place(size++, name, value);
+    } else {
+      parts.put(names, key, Bytes.prefixed(value, Bytes.longAt(old, 0)));
+    }
+    return old == null;
+  }
+
+  private boolean putInline(byte[] name, byte[] value) {
+    int at = find(name);
+    inline =
+        at < 0
+            ? inline.splice(inline.size(), inline.size(), name, value)
+            : inline.splice(at + 1, at + 2, value);
+    size = inline.size() / 2;
+    if (size > INLINE_MEMBERS_MAX || inline.bytes().length > INLINE_BYTES_MAX) {
+      spill();
+    }
+    return at < 0;
+  }
+
+  /// Converts an inline map to the large form.
+  final void spill() {
+    names = parts.newNumber();
+    parts.newNumber();
+    for (int i = 0; i < inline.size(); i += 2) {
+      place(i / 2, inline.get(i), inline.get(i + 1));
+    }
+    inline = Packed.EMPTY;
+  }
+
+  private void place(long index, byte[] name, byte[] value) {
+    parts.put(names, nameKey(name), Bytes.prefixed(value, index));
+    parts.put(names + 1, Bytes.ofLongs(index), name);
+  }
+
+  /// Removes a member and returns whether it existed.
+  public final boolean remove(byte[] name) {
+    if (names == 0) {
+      int at = find(name);
+      if (at >= 0) {
+        inline = inline.splice(at, at + 2);
+        size--;
+      }
+      return at >= 0;
+    }
+    byte[] key = nameKey(name);
+    byte[] old = parts.get(names, key);
+    if (old == null) {
+      return false;
+    }
+    long gap = Bytes.longAt(old, 0);
+    if (gap != --size) {
+      byte[] last = nameAt(size);
+      place(gap, last, requireNonNull(get(last)));
+    }
+    parts.delete(names, key);
+    parts.delete(names + 1, Bytes.ofLongs(size));
+    return true;
+  }
+
+  /// Visits names and values until the visitor returns false.
+  public final void visit(BiPredicate<byte[], byte[]> visitor) {
+    if (size > INLINE_MEMBERS_MAX) {
+      visitByName(visitor);
+      return;
+    }
+    for (int i = 0; i < (int) size; i++) {
+      byte[] name = nameAt(i);
+      if (!visitor.test(name, names == 0 ? inline.get(2 * i + 1) : requireNonNull(get(name)))) {
+        return;
+      }
+    }
+  }
+
+  private void visitByName(BiPredicate<byte[], byte[]> visitor) {
+    try (Scan scan = parts.scan(names)) {
+      while (scan.next()) {
+        byte[] key = Bytes.tail(scan.key(), Parts.PREFIX);
+        byte[] stored = scan.value();
+        byte[] name = key.length > NAME_BYTES_MAX ? nameAt(Bytes.longAt(stored, 0)) : key;
+        if (!visitor.test(name, Bytes.tail(stored, Long.BYTES))) {
+          return;
+        }
+      }
+    }
+  }
+
+  /// Visits `count` names, or all of an inline map, and returns the next cursor, 0 at the end.
+  ///
+  /// Successive calls go from high indexes to low ones. Members move only downwards, so none that
+  /// exists throughout is missed.
+  public final long scan(long cursor, long count, Consumer<byte[]> visitor) {
+    long end = names == 0 || cursor <= 0 ? size : Math.min(cursor, size);
+    long start = names == 0 ? 0 : Math.max(0, end - count);
+    for (long i = start; i < end; i++) {
+      visitor.accept(nameAt(i));
+    }
+    return start;
+  }
+
+  private int find(byte[] name) {
+    for (int i = 0; i < inline.size(); i += 2) {
+      if (inline.compare(i, 0, name) == 0) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private static byte[] nameKey(byte[] name) {
+    if (name.length <= NAME_BYTES_MAX) {
+      return name;
+    }
+    try {
+      byte[] key = Bytes.after(NAME_BYTES_MAX, MessageDigest.getInstance("SHA-256").digest(name));
+      System.arraycopy(name, 0, key, 0, NAME_BYTES_MAX);
+      return key;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JDK lacks SHA-256", e);
+    }
+  }
+}

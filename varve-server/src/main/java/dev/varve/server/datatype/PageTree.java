@@ -1,0 +1,314 @@
+package dev.varve.server.datatype;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// A sequence of byte strings in a B+Tree whose inner pages count the items below each child.
+///
+/// Access by index or, in a sorted tree, by value takes one point read per level. No operation
+/// scans the store, so the tombstones that a busy queue leaves in an LSM tree never slow it down.
+///
+/// The owner stores the root. A page's tag is its level, 0 for a leaf. An item of an inner page is
+/// a link: the child's number, its count and, in a sorted tree, a lower bound of its items. The
+/// bound of a page's first link is ignored.
+final class PageTree {
+  private static final int PAGE_BYTES = 2048;
+  private static final int COUNT_AT = 8;
+  private static final int BOUND_AT = 16;
+
+  private final Parts parts;
+  private final boolean sorted;
+  private Packed root;
+  private long size;
+
+  /// Where a write lands. Splits at either end leave full pages behind.
+  private enum Place {
+    FIRST,
+    INSIDE,
+    LAST
+  }
+
+  /// A child of an inner page, and the number of items in the children before it.
+  private record Step(int child, long before) {}
+
+  PageTree(Parts parts, Packed root, boolean sorted) {
+    this.parts = parts;
+    this.root = root;
+    this.sorted = sorted;
+    size = count(root);
+  }
+
+  Packed root() {
+    return root;
+  }
+
+  long size() {
+    return size;
+  }
+
+  byte[] get(long index) {
+    Packed page = root;
+    long rest = index;
+    while (page.tag() > 0) {
+      Step step = stepTo(page, rest);
+      rest -= step.before;
+      page = child(page, step.child);
+    }
+    return page.get((int) rest);
+  }
+
+  /// Returns the number of items less than `value` in a sorted tree.
+  long rank(byte[] value) {
+    Packed page = root;
+    long rank = 0;
+    while (page.tag() > 0) {
+      Step step = stepTo(page, value);
+      rank += step.before;
+      page = child(page, step.child);
+    }
+    return rank + search(page, value);
+  }
+
+  /// Visits the items from `from` up to, but excluding, `to` until the visitor returns false.
+  void visit(long from, long to, boolean reverse, Predicate<byte[]> visitor) {
+    if (from < to) {
+      visit(root, from, to, reverse, visitor);
+    }
+  }
+
+  private boolean visit(
+      Packed page, long from, long to, boolean reverse, Predicate<byte[]> visitor) {
+    int direction = reverse ? -1 : 1;
+    Step first = stepTo(page, Math.max(0, reverse ? to - 1 : from));
+    long start = first.before;
+    for (int i = first.child; i >= 0 && i < page.size(); i += direction) {
+      if (i != first.child) {
+        start += reverse ? -count(page, i) : count(page, i - 1);
+      }
+      if (start >= to || start + count(page, i) <= from) {
+        break;
+      }
+      boolean more =
+          page.tag() == 0
+              ? visitor.test(page.get(i))
+              : visit(child(page, i), from - start, to - start, reverse, visitor);
+      if (!more) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns a range of decoded items, charged to `allowance`.
+  <T> List<T> range(
+      long from, long to, boolean reverse, Allowance allowance, Function<byte[], T> decoder) {
+    List<T> items = new ArrayList<>();
+    visit(
+        from,
+        to,
+        reverse,
+        item -> {
+          allowance.chargeLoaded(item.length);
+          return items.add(decoder.apply(item));
+        });
+    return items;
+  }
+
+  /// Adds an item that a sorted tree does not contain yet.
+  void add(byte[] item) {
+    insert(rank(item), item);
+  }
+
+  /// Inserts an item. In a sorted tree, `index` must be its rank.
+  void insert(long index, byte[] item) {
+    Place place = index == size ? Place.LAST : index == 0 ? Place.FIRST : Place.INSIDE;
+    setRoot(write(root, index, item, true, place), place);
+    size++;
+  }
+
+  /// Replaces an item. In a sorted tree, both must share a prefix that no other item has.
+  void set(long index, byte[] item) {
+    setRoot(write(root, index, item, false, Place.INSIDE), Place.INSIDE);
+  }
+
+  private void setRoot(Packed page, Place place) {
+    root =
+        isOverfull(page)
+            ? Packed.of(page.tag() + 1, split(page, parts.newNumber(), Bytes.EMPTY, place))
+            : page;
+  }
+
+  private Packed write(Packed page, long index, byte[] item, boolean insert, Place place) {
+    if (page.tag() == 0) {
+      return page.splice((int) index, (int) index + (insert ? 0 : 1), item);
+    }
+    // An index between two children fits either of them; in a sorted tree the bounds decide.
+    Step step = sorted ? stepTo(page, item) : stepTo(page, index);
+    int at = step.child;
+    Packed old = child(page, at);
+    Packed changed = write(old, index - step.before, item, insert, place);
+    if (isOverfull(changed)) {
+      return page.splice(at, at + 1, split(changed, number(page, at), bound(page, at), place));
+    }
+    if (changed != old) {
+      parts.putPage(number(page, at), changed);
+    }
+    return insert ? page.withLong(at, COUNT_AT, count(page, at) + 1) : page;
+  }
+
+  private static boolean isOverfull(Packed page) {
+    return page.bytes().length > PAGE_BYTES && page.size() >= (page.tag() == 0 ? 2 : 4);
+  }
+
+  /// Stores a page as two and returns the links to them.
+  private byte[][] split(Packed page, long number, byte[] bound, Place place) {
+    int at =
+        switch (place) {
+          case FIRST -> 1;
+          case INSIDE -> page.size() / 2;
+          case LAST -> page.size() - 1;
+        };
+    return new byte[][] {
+      link(number, page.splice(at, page.size()), bound),
+      link(parts.newNumber(), page.splice(0, at), sorted ? bound(page, at) : Bytes.EMPTY)
+    };
+  }
+
+  private byte[] link(long number, Packed page, byte[] bound) {
+    parts.putPage(number, page);
+    return Bytes.prefixed(bound, number, count(page));
+  }
+
+  /// Returns a link's bound, or the shortest prefix that separates an item from the one before it.
+  private static byte[] bound(Packed page, int at) {
+    byte[] item = page.get(at);
+    return page.tag() > 0
+        ? Bytes.tail(item, BOUND_AT)
+        : Arrays.copyOf(item, Arrays.mismatch(page.get(at - 1), item) + 1);
+  }
+
+  /// Removes the items from `from` up to, but excluding, `to`.
+  void remove(long from, long to) {
+    if (from >= to) {
+      return;
+    }
+    size -= to - from;
+    Packed rest = remove(root, from, to);
+    while (rest.tag() > 0 && rest.size() == 1) {
+      long number = number(rest, 0);
+      rest = parts.page(number);
+      parts.deletePage(number);
+    }
+    root = size == 0 ? Packed.EMPTY : rest;
+  }
+
+  private Packed remove(Packed page, long from, long to) {
+    if (page.tag() == 0) {
+      return page.splice((int) from, (int) to);
+    }
+    Packed result = page;
+    for (long left = to - from; left > 0; ) {
+      Step step = stepTo(result, from);
+      int at = step.child;
+      long count = count(result, at);
+      long offset = from - step.before;
+      long removed = Math.min(left, count - offset);
+      if (removed == count) {
+        deleteChild(result, at);
+        result = result.splice(at, at + 1);
+      } else {
+        Packed shrunk = remove(child(result, at), offset, offset + removed);
+        parts.putPage(number(result, at), shrunk);
+        result = result.withLong(at, COUNT_AT, count - removed);
+        if (shrunk.tag() == 0 && shrunk.bytes().length < PAGE_BYTES / 4 && at > 0) {
+          result = mergeLeft(result, at, shrunk);
+        }
+      }
+      left -= removed;
+    }
+    return result;
+  }
+
+  /// Moves a small leaf into its left neighbor if it fits.
+  private Packed mergeLeft(Packed parent, int at, Packed leaf) {
+    Packed left = child(parent, at - 1);
+    if (left.bytes().length + leaf.bytes().length > PAGE_BYTES) {
+      return parent;
+    }
+    parts.deletePage(number(parent, at));
+    Packed merged = left.splice(left.size(), left.size(), leaf.items());
+    return parent.splice(
+        at - 1, at + 1, link(number(parent, at - 1), merged, bound(parent, at - 1)));
+  }
+
+  private void deleteChild(Packed parent, int at) {
+    if (parent.tag() > 1) {
+      Packed inner = child(parent, at);
+      for (int i = 0; i < inner.size(); i++) {
+        deleteChild(inner, i);
+      }
+    }
+    parts.deletePage(number(parent, at));
+  }
+
+  private static Step stepTo(Packed page, long index) {
+    int at = 0;
+    long before = 0;
+    for (int last = page.size() - 1; at < last; at++) {
+      long after = before + count(page, at);
+      if (after > index) {
+        break;
+      }
+      before = after;
+    }
+    return new Step(at, before);
+  }
+
+  private static Step stepTo(Packed inner, byte[] value) {
+    int at = search(inner, value) - 1;
+    return new Step(at, countBefore(inner, at));
+  }
+
+  /// Returns the first item not less than `value`, or the first link with a greater bound.
+  private static int search(Packed page, byte[] value) {
+    boolean leaf = page.tag() == 0;
+    int low = leaf ? 0 : 1;
+    int high = page.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (leaf ? page.compare(middle, 0, value) < 0 : page.compare(middle, BOUND_AT, value) <= 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private Packed child(Packed inner, int at) {
+    return parts.page(number(inner, at));
+  }
+
+  private static long number(Packed inner, int at) {
+    return inner.longAt(at, 0);
+  }
+
+  private static long count(Packed page) {
+    return page.tag() == 0 ? page.size() : countBefore(page, page.size());
+  }
+
+  private static long count(Packed page, int at) {
+    return page.tag() == 0 ? 1 : page.longAt(at, COUNT_AT);
+  }
+
+  private static long countBefore(Packed inner, int end) {
+    long total = 0;
+    for (int i = 0; i < end; i++) {
+      total += inner.longAt(i, COUNT_AT);
+    }
+    return total;
+  }
+}

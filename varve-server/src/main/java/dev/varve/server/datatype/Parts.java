@@ -1,0 +1,110 @@
+package dev.varve.server.datatype;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.server.shard.Scan;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of one value that do not fit in its key's record. They are stored under the value's
+/// id, so renaming or deleting the key does not touch them.
+final class Parts {
+  static final int PREFIX = 2 * Long.BYTES;
+
+  private final Storage storage;
+  private long id;
+  private long lastNumber;
+
+  /// Changed pages, held until [#flush] so that a command writes each page once.
+  private @Nullable Map<Long, Packed> dirty;
+
+  Parts(Storage storage, long id, long lastNumber) {
+    this.storage = storage;
+    this.id = id;
+    this.lastNumber = lastNumber;
+  }
+
+  long id() {
+    return id;
+  }
+
+  long lastNumber() {
+    return lastNumber;
+  }
+
+  /// Allocates the number of a page or of a group of entries.
+  long newNumber() {
+    if (id == 0) {
+      id = storage.newId();
+    }
+    return ++lastNumber;
+  }
+
+  byte @Nullable [] get(long number, byte[] suffix) {
+    return storage.parts.get(Bytes.prefixed(suffix, id, number));
+  }
+
+  void put(long number, byte[] suffix, byte[] value) {
+    storage.parts.put(Bytes.prefixed(suffix, id, number), value);
+  }
+
+  void delete(long number, byte[] suffix) {
+    storage.parts.delete(Bytes.prefixed(suffix, id, number));
+  }
+
+  Scan scan(long number) {
+    return storage.parts.scan(KeyRange.prefix(Bytes.ofLongs(id, number)), false);
+  }
+
+  Packed page(long number) {
+    Packed page = dirty == null ? null : dirty.get(number);
+    return page != null
+        ? page
+        : new Packed(requireNonNull(get(number, Bytes.EMPTY), "missing page"));
+  }
+
+  void putPage(long number, Packed page) {
+    if (dirty == null) {
+      dirty = new HashMap<>();
+    }
+    dirty.put(number, page);
+  }
+
+  void deletePage(long number) {
+    if (dirty != null) {
+      dirty.remove(number);
+    }
+    delete(number, Bytes.EMPTY);
+  }
+
+  void flush() {
+    if (dirty != null) {
+      dirty.forEach((number, page) -> put(number, Bytes.EMPTY, page.bytes()));
+      dirty = null;
+    }
+  }
+
+  /// Visits the stored key and value of every part.
+  void forEach(BiConsumer<byte[], byte[]> visitor) {
+    if (id != 0) {
+      try (Scan scan = storage.parts.scan(KeyRange.prefix(Bytes.ofLongs(id)), false)) {
+        while (scan.next()) {
+          visitor.accept(scan.key(), scan.value());
+        }
+      }
+    }
+  }
+
+  Parts copy(Allowance allowance) {
+    long copyId = id == 0 ? 0 : storage.newId();
+    forEach(
+        (key, value) -> {
+          allowance.charge((long) key.length + value.length);
+          storage.parts.put(Bytes.prefixed(Bytes.tail(key, Long.BYTES), copyId), value);
+        });
+    return new Parts(storage, copyId, lastNumber);
+  }
+}

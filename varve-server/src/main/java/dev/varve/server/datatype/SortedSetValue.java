@@ -1,0 +1,140 @@
+package dev.varve.server.datatype;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A sorted set: a tree ordered by score and member and, once that has outgrown one page, a map
+/// from member to score. A missing key reads as empty. Ranges exclude their end. Changes must be
+/// followed by [#save].
+public final class SortedSetValue {
+  private final Entry entry;
+  private final PageTree tree;
+  private @Nullable MemberMap scores;
+
+  public SortedSetValue(Entry entry) {
+    this.entry = entry;
+    Packed body = entry.packed(Type.ZSET);
+    tree = new PageTree(entry.parts(), body.size() == 0 ? body : new Packed(body.get(0)), true);
+    scores = body.size() < 2 ? null : new MemberMap(entry.parts(), new Packed(body.get(1)));
+  }
+
+  public long size() {
+    return tree.size();
+  }
+
+  /// Returns a member's score, or NaN if it is missing.
+  public double score(byte[] member) {
+    if (scores != null) {
+      byte[] stored = scores.get(member);
+      return stored == null ? Double.NaN : decodeScore(Bytes.longAt(stored, 0));
+    }
+    Packed leaf = tree.root();
+    for (int i = 0; i < leaf.size(); i++) {
+      if (leaf.compare(i, Long.BYTES, member) == 0) {
+        return decodeScore(leaf.longAt(i, 0));
+      }
+    }
+    return Double.NaN;
+  }
+
+  /// Returns the number of members that sort before this score and name.
+  public long rank(double score, byte[] member) {
+    return tree.rank(Bytes.prefixed(member, encodeScore(score)));
+  }
+
+  /// Returns the number of members with a lower score, or also an equal one if `inclusive`.
+  public long countBelow(double score, boolean inclusive) {
+    return tree.rank(Bytes.ofLongs(encodeScore(score) + (inclusive ? 1 : 0)));
+  }
+
+  public Scored get(long rank) {
+    return decode(tree.get(rank));
+  }
+
+  public List<Scored> range(long from, long to, boolean reverse) {
+    return tree.range(from, to, reverse, entry.allowance(), SortedSetValue::decode);
+  }
+
+  /// Visits a range of ranks until the visitor returns false.
+  public void visit(long from, long to, Predicate<Scored> visitor) {
+    tree.visit(from, to, false, item -> visitor.test(decode(item)));
+  }
+
+  /// Visits `count` members, or all of a small set, and returns the next cursor, 0 at the end.
+  public long scan(long cursor, long count, Consumer<byte[]> visitor) {
+    if (scores != null) {
+      return scores.scan(cursor, count, visitor);
+    }
+    range(0, size(), false).forEach(each -> visitor.accept(each.member()));
+    return 0;
+  }
+
+  /// Sets the score of a member whose current [#score] is `old`.
+  public void put(byte[] member, double old, double score) {
+    if (!Double.isNaN(old)) {
+      long rank = rank(old, member);
+      tree.remove(rank, rank + 1);
+    }
+    tree.add(Bytes.prefixed(member, encodeScore(score)));
+    if (scores != null) {
+      scores.put(member, Bytes.ofLongs(encodeScore(score)));
+    } else if (tree.root().tag() > 0) {
+      MemberMap index = new MemberMap(entry.parts(), Packed.EMPTY);
+      index.spill();
+      visit(0, size(), each -> index.put(each.member(), Bytes.ofLongs(encodeScore(each.score()))));
+      scores = index;
+    }
+  }
+
+  /// Removes a member and returns whether it existed.
+  public boolean remove(byte[] member) {
+    double score = score(member);
+    if (Double.isNaN(score)) {
+      return false;
+    }
+    long rank = rank(score, member);
+    tree.remove(rank, rank + 1);
+    return scores == null || scores.remove(member);
+  }
+
+  /// Removes a range of ranks and saves the set. Removing all members takes constant time.
+  public void removeAndSave(long from, long to) {
+    if (from >= to) {
+      return;
+    }
+    if (to - from == size()) {
+      entry.delete();
+      return;
+    }
+    MemberMap index = scores;
+    if (index != null) {
+      visit(from, to, each -> index.remove(each.member()));
+    }
+    tree.remove(from, to);
+    save();
+  }
+
+  public void save() {
+    byte[] root = tree.root().bytes();
+    entry.saveOrDelete(
+        Type.ZSET,
+        size(),
+        scores == null ? Packed.of(0, root) : Packed.of(0, root, scores.encode().bytes()));
+  }
+
+  private static Scored decode(byte[] item) {
+    return new Scored(Bytes.tail(item, Long.BYTES), decodeScore(Bytes.longAt(item, 0)));
+  }
+
+  /// Returns bits whose unsigned order is the order of scores. Negative zero becomes zero.
+  private static long encodeScore(double score) {
+    long bits = Double.doubleToLongBits(score + 0.0);
+    return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
+  }
+
+  private static double decodeScore(long bits) {
+    return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
+  }
+}
