@@ -12,6 +12,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /// The rules of the house that the compiler does not know, each with its reason and with what to
@@ -146,13 +147,22 @@ final class HouseRules {
 
   static final Ban EXECUTORS =
       Ban.types(
-          "executors without a bound",
-          Set.of(
-              "java.util.concurrent.Executors",
-              "java.util.concurrent.ForkJoinPool",
-              "java.util.concurrent.CompletableFuture",
-              "java.util.Timer"),
-          "background work has names, a bound and a failure latch: use dev.varve.base.Background");
+              "executors without a bound",
+              Set.of(
+                  "java.util.concurrent.Executors",
+                  "java.util.concurrent.ForkJoinPool",
+                  "java.util.Timer"),
+              "background work has names, a bound and a failure latch: use"
+                  + " dev.varve.base.Background")
+          .or(
+              new Ban(
+                  "the common pool",
+                  access ->
+                      access.getTargetOwner().isAssignableTo(CompletableFuture.class)
+                          && access.getTarget().getName().endsWith("Async"),
+                  type -> false,
+                  "",
+                  Map.of()));
 
   static final Ban THREADS =
       Ban.calls(
@@ -163,9 +173,12 @@ final class HouseRules {
                   + " dev.varve.base.Background")
           .except(
               Map.of(
-                  "dev.varve.base.BackgroundThreads", "where Background's threads are made",
+                  "dev.varve.base.BackgroundThreads",
+                  "where Background's threads are made",
+                  "dev.varve.store.commit.AsyncSyncs",
+                  "runs the actions of callers, which may block",
                   "dev.varve.fs.UninterruptibleIo",
-                      "a thread for one call of a caller who is interrupted"));
+                  "a thread for one call of a caller who is interrupted"));
 
   static final Ban TIME =
       new Ban(

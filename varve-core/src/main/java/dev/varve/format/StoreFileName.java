@@ -87,6 +87,11 @@ public sealed interface StoreFileName {
     return "ks-" + keyspace + "-" + number + ".map";
   }
 
+  /// The name of a layer's temporary file.
+  static String spill(long number) {
+    return "spill-" + Long.toUnsignedString(number) + TEMPORARY_SUFFIX;
+  }
+
   /// What a name stands for.
   static StoreFileName parse(String name) {
     return switch (name) {
@@ -98,7 +103,7 @@ public sealed interface StoreFileName {
                 instanceof Foreign)) {
           yield new Temporary();
         }
-        yield numbered(name);
+        yield Patterns.SPILL.matcher(name).matches() ? new Temporary() : numbered(name);
       }
     };
   }
@@ -145,6 +150,7 @@ public sealed interface StoreFileName {
 
   /** Compiled once. */
   final class Patterns {
+    private static final Pattern SPILL = Pattern.compile("spill-\\d+\\.tmp");
     private static final Pattern SEGMENT = Pattern.compile("log-(\\d{2})-(\\d{10,})\\.seg");
     private static final Pattern OF_KEYSPACE =
         Pattern.compile("ks-(\\d+)-(\\d+)\\.(snap|sst|blob|manifest|heap|map)");

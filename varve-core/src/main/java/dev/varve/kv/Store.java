@@ -5,6 +5,8 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,51 @@ public interface Store extends AutoCloseable {
   /// @throws UsageException when there is none of this name, or a prepared transaction needs it
   void dropKeyspace(String name);
 
+  /// Returns a keyspace owned by a layer, such as SQL, creating it with `options` if it is missing.
+  /// An existing one keeps its engine and options.
+  ///
+  /// It is left out of [#keyspaces], [StoreStats#keyspaces] and unfiltered change feeds, and
+  /// included in exports, backups and snapshots. Its [Keyspace#name] is `varve:layer:LAYER:NAME`.
+  ///
+  /// @param layer 1 to 32 lower-case letters, digits, dots or hyphens
+  /// @throws UsageException if `layer` is invalid or `name` is empty
+  /// @throws LimitException if the full name is longer than 255 bytes in UTF-8
+  default Keyspace layerKeyspace(String layer, String name, KeyspaceOptions options) {
+    throw new UnsupportedOperationException("layerKeyspace");
+  }
+
+  /// Returns a layer's keyspace if it exists.
+  default Optional<Keyspace> findLayerKeyspace(String layer, String name) {
+    throw new UnsupportedOperationException("findLayerKeyspace");
+  }
+
+  /// Returns a layer's current keyspaces, by the names that the layer gave them.
+  default SortedMap<String, Keyspace> layerKeyspaces(String layer) {
+    throw new UnsupportedOperationException("layerKeyspaces");
+  }
+
+  /// As [#dropKeyspace], for a layer's keyspace.
+  default void dropLayerKeyspace(String layer, String name) {
+    throw new UnsupportedOperationException("dropLayerKeyspace");
+  }
+
+  /// Returns the names of the layers that own keyspaces, sorted.
+  default List<String> layers() {
+    throw new UnsupportedOperationException("layers");
+  }
+
+  /// Opens an empty reservation on the store's memory budget.
+  default MemoryReservation memoryReservation() {
+    throw new UnsupportedOperationException("memoryReservation");
+  }
+
+  /// Creates an empty temporary file.
+  ///
+  /// @throws StoreIoException if the file cannot be created
+  default SpillFile createSpillFile() {
+    throw new UnsupportedOperationException("createSpillFile");
+  }
+
   /// Writes all mutations of a batch in one commit, durable as the options say.
   ///
   /// @throws UsageException when the batch names a keyspace that is not this store's
@@ -50,6 +97,38 @@ public interface Store extends AutoCloseable {
 
   /// As [#write(WriteBatch)], acknowledged as `durability` says.
   void write(WriteBatch batch, Durability durability);
+
+  /// Commits a batch without waiting for its sync, which runs in the background. On return the
+  /// commit is visible and the batch can be reused. Like [#write(WriteBatch)], it blocks while
+  /// writers are throttled, and throws if the batch is rejected.
+  ///
+  /// @return the sequence number to pass to [#whenDurable(long)]; [#lastSequence] for an empty
+  ///   batch
+  default long writeAsync(WriteBatch batch) {
+    throw new UnsupportedOperationException("writeAsync");
+  }
+
+  /// Returns a future that completes when all commits up to `sequence` meet the store's configured
+  /// durability. At [Durability#NONE] and [Durability#PERIODIC] it is already complete.
+  ///
+  /// It completes exceptionally with [StoreFailedException] if the store fails first. Dependent
+  /// actions may run on the store's sync thread, where slow ones delay other futures. Cancelling
+  /// the future does not undo the commit.
+  ///
+  /// @throws UsageException if `sequence` is negative or greater than [#lastSequence]
+  default CompletableFuture<Void> whenDurable(long sequence) {
+    return whenDurable(sequence, options().durability());
+  }
+
+  /// As [#whenDurable(long)], at the given durability instead of the configured one.
+  default CompletableFuture<Void> whenDurable(long sequence, Durability durability) {
+    throw new UnsupportedOperationException("whenDurable");
+  }
+
+  /// Returns the sequence number of the newest visible commit, or 0 if there is none.
+  default long lastSequence() {
+    return stats().visibleThrough();
+  }
 
   /// The moment now, to be read as long as it is open.
   Snapshot snapshot();

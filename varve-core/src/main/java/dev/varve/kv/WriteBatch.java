@@ -137,6 +137,8 @@ public final class WriteBatch {
   /// The mutations in their encoded form.
   ///
   /// @lifetime until the batch is changed
+  /// @deprecated The encoding is internal. Use [#put], [#delete] and [#deleteRange].
+  @Deprecated
   public MutationWriter encoded() {
     return writer;
   }

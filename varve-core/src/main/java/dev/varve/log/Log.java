@@ -70,13 +70,6 @@ public final class Log implements AutoCloseable {
   /** Whether what was recovered has been made durable. Guarded by the group's lock. */
   private boolean hardened;
 
-  /** How many syncs there were, how long they took, and the longest. */
-  private record SyncFigures(long count, long nanos, long nanosMax) {
-    SyncFigures plus(long more) {
-      return new SyncFigures(count + 1, nanos + more, Math.max(nanosMax, more));
-    }
-  }
-
   /// Goes on with a log as recovery left it. Writes nothing yet.
   ///
   /// @param onFailed makes the exception for calls after the environment's latch has failed
@@ -249,6 +242,11 @@ public final class Log implements AutoCloseable {
       group.await(sequence.get());
       return;
     }
+    schedulePeriodic();
+  }
+
+  /// Schedules a sync within the periodic interval. Never waits.
+  public void schedulePeriodic() {
     if (syncAsked.compareAndSet(false, true)) {
       env.background().submitAfter(options.periodicInterval(), this::periodicSync);
     }

@@ -153,7 +153,7 @@ final class NamedSnapshots {
   }
 
   private SnapshotRecord copy(OpenStore owner, ProgressListener listener) {
-    Moment moment = moment();
+    Moment moment = moment(owner);
     try (Moments.Pin pin = moment.pin) {
       Map<String, String> images = new Copying(owner, moment, listener).run();
       return new SnapshotRecord(pin.sequence(), store.clock().wallMillis(), images);
@@ -194,10 +194,10 @@ final class NamedSnapshots {
     snapshots = next;
   }
 
-  private Moment moment() {
+  private Moment moment(OpenStore owner) {
     store.pipeline().lockLanes();
     try {
-      List<KeyspaceState> keyspaces = List.copyOf(store.keyspaceTable().allByName());
+      List<KeyspaceState> keyspaces = owner.dataKeyspaces();
       List<Long> changedAt = keyspaces.stream().map(KeyspaceState::changedAt).toList();
       return new Moment(store.moments().pinForJob(), keyspaces, changedAt);
     } finally {

@@ -14,6 +14,7 @@ import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.NamedSnapshot;
 import dev.varve.kv.PreparedTransaction;
 import dev.varve.kv.ProgressListener;
@@ -21,6 +22,7 @@ import dev.varve.kv.RecoveryReport;
 import dev.varve.kv.Resolution;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SnapshotTooOldException;
+import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
@@ -32,12 +34,12 @@ import dev.varve.kv.VerifyReport;
 import dev.varve.kv.WriteBatch;
 import dev.varve.store.advice.Advisor;
 import dev.varve.store.advice.Observation;
-import dev.varve.store.commit.BeforeLane;
+import dev.varve.store.commit.AsyncSyncs;
 import dev.varve.store.commit.CommitPipeline;
 import dev.varve.store.commit.EngineSwitch;
-import dev.varve.store.commit.KeysHeld;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.LayerName;
 import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.OwnKeyspaces;
 import dev.varve.store.state.ThrottledListener;
@@ -47,11 +49,16 @@ import dev.varve.store.transfer.StoreImport;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An open store, as its user sees it.
@@ -61,6 +68,8 @@ public final class OpenStore implements Store {
   private final StoreCore core;
   private final RecoveryReport recovery;
   private final NamedSnapshots namedSnapshots;
+  private final AsyncSyncs syncs;
+  private final LayerResources resources;
   private final long openedNanos;
   private final LeakDetector.Handle handle;
 
@@ -72,8 +81,26 @@ public final class OpenStore implements Store {
     this.recovery = recovery;
     this.namedSnapshots = new NamedSnapshots(core);
     namedSnapshots.load();
+    this.syncs = new AsyncSyncs(core);
+    this.resources = new LayerResources(core);
     this.openedNanos = core.clock().nanos();
-    this.handle = core.leaks().track(this, "the store in " + core.directory(), core::close);
+    this.handle =
+        core.leaks()
+            .track(this, "the store in " + core.directory(), new Closer(core, syncs, resources));
+  }
+
+  /** Closes the parts. It must not refer to the store, whose leak it may have to clean up. */
+  private record Closer(StoreCore core, AsyncSyncs syncs, LayerResources resources)
+      implements Runnable {
+    @Override
+    public void run() {
+      try {
+        resources.close();
+        core.close();
+      } finally {
+        syncs.close();
+      }
+    }
   }
 
   public StoreCore core() {
@@ -131,6 +158,67 @@ public final class OpenStore implements Store {
     handles.remove(core.catalog().drop(name));
   }
 
+  /// Returns the keyspaces of users and layers, sorted by name.
+  List<KeyspaceState> dataKeyspaces() {
+    return core.keyspaceTable().all().stream()
+        .filter(each -> LayerName.holdsData(each.name()))
+        .sorted(Comparator.comparing(KeyspaceState::name))
+        .toList();
+  }
+
+  @Override
+  public Keyspace layerKeyspace(String layer, String name, KeyspaceOptions options) {
+    String stored = new LayerName(layer, name).stored();
+    OwnKeyspaces.checkText(stored);
+    return anyKeyspace(stored, options);
+  }
+
+  @Override
+  public Optional<Keyspace> findLayerKeyspace(String layer, String name) {
+    core.pipeline().requireOpen();
+    return Optional.ofNullable(core.keyspaceTable().find(new LayerName(layer, name).stored()))
+        .map(this::handle);
+  }
+
+  @Override
+  public SortedMap<String, Keyspace> layerKeyspaces(String layer) {
+    core.pipeline().requireOpen();
+    SortedMap<String, Keyspace> found = new TreeMap<>();
+    for (KeyspaceState each : core.keyspaceTable().all()) {
+      LayerName owned = LayerName.parse(each.name());
+      if (owned != null && owned.layer().equals(layer)) {
+        found.put(owned.name(), handle(each));
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public void dropLayerKeyspace(String layer, String name) {
+    dropAnyKeyspace(new LayerName(layer, name).stored());
+  }
+
+  @Override
+  public List<String> layers() {
+    core.pipeline().requireOpen();
+    return core.keyspaceTable().all().stream()
+        .flatMap(each -> Stream.ofNullable(LayerName.parse(each.name())))
+        .map(LayerName::layer)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public MemoryReservation memoryReservation() {
+    return resources.reservation();
+  }
+
+  @Override
+  public SpillFile createSpillFile() {
+    return resources.createSpillFile();
+  }
+
   @Override
   public void write(WriteBatch batch) {
     write(batch, core.options().durability());
@@ -138,43 +226,45 @@ public final class OpenStore implements Store {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    try {
-      tryWrite(batch, durability);
-    } catch (KeysHeld held) {
-      core.pipeline().again(held, () -> tryWrite(batch, durability));
-    }
+    core.pipeline().awaitDurable(BatchCommit.commit(core, batch, durability), durability);
   }
 
-  private void tryWrite(WriteBatch batch, Durability durability) {
-    CommitPipeline pipeline = core.pipeline();
-    long sequence = 0;
-    awaitRoom(batch);
-    BeforeLane.fetch(core, batch.encoded());
-    int lane = pipeline.lock();
-    try {
-      pipeline.requireUsable();
-      for (Keyspace keyspace : batch.keyspaces()) {
-        if (!(keyspace instanceof StoreKeyspace own) || own.store() != core) {
-          throw new UsageException("the batch names a keyspace of another store");
-        }
-        own.requireReadable();
-      }
-      if (!batch.isEmpty()) {
-        sequence = pipeline.commit(lane, batch.encoded(), durability, batch.isOnlyDeletes());
-      }
-    } finally {
-      pipeline.unlock(lane);
+  @Override
+  public long writeAsync(WriteBatch batch) {
+    Durability durability = core.options().durability();
+    // A lone commit is cheapest through write(2), a stream of them through the log's mapping.
+    boolean alone = core.log().durableThrough() == core.log().lastSequence();
+    long sequence = BatchCommit.commit(core, batch, alone ? durability : Durability.NONE);
+    if (sequence == 0) {
+      return lastSequence();
     }
-    pipeline.awaitDurable(sequence, durability);
+    if (CommitPipeline.isSynced(durability)) {
+      syncs.request(sequence);
+    } else {
+      core.pipeline().awaitDurable(sequence, durability);
+    }
+    return sequence;
   }
 
-  private void awaitRoom(WriteBatch batch) {
-    for (Keyspace keyspace : batch.keyspaces()) {
-      if (keyspace instanceof StoreKeyspace own) {
-        core.pipeline()
-            .awaitRoom(own.keyspace().engine(), batch.byteSize(), !batch.isOnlyDeletes());
-      }
+  @Override
+  public CompletableFuture<Void> whenDurable(long sequence, Durability durability) {
+    long last = lastSequence();
+    if (sequence < 0 || sequence > last) {
+      throw new UsageException("commit " + sequence + " does not exist; the last is " + last);
     }
+    if (CommitPipeline.isSynced(durability)) {
+      return syncs.whenSynced(sequence);
+    }
+    if (durability == Durability.PERIODIC && core.log().durableThrough() < sequence) {
+      core.log().schedulePeriodic();
+    }
+    return syncs.whenSynced(0);
+  }
+
+  @Override
+  public long lastSequence() {
+    core.pipeline().requireOpen();
+    return core.moments().visibleThrough();
   }
 
   @Override

@@ -54,8 +54,7 @@ final class StoreExport {
     pipeline.lockLanes();
     try {
       pipeline.requireOpen();
-      List<StoreKeyspace> keyspaces =
-          store.keyspaceTable().allByName().stream().map(owner::handle).toList();
+      List<StoreKeyspace> keyspaces = owner.dataKeyspaces().stream().map(owner::handle).toList();
       return new Moment(StoreSnapshot.open(owner), keyspaces);
     } finally {
       pipeline.unlockAll();

@@ -6,6 +6,9 @@ import dev.varve.kv.LsmStats;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.VarveException;
+import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.LayerName;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 
 /// Has a store that closes write to files what the next opening would have to read from the log.
@@ -18,10 +21,10 @@ final class LastFlush {
   private LastFlush() {}
 
   /// Whether it is worth its while.
-  static boolean isDue(StoreStats stats) {
+  static boolean isDue(StoreStats stats, List<KeyspaceStats> keyspaces) {
     long waiting = 0;
     long resident = 0;
-    for (KeyspaceStats keyspace : stats.keyspaces()) {
+    for (KeyspaceStats keyspace : keyspaces) {
       LsmStats lsm = keyspace.lsm();
       BtreeStats btree = keyspace.btree();
       if (lsm != null) {
@@ -46,7 +49,12 @@ final class LastFlush {
       return;
     }
     try {
-      if (isDue(store.stats())) {
+      List<KeyspaceStats> keyspaces =
+          store.keyspaceTable().all().stream()
+              .filter(each -> LayerName.holdsData(each.name()))
+              .map(KeyspaceState::stats)
+              .toList();
+      if (isDue(store.stats(), keyspaces)) {
         flusher.flush(ProgressListener.NONE);
       }
     } catch (VarveException | CancellationException e) {

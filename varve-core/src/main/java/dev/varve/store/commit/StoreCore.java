@@ -215,7 +215,7 @@ public final class StoreCore {
     return environment.ephemeral();
   }
 
-  StoreEnvironment environment() {
+  public StoreEnvironment environment() {
     return environment;
   }
 
@@ -264,7 +264,7 @@ public final class StoreCore {
     return leaks;
   }
 
-  Background background() {
+  public Background background() {
     return background;
   }
 
@@ -273,12 +273,12 @@ public final class StoreCore {
   }
 
   /// What all parts of the store take memory from.
-  MemoryBudget budget() {
+  public MemoryBudget budget() {
     return budget;
   }
 
   /// For compactions, so that nothing waits for them.
-  Background longWork() {
+  public Background longWork() {
     return longWork;
   }
 

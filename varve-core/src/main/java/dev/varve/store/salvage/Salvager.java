@@ -138,10 +138,12 @@ public final class Salvager {
       store.sync();
       store.flush(listener);
       long entries = 0;
-      for (Keyspace keyspace : store.keyspaces()) {
+      List<Keyspace> salvaged = new ArrayList<>(store.keyspaces());
+      store.layers().forEach(layer -> salvaged.addAll(store.layerKeyspaces(layer).values()));
+      for (Keyspace keyspace : salvaged) {
         entries += keyspace.count();
       }
-      return new SalvageReport(store.keyspaces().size(), entries, commits, losses, elapsed());
+      return new SalvageReport(salvaged.size(), entries, commits, losses, elapsed());
     }
   }
 

@@ -35,6 +35,12 @@ public final class OwnKeyspaces {
   /// @throws LimitException when the name is empty or too long
   /// @throws UsageException when it is no text, or one of the store's own
   public static void checkUsers(String name) {
+    checkText(name);
+    requireUsers(name);
+  }
+
+  /// Checks that a name is valid text within the length limit.
+  public static void checkText(String name) {
     int length;
     try {
       length = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).limit();
@@ -48,7 +54,6 @@ public final class OwnKeyspaces {
               + " bytes in UTF-8, this one has "
               + length);
     }
-    requireUsers(name);
   }
 
   /// Checks that a name is none of the store's own.

@@ -13,11 +13,15 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
 import dev.varve.store.commit.StoreCore;
+import dev.varve.store.state.LayerName;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +90,7 @@ public final class StoreImport implements ExportCheck.Receiver {
     List<KeyspaceOptions> options = new ArrayList<>();
     for (ExportedKeyspace each : keyspaces) {
       options.add(KeyspaceOptions.parse(each.options()));
-      Optional<Keyspace> existing = store.findKeyspace(each.name());
+      Optional<Keyspace> existing = find(each.name());
       if (mode == ImportMode.INTO_EMPTY && existing.isPresent() && !existing.get().isEmpty()) {
         throw new UsageException(
             "the keyspace '"
@@ -96,15 +100,60 @@ public final class StoreImport implements ExportCheck.Receiver {
                 + " --overwrite)");
       }
     }
+    requireWholeLayers(keyspaces);
     for (int i = 0; i < keyspaces.size(); i++) {
       targets.add(target(keyspaces.get(i).name(), options.get(i)));
     }
   }
 
+  /** A layer's keyspaces refer to one another, so those of two stores must not be mixed. */
+  private void requireWholeLayers(List<ExportedKeyspace> keyspaces) {
+    Set<String> imported = new HashSet<>();
+    Set<String> layers = new TreeSet<>();
+    for (ExportedKeyspace each : keyspaces) {
+      LayerName owned = LayerName.parse(each.name());
+      if (owned != null && !owned.layer().equals(LayerName.EXPIRY)) {
+        imported.add(each.name());
+        layers.add(owned.layer());
+      }
+    }
+    for (String layer : layers) {
+      for (Keyspace existing : store.layerKeyspaces(layer).values()) {
+        if (!imported.contains(existing.name()) && !existing.isEmpty()) {
+          throw new UsageException(
+              "the store has '"
+                  + layer
+                  + "' data that the import would replace only in part; nothing was imported."
+                  + " Import into a new store");
+        }
+      }
+    }
+  }
+
+  private Optional<Keyspace> find(String stored) {
+    LayerName owned = LayerName.parse(stored);
+    return owned == null
+        ? store.findKeyspace(stored)
+        : store.findLayerKeyspace(owned.layer(), owned.name());
+  }
+
+  private void drop(String stored) {
+    LayerName owned = LayerName.parse(stored);
+    if (owned == null) {
+      store.dropKeyspace(stored);
+    } else {
+      store.dropLayerKeyspace(owned.layer(), owned.name());
+    }
+  }
+
   private Keyspace target(String of, KeyspaceOptions options) {
-    Optional<Keyspace> existing = store.findKeyspace(of);
+    Optional<Keyspace> existing = find(of);
     if (existing.isEmpty()) {
-      Keyspace fresh = store.keyspace(of, options);
+      LayerName owned = LayerName.parse(of);
+      Keyspace fresh =
+          owned == null
+              ? store.keyspace(of, options)
+              : store.layerKeyspace(owned.layer(), owned.name(), options);
       made.add(fresh);
       return fresh;
     }
@@ -164,7 +213,7 @@ public final class StoreImport implements ExportCheck.Receiver {
     for (Keyspace target : targets) {
       try {
         if (made.contains(target)) {
-          store.dropKeyspace(target.name());
+          drop(target.name());
         } else {
           target.clear();
         }
