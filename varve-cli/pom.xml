@@ -10,12 +10,29 @@
   </parent>
   <artifactId>varve-cli</artifactId>
   <name>Varve command line</name>
-  <description>The varve command: load, look, verify, salvage, and a quick start on real data.</description>
+  <description>The varve command and its distribution archives.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-zstd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-sql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <version>4.4.0</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -77,6 +94,15 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- varve-sql and varve-server are on the class path. -->
+              <compilerArgs combine.children="append">
+                <arg>--add-reads=dev.varve.cli=ALL-UNNAMED</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
             <id>module-descriptor</id>
             <phase>process-classes</phase>
             <goals>
@@ -117,6 +143,9 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalOptions>--add-reads=dev.varve.cli=ALL-UNNAMED</additionalOptions>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.cyclonedx</groupId>

@@ -1,7 +1,10 @@
 /// The `varve` command.
 module dev.varve.cli {
+  requires de.siegmar.fastcsv;
   requires dev.varve.core;
   requires info.picocli;
+  requires java.net.http;
+  requires java.sql;
   requires org.jline.reader;
   requires org.jline.terminal;
   requires tools.jackson.core;

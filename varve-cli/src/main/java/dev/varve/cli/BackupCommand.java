@@ -16,27 +16,24 @@ import picocli.CommandLine.Parameters;
 /// Adds a backup to a directory of backups.
 @Command(
     name = "backup",
-    header = "Add a backup to a directory of backups.",
+    header = "Create an incremental backup.",
     description =
-        "Add the store as of one commit to a directory of backups. Only what earlier ones do not"
-            + " have is copied; it is read again to see that it is there. See also: backups,"
-            + " restore, prune.")
+        "Back up the store as of one commit. Only data missing from earlier backups is copied, and"
+            + " the copy is read back to verify it. See also: backups, restore, prune.")
 final class BackupCommand implements Callable<Integer> {
   private final VarveCommand root;
 
-  @Option(names = "--full", description = "Copy everything, whatever earlier backups have.")
+  @Option(names = "--full", description = "Copy all data, ignoring earlier backups.")
   private boolean full;
 
   @Option(
       names = "--every-commit",
       description =
-          "Have each commit between this backup and the next one restorable: the store keeps its"
-              + " log until then.")
+          "Allow restoring any commit between this backup and the next. The store retains its log"
+              + " until then.")
   private boolean everyCommit;
 
-  @Parameters(
-      paramLabel = "BACKUPS",
-      description = "The directory of backups, made when it is missing.")
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory; created if missing.")
   private Path to = Path.of("");
 
   BackupCommand(VarveCommand root) {
@@ -62,7 +59,7 @@ final class BackupCommand implements Callable<Integer> {
               + summary(report)
               + ", "
               + Amounts.bytes(report.backup().addedBytes())
-              + " of them new, in "
+              + " new, in "
               + Amounts.time(report.elapsed()));
     }
     return ExitCode.DONE;

@@ -18,15 +18,15 @@ import picocli.CommandLine.Parameters;
 /// Lists the backups in a directory, or checks them.
 @Command(
     name = "backups",
-    header = "List the backups in a directory, or check them.",
-    description = "With --check, exit code 3 when something is wrong.")
+    header = "List or verify the backups in a directory.",
+    description = "With --check, exits with 3 if a backup is corrupt.")
 final class BackupsCommand implements Callable<Integer> {
   private final VarveCommand root;
 
-  @Option(names = "--check", description = "Read every byte and compare its checksum.")
+  @Option(names = "--check", description = "Read all backups and verify their checksums.")
   private boolean check;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The directory of backups.")
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
 
   BackupsCommand(VarveCommand root) {
@@ -41,7 +41,8 @@ final class BackupsCommand implements Callable<Integer> {
 
   private int list(Backups backups) {
     Console console = root.console();
-    Table table = new Table("", "rlrrrr").row("backup", "made", "commit", "files", "size", "new");
+    Table table =
+        new Table("", "rlrrrr").row("backup", "created", "commit", "files", "size", "new");
     for (BackupInfo backup : backups.list()) {
       if (console.isJson()) {
         console.json(BackupCommand.json(backup));

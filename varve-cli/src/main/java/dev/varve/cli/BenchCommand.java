@@ -16,23 +16,23 @@ import picocli.CommandLine.Parameters;
 /// Measures.
 @Command(
     name = "bench",
-    header = "Measure puts, gets, walks and batches on this machine.",
+    header = "Measure throughput and latency on this machine.",
     description = {
-      "Measure stores in temporary directories, in this process. In a store of its own each:",
-      "  sequential  puts of new keys in their order",
+      "Run workloads on temporary stores. These each use a new store:",
+      "  sequential  puts of new keys in ascending order",
       "  batch       commits of 1,000 puts of new keys in random order",
-      "  sync        puts that are on the device when they return",
-      "Then in one store:",
+      "  sync        puts that are synced to disk before they return",
+      "These share one store:",
       "  put         puts of new keys in random order",
-      "  get         gets of keys that are there",
-      "  missing     gets of keys that are not",
-      "  forward, backward   steps of a walk over everything",
-      "  seek        seeks of a random key with 10 further steps",
-      "  overwrite   puts of keys that are there",
-      "  half        puts and gets of keys that are there, in turns",
-      "  disk        what it takes when everything is in files",
-      "  reopen      an opening, to the first get",
-      "Of a value half can be compressed.%n"
+      "  get         gets of existing keys",
+      "  missing     gets of missing keys",
+      "  forward, backward   cursor steps of a full scan",
+      "  seek        seeks to a random key, each followed by 10 steps",
+      "  overwrite   puts of existing keys",
+      "  half        alternating puts and gets of existing keys",
+      "  disk        disk usage after a flush",
+      "  reopen      time to open the store and get one key",
+      "Half of each value is compressible.%n"
     })
 final class BenchCommand implements Callable<Integer> {
   private final VarveCommand root;
@@ -40,7 +40,7 @@ final class BenchCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "WORKLOAD",
-      description = "What to measure. Default: all.")
+      description = "The workloads to run. Default: all.")
   private List<String> workloads = new ArrayList<>();
 
   @Option(
@@ -52,31 +52,32 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--entries",
       paramLabel = "N",
-      description = "How many entries, and operations of each workload (${DEFAULT-VALUE}).")
+      description =
+          "Number of entries, and of operations per workload (default: ${DEFAULT-VALUE}).")
   private int entries = 200_000;
 
   @Option(
       names = "--durability",
       paramLabel = "LEVEL",
-      description = "When writes are acknowledged (default: ${DEFAULT-VALUE}).")
+      description = "sync, group, periodic or none (default: ${DEFAULT-VALUE}).")
   private String durability = "none";
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "Bytes of a value (default: ${DEFAULT-VALUE}); keys have 16.")
+      description = "Value size (default: ${DEFAULT-VALUE}). Keys are 16 bytes.")
   private int valueSize = 100;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "How many threads share the work (default: ${DEFAULT-VALUE}).")
+      description = "Number of threads (default: ${DEFAULT-VALUE}).")
   private int threads = 1;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "End a workload after so many seconds at the latest (${DEFAULT-VALUE}).")
+      description = "Time limit per workload (default: ${DEFAULT-VALUE}).")
   private int seconds = 10;
 
   BenchCommand(VarveCommand root) {
@@ -86,11 +87,12 @@ final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (root.directory() != null) {
-      throw new UsageException("bench makes a temporary store of its own; leave -d away");
+      throw new UsageException("bench uses a temporary store; omit -d");
     }
     if (entries < 1 || threads < 1 || threads > 256 || seconds < 1 || valueSize < 0) {
       throw new UsageException(
-          "--entries and --seconds are 1 or more, --threads 1 to 256, --value-size 0 or more");
+          "--entries and --seconds must be at least 1, --threads 1 to 256, and --value-size at"
+              + " least 0");
     }
     List<Workload> chosen =
         workloads.isEmpty()

@@ -49,9 +49,9 @@ final class BtreeTables {
                 + Amounts.bytes(cache.bytes())
                 + ", "
                 + Amounts.bytes(cache.dirtyBytes())
-                + " not written yet")
+                + " dirty")
         .row(
-            "hits",
+            "cache hit rate",
             LsmTables.percent(cache.hitRate())
                 + ", "
                 + Amounts.count(cache.evictions())
@@ -61,7 +61,7 @@ final class BtreeTables {
             Amounts.count(reads.count())
                 + ", "
                 + Amounts.bytes(reads.bytes())
-                + ", the longest "
+                + ", max latency "
                 + Amounts.nanos(reads.nanosMax()))
         .row("flushes", flushes(btree.flushes()))
         .row("stalls", LsmTables.stalls(btree.stalls()))
@@ -75,7 +75,7 @@ final class BtreeTables {
             Amounts.bytes(heap.fileBytes())
                 + ", "
                 + LsmTables.percent(heap.fill())
-                + " full, a map of "
+                + " full, map size "
                 + Amounts.bytes(heap.mapBytes()))
         .row(
             "moved",
@@ -93,7 +93,7 @@ final class BtreeTables {
     return Amounts.count(flushes.count())
         + " of "
         + leaves(flushes.leaves())
-        + ", the longest "
+        + ", max latency "
         + Amounts.nanos(flushes.nanosMax())
         + ", "
         + Amounts.count(flushes.failed())

@@ -22,12 +22,11 @@ import picocli.CommandLine.Option;
 /// Shows what was committed, in order.
 @Command(
     name = "changes",
-    header = "Show what was committed, in order.",
+    header = "Print committed changes in commit order.",
     description =
-        "Show the changes of every commit that the log still has, one a line: the commit's number,"
-            + " what it did, the keyspace, and the key and value if any. With --consumer the store"
-            + " remembers what was shown, keeps what was not, and the next call goes on from"
-            + " there.")
+        "Print the changes that the log still holds, one per line: commit number, operation,"
+            + " keyspace, key and value. With --consumer, the store saves the position and retains"
+            + " later commits for the next call. See also: consumers.")
 final class ChangesCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private FormChoice choice = new FormChoice();
@@ -35,19 +34,16 @@ final class ChangesCommand implements Callable<Integer> {
   @Option(
       names = {"-k", "--keyspace"},
       paramLabel = "KEYSPACE",
-      description = "Only changes of this keyspace; may be given several times.")
+      description = "Only changes to this keyspace; may be repeated.")
   private List<String> keyspaces = new ArrayList<>();
 
-  @Option(
-      names = "--after",
-      paramLabel = "COMMIT",
-      description = "Only what came after this commit.")
+  @Option(names = "--after", paramLabel = "COMMIT", description = "Start after this commit.")
   private @Nullable Long after;
 
   @Option(
       names = "--consumer",
       paramLabel = "NAME",
-      description = "Go on where this consumer was, and remember where he is then.")
+      description = "Resume from this consumer's position, and save the new one.")
   private @Nullable String consumer;
 
   @Option(names = "--limit", paramLabel = "N", description = "At most N commits.")
@@ -62,7 +58,8 @@ final class ChangesCommand implements Callable<Integer> {
     Console console = root.console();
     ByteText form = choice.form(console);
     if (form == ByteText.RAW) {
-      throw new UsageException("changes are text; give --hex or --base64 for any bytes");
+      throw new UsageException(
+          "changes does not support --raw; use --hex or --base64 for binary data");
     }
     try (StoreAccess.Lease lease = root.access().existing();
         ChangeFeed feed = open(lease.store())) {
@@ -97,7 +94,7 @@ final class ChangesCommand implements Callable<Integer> {
       if (after != null || known) {
         throw gone;
       }
-      root.console().note("the log begins behind commit " + gone.keptAfter());
+      root.console().note("the log starts after commit " + gone.keptAfter());
       FeedOptions rest = new FeedOptions(gone.keptAfter(), consumer, options.keyspaces());
       return store.changes(rest);
     }

@@ -13,10 +13,10 @@ import picocli.CommandLine.Parameters;
 /// Makes another store of this one.
 @Command(
     name = "checkpoint",
-    header = "Make another store of this one, as of now.",
+    header = "Create a copy of the store that can be opened directly.",
     description =
-        "Make a store that has every keyspace as of one commit. On the same file system, files that"
-            + " never change are shared, not copied.")
+        "Copy all keyspaces as of one commit. On the same file system, immutable files are"
+            + " hard-linked instead of copied.")
 final class CheckpointCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -45,7 +45,7 @@ final class CheckpointCommand implements Callable<Integer> {
               .put("nanos", report.elapsed().toNanos()));
     } else {
       console.line(
-          "a store as of commit "
+          "created a checkpoint as of commit "
               + Amounts.count(report.sequenceNumber())
               + ": "
               + Amounts.count(report.files(), "file")
@@ -53,7 +53,7 @@ final class CheckpointCommand implements Callable<Integer> {
               + Amounts.bytes(report.bytes())
               + (report.linkedBytes() == 0
                   ? ""
-                  : ", " + Amounts.bytes(report.linkedBytes()) + " of them shared")
+                  : ", " + Amounts.bytes(report.linkedBytes()) + " hard-linked")
               + ", in "
               + Amounts.time(report.elapsed()));
     }

@@ -54,7 +54,7 @@ final class CommandErrors {
                 .toList();
         return "there is no command '" + given + "'; " + Nearest.hint(given, commands);
       }
-      return "'" + given + "' is one argument too many (quote a value that has blanks)";
+      return "'" + given + "' is one argument too many (quote values that contain spaces)";
     }
     if (failure instanceof MissingParameterException) {
       return firstLine(failure).replaceFirst("^Missing required", "missing");
@@ -70,7 +70,7 @@ final class CommandErrors {
           case VarveException e -> said(e, ExitCode.of(e));
           case AbsentException e -> said(e, ExitCode.DIFFERS);
           case CancellationException e -> {
-            root.console().error("interrupted; what was acknowledged is kept");
+            root.console().error("interrupted; acknowledged writes are kept");
             yield ExitCode.INTERRUPTED;
           }
           case NoSuchFileException e -> {
@@ -78,20 +78,21 @@ final class CommandErrors {
             yield ExitCode.USAGE;
           }
           case AccessDeniedException e -> {
-            root.console().error("the file " + e.getFile() + " may not be read; check permissions");
+            root.console().error("access denied: " + e.getFile() + "; check its permissions");
             yield ExitCode.USAGE;
           }
           case IOException e -> said(e, ExitCode.FAILED);
           case OutOfMemoryError e -> {
             root.console()
-                .error(
-                    "Java's memory is used up; give it more with JAVA_TOOL_OPTIONS=-Xmx4g or load"
-                        + " less");
+                .error("out of memory; raise the heap limit, for example with VARVE_OPTS=-Xmx4g");
             yield ExitCode.FAILED;
           }
           default -> {
             root.console()
-                .error("a bug in varve: " + failure + "; --verbose shows where, please report it");
+                .error(
+                    "internal error: "
+                        + failure
+                        + "; please report it with the stack trace from --verbose");
             yield ExitCode.FAILED;
           }
         };

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     header = "Delete a key.",
-    description = "Exit code 1 when it was not there.")
+    description = "Exits with 1 if the key does not exist.")
 final class DeleteCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
@@ -26,7 +26,7 @@ final class DeleteCommand implements Callable<Integer> {
   @Option(
       names = "--durability",
       paramLabel = "LEVEL",
-      description = "When it is acknowledged: sync, group, periodic or none. Default: the store's.")
+      description = "sync, group, periodic or none. Default: the store's setting.")
   private @Nullable String durability;
 
   @Parameters(paramLabel = "KEY", description = "The key.")

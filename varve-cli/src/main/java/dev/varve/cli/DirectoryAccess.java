@@ -24,7 +24,7 @@ final class DirectoryAccess implements StoreAccess {
 
   private Path directory() {
     if (directory == null) {
-      throw new UsageException("which store? Give its directory with -d DIR");
+      throw new UsageException("no store specified. Give its directory with -d DIR");
     }
     return directory;
   }
@@ -45,8 +45,8 @@ final class DirectoryAccess implements StoreAccess {
           wanted,
           "there is no store in "
               + wanted
-              + (Files.exists(wanted) ? ", which is empty" : ": there is no such directory")
-              + ". Check the path, or make a store with put, load or quickstart");
+              + (Files.exists(wanted) ? ", which is empty" : ": the directory does not exist")
+              + ". Check the path, or create a store with put, load or quickstart");
     }
   }
 
@@ -66,7 +66,7 @@ final class DirectoryAccess implements StoreAccess {
   public Lease existingOrNew() {
     Store store = Varve.open(directory());
     if (store.recovery().created()) {
-      console.note("made a new store in " + directory);
+      console.note("created a new store in " + directory);
     }
     return new Lease(store, true);
   }

@@ -21,16 +21,16 @@ import picocli.CommandLine.Command;
 /// Says what would serve a store better.
 @Command(
     name = "doctor",
-    header = "Say which engine, memory or durability would serve better.",
+    header = "Recommend engine, memory and durability settings.",
     description =
-        "Look at sizes, files, levels, options and the last opening, and say what would serve"
-            + " better, with the numbers behind it. How a store is used is counted while it is"
-            + " open: at the prompt of varve shell, or from Store.advice in the program that has it"
-            + " open, there is more to learn.")
+        "Analyze sizes, files, levels, options and the last recovery, and print recommendations"
+            + " with the statistics behind them. Workload statistics are collected only while a"
+            + " store is open, so the advice is more complete in varve shell or from Store.advice()"
+            + " in your application.")
 final class DoctorCommand implements Callable<Integer> {
   private static final String UNKNOWN =
-      "reads, writes, waits and hits of caches are counted while a store is open, and this one was"
-          + " opened just now: the program that uses it learns more from Store.advice()";
+      "no workload statistics yet, because the store was just opened; call Store.advice() in your"
+          + " application for advice on reads, writes, stalls and caching";
 
   private final VarveCommand root;
 
@@ -64,9 +64,7 @@ final class DoctorCommand implements Callable<Integer> {
       }
       console.line("");
       console.line(
-          advice.isEmpty()
-              ? "nothing would serve better, as far as can be told"
-              : Amounts.count(advice.size(), "thing") + " would serve better");
+          advice.isEmpty() ? "no recommendations" : Amounts.count(advice.size(), "recommendation"));
       if (!root.isPrompt()) {
         console.note(UNKNOWN);
       }
@@ -88,11 +86,11 @@ final class DoctorCommand implements Callable<Integer> {
           levels(each.lsm()));
     }
     return table.row(
-        "in all",
+        "total",
         "",
         "",
         Amounts.bytes(stats.memoryBytes()) + " of " + Amounts.bytes(stats.memoryBytesMax()),
-        Amounts.bytes(stats.diskBytes()) + " with the log",
+        Amounts.bytes(stats.diskBytes()) + " including the log",
         "");
   }
 

@@ -8,6 +8,7 @@ import dev.varve.cli.text.Escapes;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,16 +16,19 @@ import picocli.CommandLine.Mixin;
 /// Writes all entries in a form that can be loaded again.
 @Command(
     name = "dump",
-    header = "Write entries so that load reads them back.",
+    header = "Print entries in a format that load can read.",
     description =
-        "Write the entries in the kv format, which keeps every byte and which `load --format kv`"
-            + " reads back: the key, a tab, the value, with \\t \\n \\r \\\\ and \\xHH for what"
-            + " cannot be printed. With --json: base64.")
+        "Print entries in the lossless kv format: key, tab, value, with unprintable bytes escaped"
+            + " as \\t \\n"
+            + " \\r"
+            + " \\\\ or \\xHH. Read it with `load --format kv`. With --json, keys and values are"
+            + " base64.")
 final class DumpCommand implements Callable<Integer> {
   private static final int ENTRIES_BETWEEN_STEPS = 1024;
 
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
+  @Mixin private MomentChoice moment = new MomentChoice();
   @Mixin private RangeChoice range = new RangeChoice();
 
   DumpCommand(VarveCommand root) {
@@ -38,9 +42,10 @@ final class DumpCommand implements Callable<Integer> {
         Meter meter = console.meter()) {
       Keyspace existing = keyspace.existing(lease.store());
       KeyRange wanted = range.range(existing, ByteText.TEXT);
-      long total = wanted.isAll() ? existing.count() : -1;
+      KeyspaceView view = moment.view(lease.store(), existing);
+      long total = wanted.isAll() ? view.count() : -1;
       long done = 0;
-      try (Cursor cursor = existing.cursor(wanted)) {
+      try (Cursor cursor = view.cursor(wanted)) {
         boolean valid = cursor.seekToFirst();
         while (valid && !console.isOutputGone()) {
           if (console.isJson()) {

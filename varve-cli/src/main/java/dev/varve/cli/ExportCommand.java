@@ -27,11 +27,10 @@ import picocli.CommandLine.Parameters;
 /// Writes a whole store to a file or to standard output.
 @Command(
     name = "export",
-    header = "Write a whole store, as of one moment, to a file or -.",
+    header = "Write a snapshot of the whole store to a file.",
     description =
-        "Write all keyspaces, their options and all entries as of one moment to a file that must"
-            + " not be there yet, or to standard output (-). Any store takes it in with import. The"
-            + " file gets its name when it is whole and on disk.")
+        "Write all keyspaces with their options and entries to a new file, or to standard output"
+            + " (-). Read it with import. The file appears only when it is complete and synced.")
 final class ExportCommand implements Callable<Integer> {
   static final String STANDARD_STREAM = "-";
 
@@ -41,7 +40,9 @@ final class ExportCommand implements Callable<Integer> {
       paramLabel = "[STORE] FILE",
       arity = "1..2",
       hideParamSyntax = true,
-      description = "The store's directory, if -d does not name it, and the file; or - for output.")
+      description =
+          "The store's directory (unless -d is given) and the output file, or - for standard"
+              + " output.")
   private List<String> arguments = new ArrayList<>();
 
   ExportCommand(VarveCommand root) {
@@ -55,7 +56,7 @@ final class ExportCommand implements Callable<Integer> {
     @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
     boolean standard = file.equals(STANDARD_STREAM);
     if (standard && console.streams().outIsTerminal()) {
-      throw new UsageException("an export is not for reading; give a file, or pipe it");
+      throw new UsageException("an export is binary; give a file name or redirect the output");
     }
     ExportReport report;
     try (StoreAccess.Lease lease = root.access(store).existing();
@@ -81,7 +82,7 @@ final class ExportCommand implements Callable<Integer> {
   private static ExportReport toFile(Store store, Path file, ProgressListener listener)
       throws IOException {
     if (Files.exists(file)) {
-      throw new UsageException(file + " is there already; remove it, or choose another name");
+      throw new UsageException(file + " already exists; remove it or choose another name");
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {

@@ -29,23 +29,22 @@ final class ForeignImport {
       names = "--from",
       paramLabel = "PRODUCT",
       description =
-          "Whose store it is: rocksdb, lmdb, mapdb, mvstore or xodus. Default: what its files say.")
+          "The source product: rocksdb, lmdb, mapdb, mvstore or xodus. Default: detected from the"
+              + " files.")
   private @Nullable String product;
 
   @Option(
       names = "--only",
       paramLabel = "NAME[=KEYSPACE]",
       description =
-          "Take this column family, database, map or store of another product, and no other that is"
-              + " not named too; into the keyspace of its name, or of another one.")
+          "Import only this column family, database, map or store, optionally under another name;"
+              + " may be repeated.")
   private List<String> only = new ArrayList<>();
 
   @Option(
       names = "--engine",
       paramLabel = "KIND",
-      description =
-          "The engine of keyspaces that are made for another product's. Default: lsm for rocksdb,"
-              + " btree for others.")
+      description = "The engine for new keyspaces. Default: lsm for rocksdb, otherwise btree.")
   private @Nullable String engine;
 
   @Option(
@@ -103,12 +102,11 @@ final class ForeignImport {
             () ->
                 new UsageException(
                     isKnown(product)
-                        ? "stores of "
+                        ? "importing from "
                             + product
-                            + " are read by the module varve-import, which is not here: ./varve in"
-                            + " a clone of the repository brings it, or put its jar and its"
-                            + " libraries on the class path"
-                        : "there is no import from '"
+                            + " needs the varve-import module, which is not installed; see"
+                            + " docs/import.md"
+                        : "unknown product '"
                             + product
                             + "'; "
                             + Nearest.hint(product, ForeignKind.ids())));
@@ -138,8 +136,7 @@ final class ForeignImport {
       }
     } catch (IOException e) {
       FormatException unreadable =
-          new FormatException(
-              path, path + " cannot be read as a store of " + from + ": " + e.getMessage());
+          new FormatException(path, path + " cannot be read as " + from + ": " + e.getMessage());
       unreadable.addSuppressed(e);
       throw unreadable;
     }
@@ -189,7 +186,7 @@ final class ForeignImport {
     if (found == null) {
       TreeSet<String> names = new TreeSet<>();
       sources.forEach(each -> names.add(each.keyspace()));
-      throw new UsageException("it has no '" + name + "'; " + Nearest.hint(name, names));
+      throw new UsageException("the source has no '" + name + "'; " + Nearest.hint(name, names));
     }
     return found;
   }

@@ -13,7 +13,7 @@ final class FormChoice {
   @Option(names = "--base64", description = "Keys and values are base64.")
   private boolean base64;
 
-  @Option(names = "--raw", description = "Write keys and values as the bytes that they are.")
+  @Option(names = "--raw", description = "Print keys and values as raw bytes.")
   private boolean raw;
 
   /// The form.
@@ -21,10 +21,10 @@ final class FormChoice {
   /// @throws UsageException when more than one is given
   ByteText form(Console console) {
     if ((hex ? 1 : 0) + (base64 ? 1 : 0) + (raw ? 1 : 0) > 1) {
-      throw new UsageException("give one of --hex, --base64 and --raw");
+      throw new UsageException("use only one of --hex, --base64 and --raw");
     }
     if (raw && console.isJson()) {
-      throw new UsageException("--raw writes bytes, --json writes text; give one of them");
+      throw new UsageException("--raw cannot be combined with --json");
     }
     return hex ? ByteText.HEX : base64 ? ByteText.BASE64 : raw ? ByteText.RAW : ByteText.TEXT;
   }

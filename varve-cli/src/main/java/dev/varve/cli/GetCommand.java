@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     header = "Show the value of a key.",
-    description = "Exit code 1 when there is none.")
+    description = "Exits with 1 if the key does not exist.")
 final class GetCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();

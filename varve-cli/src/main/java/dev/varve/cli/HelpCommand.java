@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// Explains a command, or lists all.
-@Command(name = "help", header = "Explain a command.")
+@Command(name = "help", header = "Show help for a command.")
 final class HelpCommand implements Callable<Integer> {
   private final VarveCommand root;
 

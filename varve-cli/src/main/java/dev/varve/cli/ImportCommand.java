@@ -25,15 +25,12 @@ import picocli.CommandLine.Parameters;
 /// Takes an export, or another product's store, into a store.
 @Command(
     name = "import",
-    header = "Take an export, or another product's store, into a store.",
+    header = "Import an export file or another product's database.",
     description =
-        "Take in what export wrote: keyspaces that are missing are made as they were, others keep"
-            + " their engines and must be empty. A file is checked to its end before anything is"
-            + " changed; from standard input (-) entries are taken as they come, and taken out"
-            + " again should it turn out damaged. The entries of each keyspace are counted at the"
-            + " end. A store of RocksDB, LMDB, MapDB, H2's MVStore or Xodus, which is never"
-            + " changed, comes in likewise, a keyspace for each of its column families, databases,"
-            + " maps or stores, and is compared with what was read by a checksum too.")
+        "Import a Varve export (plain or gzipped), or a RocksDB, LMDB, MapDB, H2 MVStore or Xodus"
+            + " database. Missing keyspaces are created. Existing ones keep their engine and must"
+            + " be empty unless --overwrite is given. The source is never modified, and a failed"
+            + " import leaves the target as it was.")
 final class ImportCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 18;
 
@@ -41,7 +38,7 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--overwrite",
-      description = "Clear the keyspaces of the export that have entries. Not from -.")
+      description = "Replace the contents of existing keyspaces. Not with standard input.")
   private boolean overwrite;
 
   @Mixin private ForeignImport foreign = new ForeignImport();
@@ -50,14 +47,14 @@ final class ImportCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "The export; - is standard input. Or the directory or file of another product's store.")
+          "The export file, - for standard input, or another product's directory or file.")
   private String file = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "STORE",
-      description = "The store's directory, if -d does not name it; made when there is none.")
+      description = "The store's directory (unless -d is given); created if missing.")
   private @Nullable Path store;
 
   ImportCommand(VarveCommand root) {
@@ -68,11 +65,10 @@ final class ImportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     boolean standard = file.equals(ExportCommand.STANDARD_STREAM);
     if (standard && overwrite) {
-      throw new UsageException(
-          "--overwrite needs a file, which is checked to its end before anything is cleared");
+      throw new UsageException("--overwrite needs a file, not standard input");
     }
     if (standard && root.isPrompt()) {
-      throw new UsageException("standard input is this prompt's; give a file");
+      throw new UsageException("the shell is using standard input; give a file name");
     }
     Path path = Path.of(file);
     @Nullable String product = standard || !Files.exists(path) ? null : foreign.productOf(path);
@@ -87,7 +83,7 @@ final class ImportCommand implements Callable<Integer> {
       throw new UsageException(
           "--only, --engine and --types are for stores of other products, and "
               + file
-              + " is none that is known; say whose it is with --from");
+              + " was not recognized as one; name the product with --from");
     }
     Console console = root.console();
     ExportReport report;
@@ -126,7 +122,7 @@ final class ImportCommand implements Callable<Integer> {
       console.line(
           "imported "
               + ExportCommand.summary(report)
-              + "; read back, each has the count and the checksum of what came in");
+              + "; verified the count and the checksum of each keyspace");
     }
     return ExitCode.DONE;
   }
@@ -135,8 +131,8 @@ final class ImportCommand implements Callable<Integer> {
     if (Files.isDirectory(path)) {
       throw new UsageException(
           path
-              + " is a directory, and of no other product's store that is known; give a file that"
-              + " export wrote, or say whose store it is with --from");
+              + " is a directory, but not a recognized database; give an export file, or name the"
+              + " product with --from");
     }
     if (!Files.exists(path)) {
       throw new NoSuchFileException(path.toString());

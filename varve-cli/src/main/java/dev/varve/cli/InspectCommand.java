@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inspect",
     header = "Describe one file of a store.",
-    description = "The store is not opened. Exit code 3 when the file is damaged.")
+    description = "Does not open the store. Exits with 3 if the file is corrupt.")
 final class InspectCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -29,9 +29,7 @@ final class InspectCommand implements Callable<Integer> {
       description = "List at most N parts of the file (default: ${DEFAULT-VALUE}).")
   private int limit = 20;
 
-  @Parameters(
-      paramLabel = "FILE",
-      description = "The file, by its path or by its name in the store's directory.")
+  @Parameters(paramLabel = "FILE", description = "A path, or a file name in the store's directory.")
   private @Nullable Path file;
 
   InspectCommand(VarveCommand root) {
@@ -41,7 +39,7 @@ final class InspectCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (file == null || limit < 0) {
-      throw new UsageException("--limit is 0 or more, not " + limit);
+      throw new UsageException("--limit must be at least 0, not " + limit);
     }
     Console console = root.console();
     FileInspection found = Varve.inspect(resolved(file), limit);

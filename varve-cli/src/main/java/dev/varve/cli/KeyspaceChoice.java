@@ -49,24 +49,21 @@ final class KeyspaceChoice {
         names = "--engine",
         paramLabel = "KIND",
         description =
-            "The engine of a keyspace that is made now: array, rbtree, hash, btree or lsm. Default:"
-                + " the store's, at first lsm.")
+            "The engine for a new keyspace: array, rbtree, hash, btree or lsm. Default: the store's"
+                + " setting, initially lsm.")
     private @Nullable String engine;
 
     @Option(
         names = "--preset",
         paramLabel = "PRESET",
-        description =
-            "How a keyspace that is made now is to work, with the engine lsm: read-optimized,"
-                + " write-optimized or edge. Default: none of them.")
+        description = "Tuning for a new lsm keyspace: read-optimized, write-optimized or edge.")
     private @Nullable String preset;
 
     @Option(
         names = "--durability",
         paramLabel = "LEVEL",
         description =
-            "When writes are acknowledged: sync, group, periodic or none. Default: the store's, at"
-                + " first group.")
+            "sync, group, periodic or none. Default: the store's setting, initially group.")
     private @Nullable String durability;
 
     /// The keyspace, made when there is none.
@@ -84,7 +81,7 @@ final class KeyspaceChoice {
       KeyspaceOptions options = KeyspaceOptions.preset(KeyspaceOptions.presetOf(preset));
       if (kind != null && kind != options.engine()) {
         throw new UsageException(
-            "the preset " + preset + " is one of the engine lsm, not of " + engine);
+            "the preset " + preset + " requires the lsm engine, not " + engine);
       }
       return options;
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "keyspaces",
     header = "List the keyspaces.",
-    description = "With their engines, entries and sizes.")
+    description = "Shows the engine, entry count and size of each keyspace.")
 final class KeyspacesCommand implements Callable<Integer> {
   private final VarveCommand root;
 

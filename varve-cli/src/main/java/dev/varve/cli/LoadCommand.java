@@ -24,13 +24,12 @@ import picocli.CommandLine.Parameters;
 /// Loads rows from a file.
 @Command(
     name = "load",
-    header = "Load rows from csv, tsv, jsonl or kv; goes on after an interruption.",
+    header = "Load rows from a CSV, TSV, JSON or kv file.",
     description =
-        "Load rows from a file. A row of csv, tsv or jsonl is kept as a JSON object under the key"
-            + " column's value; of equal keys the last wins. An interrupted load goes on where it"
-            + " stopped when the same command is run again. A file of 16 MiB or more that is loaded"
-            + " into an empty keyspace of the engine LSM comes in one commit, all or nothing. Exit"
-            + " code 1 when rows were rejected.")
+        "Store each row as a JSON object under the value of its key column. If a key repeats, the"
+            + " last row wins. Run the same command again to resume an interrupted load. A file of"
+            + " 16 MiB or more is loaded into an empty lsm keyspace in one commit. Exits with 1 if"
+            + " rows were rejected.")
 final class LoadCommand implements Callable<Integer> {
   private static final int SHOWN_MAX = 20;
   private static final String STANDARD_INPUT = "-";
@@ -38,33 +37,34 @@ final class LoadCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
   @Mixin private KeyspaceChoice.Writing writing = new KeyspaceChoice.Writing();
+  @Mixin private ReadChoice reading = new ReadChoice();
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "csv, tsv, jsonl or kv. Default: what the file's name says.")
+      description = "csv, tsv, jsonl, json or kv. Default: from the file extension.")
   private @Nullable String format;
 
   @Option(
       names = "--key",
       paramLabel = "COLUMN",
       description =
-          "The column whose value is the key, or several with commas between, whose values are"
-              + " joined with slashes. Default: the first.")
+          "The key column, or a comma-separated list of columns whose values are joined with"
+              + " slashes. Default: the first column.")
   private @Nullable String key;
 
   @Option(
       names = "--batch",
       paramLabel = "N",
-      description = "At most N rows in a commit (default: ${DEFAULT-VALUE}).")
+      description = "Rows per commit (default: ${DEFAULT-VALUE}).")
   private int batchRows = 1000;
 
-  @Option(names = "--strict", description = "Stop at the first malformed row.")
+  @Option(names = "--strict", description = "Stop at the first malformed row or duplicate key.")
   private boolean strict;
 
   @Parameters(
       paramLabel = "FILE",
-      description = "The file; it is unpacked if its name ends with .gz. - is standard input.")
+      description = "A file or pipe, optionally gzipped; - is standard input.")
   private String file = "";
 
   private long rejectedShown;
@@ -76,13 +76,13 @@ final class LoadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (batchRows < 1 || batchRows > 1_000_000) {
-      throw new UsageException("--batch is 1 to 1,000,000, not " + batchRows);
+      throw new UsageException("--batch must be 1 to 1,000,000, not " + batchRows);
     }
     if (keyspace.name().equals(LoadJob.POSITIONS)) {
       throw new UsageException(
           "the keyspace "
               + LoadJob.POSITIONS
-              + " is where loads keep their positions; choose another");
+              + " is reserved for load progress; choose another name");
     }
     writing.check();
     LoadFormat chosen = format();
@@ -102,15 +102,21 @@ final class LoadCommand implements Callable<Integer> {
       return LoadFormat.named(format);
     }
     if (file.equals(STANDARD_INPUT)) {
-      throw new UsageException("standard input has no name; give --format csv, tsv, jsonl or kv");
+      throw new UsageException("standard input needs --format csv, tsv, jsonl or kv");
     }
     return LoadFormat.ofFileName(file);
   }
 
   private LoadSource source(LoadFormat chosen) throws IOException {
     return file.equals(STANDARD_INPUT)
-        ? LoadSource.of("standard input", root.console().streams().in(), chosen, key)
-        : LoadSource.of(Path.of(file), chosen, key);
+        ? LoadSource.of(
+            "standard input",
+            root.console().streams().in(),
+            chosen,
+            key,
+            reading.options(),
+            root.console()::note)
+        : LoadSource.of(Path.of(file), chosen, key, reading.options(), root.console()::note);
   }
 
   private LoadReport run(Store store, LoadSource source, Meter meter) throws IOException {
@@ -128,8 +134,8 @@ final class LoadCommand implements Callable<Integer> {
       root.console()
           .note(
               bulk
-                  ? "nothing was loaded; run the same command again to begin anew"
-                  : "run the same command again to go on from here");
+                  ? "nothing was loaded; run the same command to start again"
+                  : "run the same command to resume");
       throw e;
     }
   }
@@ -138,21 +144,25 @@ final class LoadCommand implements Callable<Integer> {
     root.console()
         .note(
             same
-                ? "going on after the "
+                ? "resuming after the "
                     + Amounts.count(rows)
                     + " rows that an interrupted load had read"
                 : "an interrupted load had read "
                     + Amounts.count(rows)
-                    + " rows, but the file or the way to load it is another now: loading anew");
+                    + " rows, but the file or the options have changed; starting over");
   }
 
   private void rejected(Row.Malformed row, Meter meter) {
     rejectedShown++;
-    if (rejectedShown <= SHOWN_MAX) {
+    String message = "line " + row.line() + " rejected: " + row.reason();
+    if (strict || row.isFatal()) {
       meter.wipe();
-      root.console().note("line " + row.line() + " rejected: " + row.reason());
+      root.console().error(message);
+    } else if (rejectedShown <= SHOWN_MAX) {
+      meter.wipe();
+      root.console().note(message);
     } else if (rejectedShown == SHOWN_MAX + 1) {
-      root.console().note("more rejected lines are counted, not shown");
+      root.console().note("further rejected lines are counted but not shown");
     }
   }
 
@@ -184,7 +194,8 @@ final class LoadCommand implements Callable<Integer> {
             + ", in "
             + Amounts.time(report.elapsed()));
     if (!report.isComplete()) {
-      console.line("stopped at the first malformed row of " + source.name() + ", as --strict says");
+      console.line(
+          "stopped at the first malformed row of " + source.name() + "; later rows were not read");
     }
   }
 }

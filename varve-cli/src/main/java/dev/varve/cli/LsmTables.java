@@ -57,7 +57,7 @@ final class LsmTables {
             factor(reads.blocksPerGet())
                 + " blocks and "
                 + factor(reads.filesPerGet())
-                + " files of "
+                + " files per get, over "
                 + Amounts.count(reads.gets(), "get"))
         .row(
             "filters",
@@ -99,9 +99,9 @@ final class LsmTables {
         + Amounts.count(stalls.stopped())
         + " stopped, "
         + Amounts.nanos(stalls.nanos())
-        + " in all, "
+        + " total, "
         + Amounts.nanos(stalls.nanosMax())
-        + " the longest";
+        + " max";
   }
 
   private static String sum(LsmStats.Compactions c) {

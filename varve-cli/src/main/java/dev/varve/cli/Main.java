@@ -23,6 +23,7 @@ public final class Main {
 
   /// Runs the command of this process.
   public static void main(String[] arguments) {
+    readOtherModules();
     Interruption interruption = new Interruption();
     interruption.listenToProcess();
     int code;
@@ -44,7 +45,7 @@ public final class Main {
   static int run(List<String> arguments, Console console, @Nullable StoreAccess shared) {
     VarveCommand root = new VarveCommand(console, shared);
     CommandErrors errors = new CommandErrors(root);
-    CommandLine line = commandLine(root);
+    CommandLine line = commandLine(root, arguments);
     line.setParameterExceptionHandler((failure, _) -> errors.onParameters(failure));
     line.setExecutionExceptionHandler((failure, _, _) -> errors.onFailure(failure));
     line.setExecutionStrategy(
@@ -67,43 +68,28 @@ public final class Main {
     return code;
   }
 
+  /// The SQL and server libraries have no module descriptor, so ours does not require them.
+  private static void readOtherModules() {
+    Module own = Main.class.getModule();
+    if (own.isNamed()) {
+      ModuleLayer.boot().modules().forEach(own::addReads);
+      own.addReads(ClassLoader.getSystemClassLoader().getUnnamedModule());
+    }
+  }
+
   private static int execute(ParseResult parsed) {
     return new CommandLine.RunLast().execute(parsed);
   }
 
   /// The command and its subcommands.
   static CommandLine commandLine(VarveCommand root) {
+    return commandLine(root, List.of());
+  }
+
+  /// The command with the subcommands needed to parse `arguments`.
+  static CommandLine commandLine(VarveCommand root, List<String> arguments) {
     CommandLine line = new CommandLine(root);
-    line.addSubcommand(new QuickstartCommand(root));
-    line.addSubcommand(new PutCommand(root));
-    line.addSubcommand(new GetCommand(root));
-    line.addSubcommand(new DeleteCommand(root));
-    line.addSubcommand(new ScanCommand(root));
-    line.addSubcommand(new CountCommand(root));
-    line.addSubcommand(new LoadCommand(root));
-    line.addSubcommand(new DumpCommand(root));
-    line.addSubcommand(new ChangesCommand(root));
-    line.addSubcommand(new ExportCommand(root));
-    line.addSubcommand(new ImportCommand(root));
-    line.addSubcommand(new CheckpointCommand(root));
-    line.addSubcommand(new BackupCommand(root));
-    line.addSubcommand(new BackupsCommand(root));
-    line.addSubcommand(new RestoreCommand(root));
-    line.addSubcommand(new PruneCommand(root));
-    line.addSubcommand(new KeyspacesCommand(root));
-    line.addSubcommand(new SwitchCommand(root));
-    line.addSubcommand(new PreparedCommand(root));
-    line.addSubcommand(new SnapshotsCommand(root));
-    line.addSubcommand(new StatsCommand(root));
-    line.addSubcommand(new DoctorCommand(root));
-    line.addSubcommand(new VerifyCommand(root));
-    line.addSubcommand(new InspectCommand(root));
-    line.addSubcommand(new SalvageCommand(root));
-    line.addSubcommand(new ShellCommand(root));
-    line.addSubcommand(new BenchCommand(root));
-    line.addSubcommand(new WriterCommand(root));
-    line.addSubcommand(new VersionCommand(root));
-    line.addSubcommand(new HelpCommand(root));
+    Subcommands.register(line, root, arguments);
     Ansi ansi = root.console().isColoured() ? Ansi.ON : Ansi.OFF;
     line.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
     line.setOut(new ConsoleWriter(root.console()));

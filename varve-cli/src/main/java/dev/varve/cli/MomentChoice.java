@@ -8,10 +8,7 @@ import picocli.CommandLine.Option;
 
 /// The option that says as of which moment something is read.
 final class MomentChoice {
-  @Option(
-      names = "--at",
-      paramLabel = "SNAPSHOT",
-      description = "As the named snapshot has it. Default: as it is now.")
+  @Option(names = "--at", paramLabel = "SNAPSHOT", description = "Read from this named snapshot.")
   private @Nullable String snapshot;
 
   /// The keyspace at the moment.

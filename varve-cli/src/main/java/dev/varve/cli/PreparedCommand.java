@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "prepared",
     header = "List prepared transactions, or resolve one.",
     description = {
-      "They are committed or rolled back by whoever had them prepared. One that was",
-      "forgotten holds its keys until it is resolved here.",
-      "Exit code 1 when there is none of this ID, or it was resolved the other way before."
+      "A prepared transaction blocks writes to its keys until it is resolved.",
+      "Use this command if its coordinator cannot commit it or roll it back.",
+      "Exits with 1 if the ID is unknown or was already resolved the other way."
     })
 final class PreparedCommand implements Callable<Integer> {
   private static final String COMMIT = "commit";
@@ -40,7 +40,7 @@ final class PreparedCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "ID",
-      description = "What the transaction was prepared as.")
+      description = "The ID given when the transaction was prepared.")
   private @Nullable String id;
 
   PreparedCommand(VarveCommand root) {
@@ -52,10 +52,10 @@ final class PreparedCommand implements Callable<Integer> {
     String what = action;
     String whose = id;
     if (what != null && !what.equals(COMMIT) && !what.equals(ROLLBACK)) {
-      throw new UsageException("a prepared transaction is resolved by commit or rollback");
+      throw new UsageException("the action must be commit or rollback");
     }
     if (what != null && whose == null) {
-      throw new UsageException("which one? Give its ID; `varve prepared` lists them");
+      throw new UsageException("missing transaction ID; `varve prepared` lists them");
     }
     try (StoreAccess.Lease lease = root.access().existing()) {
       return what == null || whose == null
@@ -98,7 +98,7 @@ final class PreparedCommand implements Callable<Integer> {
           switch (found) {
             case COMMITTED -> "committed";
             case ROLLED_BACK -> "rolled back";
-            case UNKNOWN -> "there is none of this ID";
+            case UNKNOWN -> "no prepared transaction has this ID";
           });
     }
     return found == (commits ? Resolution.COMMITTED : Resolution.ROLLED_BACK)

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "prune",
     header = "Remove old backups.",
     description =
-        "Remove all backups but those that one of the options keeps, and what only they needed. The"
-            + " newest always stays.")
+        "Remove the backups that neither option keeps, and the data that only they use. The newest"
+            + " backup is always kept.")
 final class PruneCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -30,10 +30,10 @@ final class PruneCommand implements Callable<Integer> {
   @Option(
       names = "--newer-than",
       paramLabel = "AGE",
-      description = "Keep backups that are younger: 12h, 30d.")
+      description = "Keep backups newer than AGE, such as 12h or 30d.")
   private @Nullable String newerThan;
 
-  @Parameters(paramLabel = "BACKUPS", description = "The directory of backups.")
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
 
   PruneCommand(VarveCommand root) {
@@ -45,7 +45,7 @@ final class PruneCommand implements Callable<Integer> {
     Console console = root.console();
     if (last == null && newerThan == null) {
       throw new UsageException(
-          "which backups are to stay? Say --last N, --newer-than AGE, or both");
+          "specify the backups to keep with --last N, --newer-than AGE, or both");
     }
     BackupRetention retention = BackupRetention.ofLast(last == null ? 1 : last);
     PruneReport report =

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     header = "Set the value of a key.",
-    description = "Makes the store and the keyspace when they are missing.")
+    description = "Creates the store and the keyspace if they are missing.")
 final class PutCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
@@ -32,7 +32,7 @@ final class PutCommand implements Callable<Integer> {
   @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value.")
   private @Nullable String value;
 
-  @Option(names = "--stdin", description = "Read the value, as it is, from standard input.")
+  @Option(names = "--stdin", description = "Read the value from standard input as raw bytes.")
   private boolean stdin;
 
   PutCommand(VarveCommand root) {
@@ -65,7 +65,7 @@ final class PutCommand implements Callable<Integer> {
 
   private byte[] value(ByteText form) throws IOException {
     if (stdin == (value != null)) {
-      throw new UsageException("give a value, or --stdin to read it from standard input");
+      throw new UsageException("give either a value or --stdin");
     }
     return value == null
         ? root.console().streams().in().readNBytes(Limits.VALUE_BYTES_MAX + 1)

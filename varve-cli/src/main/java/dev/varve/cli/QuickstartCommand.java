@@ -10,10 +10,10 @@ import picocli.CommandLine.Command;
 /// The quick start.
 @Command(
     name = "quickstart",
-    header = "Load real data, kill a writer, recover, verify: the first five minutes.",
+    header = "Run a short demo: load, read, crash, recover, verify.",
     description =
-        "Load real data, read it, kill a writer, recover, verify: in a temporary store, or in the"
-            + " one of -d DIR, which then stays. Exit code 3 when anything is not as it should be.")
+        "Load sample data from the JDK or your CSV file, read it, kill a writer, recover and"
+            + " verify. Uses a temporary store unless -d is given. Exits with 3 if a check fails.")
 final class QuickstartCommand implements Callable<Integer> {
   private final VarveCommand root;
 

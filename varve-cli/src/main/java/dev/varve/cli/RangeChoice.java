@@ -13,10 +13,10 @@ final class RangeChoice {
   @Option(names = "--prefix", paramLabel = "P", description = "Keys that begin with P.")
   private @Nullable String prefix;
 
-  @Option(names = "--from", paramLabel = "K", description = "Keys from K on, K included.")
+  @Option(names = "--from", paramLabel = "K", description = "Start at key K (inclusive).")
   private @Nullable String from;
 
-  @Option(names = "--to", paramLabel = "K", description = "Keys before K, K excluded.")
+  @Option(names = "--to", paramLabel = "K", description = "End at key K (exclusive).")
   private @Nullable String to;
 
   /// The range, checked against what the keyspace's engine can serve.
@@ -50,11 +50,11 @@ final class RangeChoice {
     if (!keyspace.options().engine().isOrdered()) {
       throw new UsageException(
           what
-              + " an order, which the engine "
+              + " ordered keys, but the engine "
               + keyspace.options().engine().name().toLowerCase(Locale.ROOT)
               + " of keyspace '"
               + keyspace.name()
-              + "' does not keep; use a keyspace with the engine rbtree");
+              + "' is unordered; use lsm, btree or rbtree");
     }
   }
 }

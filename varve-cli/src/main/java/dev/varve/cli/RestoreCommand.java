@@ -22,31 +22,35 @@ import picocli.CommandLine.Parameters;
 /// Makes a store of a backup.
 @Command(
     name = "restore",
-    header = "Make a store of a backup.",
+    header = "Restore a store from a backup.",
     description =
-        "Make a store of the newest backup, or of another, in the directory that -d names, which is"
-            + " empty or missing. Every byte is checked.")
+        "Restore a backup (by default the newest) into the empty or missing directory given by -d."
+            + " All checksums are verified.")
 final class RestoreCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @ArgGroup private Point point = new Point();
 
-  @Parameters(paramLabel = "BACKUPS", description = "The directory of backups.")
+  @Parameters(paramLabel = "BACKUPS", description = "The backup directory.")
   private Path from = Path.of("");
 
   /** What the store is restored to: one of these, or the newest. */
   private static final class Point {
-    @Option(names = "--backup", paramLabel = "N", description = "The backup of this number.")
+    @Option(names = "--backup", paramLabel = "N", description = "Restore backup number N.")
     private @Nullable Long backup;
 
-    @Option(names = "--to-commit", paramLabel = "N", description = "As of this commit.")
+    @Option(
+        names = "--to-commit",
+        paramLabel = "N",
+        description = "Restore the state as of commit N.")
     private @Nullable Long commit;
 
     @Option(
         names = "--to-time",
         paramLabel = "TIME",
         description =
-            "The newest backup made by then: 2026-05-01T12:00 here, or with a Z at the end in UTC.")
+            "Restore the newest backup taken by TIME: 2026-05-01T12:00 (local) or"
+                + " 2026-05-01T12:00:00Z (UTC).")
     private @Nullable String time;
 
     RestorePoint chosen() {
@@ -66,7 +70,8 @@ final class RestoreCommand implements Callable<Integer> {
             : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
       } catch (DateTimeException e) {
         throw new UsageException(
-            "a time is written 2026-05-01T12:00, or 2026-05-01T12:00:00Z, not '" + text + "'", e);
+            "expected a time such as 2026-05-01T12:00 or 2026-05-01T12:00:00Z, not '" + text + "'",
+            e);
       }
     }
   }
@@ -80,7 +85,7 @@ final class RestoreCommand implements Callable<Integer> {
     Console console = root.console();
     @Nullable Path to = root.directory();
     if (to == null) {
-      throw new UsageException("where to? Give the new store's directory with -d DIR");
+      throw new UsageException("no target specified. Give the new store's directory with -d DIR");
     }
     BackupReport report;
     try (Meter meter = console.meter()) {

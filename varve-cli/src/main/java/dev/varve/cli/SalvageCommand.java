@@ -16,8 +16,9 @@ import picocli.CommandLine.Parameters;
 /// Makes a new store of what is sound of a damaged one.
 @Command(
     name = "salvage",
-    header = "Make a new store of what is sound of a damaged one.",
-    description = "The damaged store is only read. Exit code 1 when something could not be saved.")
+    header = "Copy the readable data of a corrupt store to a new one.",
+    description =
+        "Does not modify the corrupt store. Exits with 1 if some data could not be recovered.")
 final class SalvageCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -33,7 +34,7 @@ final class SalvageCommand implements Callable<Integer> {
     Console console = root.console();
     Path from = root.directory();
     if (from == null || to == null) {
-      throw new UsageException("which store? Give its directory with -d DIR");
+      throw new UsageException("no store specified. Give its directory with -d DIR");
     }
     DirectoryAccess.requireSomething(from);
     SalvageReport report;
@@ -51,13 +52,13 @@ final class SalvageCommand implements Callable<Integer> {
     } else {
       report.losses().forEach(loss -> console.line("lost: " + loss));
       console.line(
-          "saved "
+          "recovered "
               + Amounts.count(report.entries())
               + " entries in "
               + Amounts.count(report.keyspaces(), "keyspace")
               + " ("
               + Amounts.count(report.commits(), "commit")
-              + " of the log) in "
+              + " from the log) in "
               + Amounts.time(report.elapsed())
               + (report.losses().isEmpty() ? "; nothing was lost" : ""));
     }

@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
 /// Shows entries.
 @Command(
     name = "scan",
-    header = "Show entries, in order, by prefix or range.",
+    header = "List entries, optionally by prefix or range.",
     description =
-        "Show the entries, one a line: the key, a tab, the value; in order where the"
-            + " engine keeps one.")
+        "Print one entry per line: key, tab, value. Entries are sorted by key if the engine is"
+            + " ordered.")
 final class ScanCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
@@ -31,10 +31,10 @@ final class ScanCommand implements Callable<Integer> {
   @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
   private long limit = Long.MAX_VALUE;
 
-  @Option(names = "--reverse", description = "From the greatest key to the least.")
+  @Option(names = "--reverse", description = "Scan in descending key order.")
   private boolean reverse;
 
-  @Option(names = "--keys-only", description = "Show the keys alone.")
+  @Option(names = "--keys-only", description = "Print only the keys.")
   private boolean keysOnly;
 
   ScanCommand(VarveCommand root) {
@@ -46,7 +46,7 @@ final class ScanCommand implements Callable<Integer> {
     Console console = root.console();
     ByteText form = choice.form(console);
     if (limit < 0) {
-      throw new UsageException("--limit is 0 or more, not " + limit);
+      throw new UsageException("--limit must be at least 0, not " + limit);
     }
     try (StoreAccess.Lease lease = root.access().existing()) {
       Keyspace existing = keyspace.existing(lease.store());

@@ -65,8 +65,8 @@ final class Shell {
   int run(String line) {
     List<String> words;
     try {
-      words = words(line);
-      if (words.isEmpty() || words.getFirst().startsWith("#")) {
+      words = line.stripLeading().startsWith("#") ? List.of() : words(line);
+      if (words.isEmpty()) {
         return ExitCode.DONE;
       }
       switch (words.getFirst()) {
@@ -82,7 +82,7 @@ final class Shell {
       }
       if (ELSEWHERE.contains(words.getFirst())) {
         throw new UsageException(
-            "'" + words.getFirst() + "' does not work at this prompt; leave it with exit first");
+            "'" + words.getFirst() + "' does not work at this prompt; exit the shell first");
       }
     } catch (UsageException e) {
       console.error(String.valueOf(e.getMessage()));
@@ -96,18 +96,21 @@ final class Shell {
 
   private void use(List<String> words) {
     if (words.size() != 2) {
-      throw new UsageException("which keyspace? Write: use KEYSPACE");
+      throw new UsageException("usage: use KEYSPACE");
     }
     current = KeyspaceChoice.find(access.store(), words.get(1)).name();
   }
 
   private List<String> withKeyspace(List<String> words) {
     CommandLine command =
-        Main.commandLine(new VarveCommand(console, access)).getSubcommands().get(words.getFirst());
+        Main.commandLine(new VarveCommand(console, access), words)
+            .getSubcommands()
+            .get(words.getFirst());
     boolean given = words.stream().anyMatch(w -> w.startsWith("-k") || w.startsWith("--keyspace"));
     if (current == null
         || given
         || command == null
+        || command.getCommand() instanceof DropCommand
         || !command.getCommandSpec().optionsMap().containsKey("-k")) {
       return words;
     }
@@ -116,13 +119,37 @@ final class Shell {
     return all;
   }
 
+  /// Returns the index after the bracket that matches the one at `start`. An unmatched bracket is
+  /// an ordinary character, unless that would strip quotes from unfinished JSON.
+  private static int endOfJson(String line, int start) {
+    int depth = 0;
+    boolean inString = false;
+    for (int i = start; i < line.length(); i++) {
+      char c = line.charAt(i);
+      if (c == '"') {
+        inString = !inString;
+      } else if (inString) {
+        i += c == '\\' ? 1 : 0;
+      } else if (c == '{' || c == '[') {
+        depth++;
+      } else if ((c == '}' || c == ']') && --depth == 0) {
+        return i + 1;
+      }
+    }
+    if (line.indexOf('"', start) >= 0) {
+      throw new UsageException(
+          "a JSON object or array is not closed; put other text in single quotes");
+    }
+    return start + 1;
+  }
+
   /// The names of all keyspaces.
   List<String> keyspaces() {
     return access.store().keyspaces().stream().map(Keyspace::name).toList();
   }
 
-  /// Takes a line apart at blanks, except between quotes. In double quotes a backslash takes the
-  /// next letter as it is.
+  /// Splits a line at unquoted spaces. In double quotes a backslash escapes a quote or a backslash.
+  /// A JSON object or array at the start of a word is kept verbatim.
   ///
   /// @throws UsageException when a quote is not closed
   static List<String> words(String line) {
@@ -132,7 +159,12 @@ final class Shell {
     char quote = 0;
     for (int i = 0; i < line.length(); i++) {
       char c = line.charAt(i);
-      if (quote == '"' && c == '\\' && i + 1 < line.length()) {
+      if (!started && (c == '{' || c == '[')) {
+        int end = endOfJson(line, i);
+        word.append(line, i, end);
+        started = true;
+        i = end - 1;
+      } else if (quote == '"' && (line.startsWith("\\\"", i) || line.startsWith("\\\\", i))) {
         word.append(line.charAt(++i));
       } else if (quote != 0) {
         if (c == quote) {

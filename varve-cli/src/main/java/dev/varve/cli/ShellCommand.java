@@ -7,10 +7,11 @@ import picocli.CommandLine.Command;
 /// A prompt on one open store.
 @Command(
     name = "shell",
-    header = "A prompt on one open store.",
+    header = "Run commands interactively on an open store.",
     description =
-        "A prompt on one open store: every command without -d, `use KEYSPACE` to leave -k away,"
-            + " `exit` to leave. Reads commands from standard input when that is no terminal.")
+        "Enter commands without -d. `use KEYSPACE` sets the default for -k, and `exit` quits. JSON"
+            + " objects and arrays need no quoting. If standard input is not a terminal, commands"
+            + " are read from it.")
 final class ShellCommand implements Callable<Integer> {
   private final VarveCommand root;
 

@@ -32,7 +32,7 @@ final class ShellPrompt {
               .variable(LineReader.HISTORY_FILE, history(console))
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
               .build();
-      console.note("Tab completes, help lists commands, exit leaves.");
+      console.note("Type help for commands or exit to quit. Tab completes.");
       int code = ExitCode.DONE;
       while (!shell.isEnded()) {
         String line;

@@ -16,10 +16,10 @@ import picocli.CommandLine.Parameters;
 /// Lists named snapshots, makes one or drops one.
 @Command(
     name = "snapshots",
-    header = "List named snapshots, make or drop one.",
+    header = "List, create or drop named snapshots.",
     description = {
-      "A named snapshot is a copy of all keyspaces as of one moment. It stays until it is",
-      "dropped, and is read with --at NAME."
+      "A named snapshot is a persistent copy of all keyspaces as of one commit.",
+      "Read it with --at NAME on get, scan, count or dump."
     })
 final class SnapshotsCommand implements Callable<Integer> {
   private static final String CREATE = "create";
@@ -50,10 +50,10 @@ final class SnapshotsCommand implements Callable<Integer> {
     String what = action;
     String whose = name;
     if (what != null && !what.equals(CREATE) && !what.equals(DROP)) {
-      throw new UsageException("with a snapshot one can do this: create or drop");
+      throw new UsageException("the action must be create or drop");
     }
     if (what != null && whose == null) {
-      throw new UsageException("which one? Give the snapshot's name");
+      throw new UsageException("missing snapshot name");
     }
     try (StoreAccess.Lease lease = root.access().existing()) {
       if (what != null && whose != null) {
@@ -72,7 +72,7 @@ final class SnapshotsCommand implements Callable<Integer> {
 
   private void list(Store store) {
     Console console = root.console();
-    Table table = new Table("", "lrlr").row("snapshot", "commit", "made at", "size");
+    Table table = new Table("", "lrlr").row("snapshot", "commit", "created at", "size");
     for (NamedSnapshot each : store.snapshots()) {
       if (console.isJson()) {
         console.json(

@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 /// Shows figures of the store.
 @Command(
     name = "stats",
-    header = "Show figures of the store.",
+    header = "Show store statistics.",
     description =
-        "Sequence numbers, sizes, the log, the last recovery, levels and amplifications of LSM"
-            + " keyspaces, the options. With --json one line for the store and one for each LSM"
-            + " keyspace. What is counted is counted since the store was opened, by this command.")
+        "Shows sequence numbers, sizes, the log, the last recovery, engine statistics and options."
+            + " With --json, prints one line for the store and one per lsm or btree keyspace."
+            + " Counters start at zero when the store is opened.")
 final class StatsCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -83,7 +83,7 @@ final class StatsCommand implements Callable<Integer> {
             Amounts.bytes(log.bytes())
                 + ", "
                 + LsmTables.factor(stats.logAmplification())
-                + " of what was committed")
+                + " times the committed bytes")
         .row(
             "block cache",
             Amounts.bytes(stats.cache().bytes())
@@ -106,12 +106,12 @@ final class StatsCommand implements Callable<Integer> {
 
   /// What opening the store found, in one line.
   static String recovery(RecoveryReport report) {
-    return (report.clean() ? "closed in order" : "not closed in order")
+    return (report.clean() ? "clean shutdown" : "unclean shutdown")
         + "; "
         + Amounts.count(report.snapshotEntries(), "entry").replace("entrys", "entries")
         + " and "
         + Amounts.count(report.commits(), "commit")
-        + " of the log read in "
+        + " recovered in "
         + Amounts.time(report.elapsed());
   }
 

@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 /// Gives a keyspace another engine.
 @Command(
     name = "switch",
-    header = "Give a keyspace another engine, or other options.",
+    header = "Change the engine or options of a keyspace.",
     description =
-        "Copy a keyspace into another engine, which then takes its place. Until it is done both are"
-            + " there. Stopped or killed at any time, the keyspace has the old engine or the new"
-            + " one, with every entry. See doctor for which engine would serve better.")
+        "Copy the keyspace into a new engine, which then replaces the old one. This needs space for"
+            + " both copies. If interrupted, the keyspace keeps all entries in either the old or"
+            + " the new engine. See doctor for recommendations.")
 final class SwitchCommand implements Callable<Integer> {
   private final VarveCommand root;
   @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
@@ -39,7 +39,7 @@ final class SwitchCommand implements Callable<Integer> {
   @Option(
       names = "--option",
       paramLabel = "NAME=VALUE",
-      description = "An option of the engine, such as compression=zstd; may be repeated.")
+      description = "An engine option, such as compression=zstd; may be repeated.")
   private List<String> options = new ArrayList<>();
 
   SwitchCommand(VarveCommand root) {

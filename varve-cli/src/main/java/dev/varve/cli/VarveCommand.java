@@ -13,13 +13,13 @@ import picocli.CommandLine.Spec;
 /// The command without a subcommand, and the options that all subcommands share.
 @Command(
     name = "varve",
-    description = "An embedded store: keyspaces of keys and values, one log, one order of commits.",
+    description = "Read, write and maintain a Varve database.",
     versionProvider = VersionText.class,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
-      "Exit codes: 0 done, 1 not found or differs, 2 usage, 3 store failed or corrupt,",
-      "4 locked. `varve help COMMAND` explains a command. New here? varve quickstart"
+      "Exit codes: 0 success, 1 not found or incomplete, 2 usage error, 3 failure,",
+      "4 store locked. See `varve help COMMAND`, or start with `varve quickstart`."
     })
 final class VarveCommand implements Runnable {
   private final Console console;
@@ -34,19 +34,19 @@ final class VarveCommand implements Runnable {
 
   @Option(
       names = "--json",
-      description = "Write one JSON object a line.",
+      description = "Print one JSON object per line.",
       scope = ScopeType.INHERIT)
   private boolean json;
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "Write results and errors only.",
+      description = "Print only results and errors.",
       scope = ScopeType.INHERIT)
   private boolean quiet;
 
   @Option(
       names = {"-v", "--verbose"},
-      description = "Show where an error came from.",
+      description = "Print stack traces for errors.",
       scope = ScopeType.INHERIT)
   private boolean verbose;
 
@@ -81,7 +81,7 @@ final class VarveCommand implements Runnable {
   /// Takes over what the command line says about output. Called before a command runs.
   void configure() {
     if (shared != null && directory != null) {
-      throw new UsageException("the store is open already; leave -d away here");
+      throw new UsageException("the shell already has a store open; omit -d");
     }
     console.configure(json, quiet);
   }
@@ -109,8 +109,7 @@ final class VarveCommand implements Runnable {
       return access();
     }
     if (shared != null || directory != null) {
-      throw new UsageException(
-          "the store is named already; leave the directory " + named + " away here");
+      throw new UsageException("the store is already specified; omit the argument " + named);
     }
     return new DirectoryAccess(console, named);
   }

@@ -13,13 +13,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     header = "Check every file and every checksum.",
-    description = "Exit code 3 when something is wrong.")
+    description = "Exits with 3 if the store is corrupt.")
 final class VerifyCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @Option(
       names = "--deep",
-      description = "Also build the state anew from the files and compare every entry.")
+      description = "Also rebuild the state from the files and compare every entry.")
   private boolean deep;
 
   VerifyCommand(VarveCommand root) {
@@ -55,13 +55,13 @@ final class VerifyCommand implements Callable<Integer> {
 
   /// The report in one line.
   static String text(VerifyReport report, boolean deep) {
-    return (report.isSound() ? "sound: " : "NOT SOUND: ")
+    return (report.isSound() ? "valid: " : "CORRUPT: ")
         + Amounts.count(report.files(), "file")
         + ", "
         + Amounts.bytes(report.bytes())
         + (deep
             ? ", " + Amounts.count(report.entries()) + " entries compared with the files"
-            : ", every checksum")
+            : ", all checksums checked")
         + ", "
         + Amounts.time(report.elapsed());
   }

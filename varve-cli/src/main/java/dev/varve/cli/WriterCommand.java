@@ -19,7 +19,7 @@ final class WriterCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (root.directory() == null) {
-      throw new UsageException("which store? Give its directory with -d DIR");
+      throw new UsageException("no store specified. Give its directory with -d DIR");
     }
     try (StoreAccess.Lease lease = root.access().existing()) {
       new DurableWriter(lease.store(), root.console()).run();

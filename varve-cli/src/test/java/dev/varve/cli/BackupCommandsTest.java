@@ -88,12 +88,12 @@ final class BackupCommandsTest {
     says(2, "is not empty", Ran.varve("-d", text("store"), "checkpoint", text("store")));
     ok("-d", text("store"), "backup", text("backups"));
     says(2, "is not empty", Ran.varve("-d", text("store"), "restore", text("backups")));
-    says(2, "where to?", Ran.varve("restore", text("backups")));
+    says(2, "no target specified", Ran.varve("restore", text("backups")));
     says(3, "no backup 7", restore("--backup", "7"));
     says(3, "no backup of commit 1,", restore("--to-commit", "1"));
     says(3, "no backup as old as", restore("--to-time", "1999-01-01T00:00:00Z"));
-    says(2, "a time is written", restore("--to-time", "yesterday"));
-    says(2, "which backups are to stay", Ran.varve("prune", text("backups")));
+    says(2, "expected a time", restore("--to-time", "yesterday"));
+    says(2, "the backups to keep", Ran.varve("prune", text("backups")));
     says(2, "at least 1", Ran.varve("prune", "--last", "0", text("backups")));
     try (Stream<Path> files = Files.list(temporary.resolve("backups"))) {
       for (Path file : files.filter(path -> path.toString().endsWith(".data")).toList()) {
@@ -102,7 +102,7 @@ final class BackupCommandsTest {
     }
     Ran check = Ran.varve("backups", "--check", text("backups"));
     assertEquals(3, check.code(), check.toString());
-    assertTrue(check.text().contains("NOT SOUND"), check.toString());
+    assertTrue(check.text().contains("CORRUPT"), check.toString());
     says(3, "is damaged", restore("--backup", "1"));
     assertFalse(Files.exists(temporary.resolve("to").resolve("CATALOG")));
   }

@@ -292,7 +292,7 @@ final class CommandTest {
     assertTrue(json.text().contains("\"engine\":\"hash\""), json.toString());
     assertCode(0, varve("switch", "-k", "many", "--engine", "hash"));
     Ran well = varve("doctor");
-    assertTrue(well.text().contains("nothing would serve better"), well.toString());
+    assertTrue(well.text().contains("no recommendations"), well.toString());
   }
 
   @Test
@@ -308,7 +308,7 @@ final class CommandTest {
     put("a", "1");
     Ran verified = varve("verify", "--deep");
     assertCode(0, verified);
-    assertTrue(verified.text().startsWith("sound: "), verified.text());
+    assertTrue(verified.text().startsWith("valid: "), verified.text());
     Ran stats = varve("stats");
     assertCode(0, stats);
     assertTrue(stats.text().contains("durability=group"), stats.text());

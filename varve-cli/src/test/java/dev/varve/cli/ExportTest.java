@@ -154,13 +154,14 @@ final class ExportTest {
   void an_export_never_replaces_a_file_and_leaves_no_part_of_one() throws IOException {
     small("from");
     Files.writeString(path("mine"), "mine");
-    says(2, "is there already", Ran.varve("export", text("from"), text("mine")));
+    says(2, "already exists", Ran.varve("export", text("from"), text("mine")));
     assertEquals("mine", Files.readString(path("mine")));
     says(3, "there is no store in", Ran.varve("export", text("missing"), text("new")));
     assertFalse(Files.exists(path("new")));
-    says(2, "named already", Ran.varve("-d", text("from"), "export", text("from"), text("new")));
-    says(2, "which store", Ran.varve("export", text("new")));
-    says(2, "not for reading", Ran.with(new byte[0], Map.of(), true, "export", text("from"), "-"));
+    says(
+        2, "already specified", Ran.varve("-d", text("from"), "export", text("from"), text("new")));
+    says(2, "no store specified", Ran.varve("export", text("new")));
+    says(2, "is binary", Ran.with(new byte[0], Map.of(), true, "export", text("from"), "-"));
     ok("export", text("from"), text("new"));
     try (Stream<Path> files = Files.list(temporary)) {
       assertEquals(
@@ -181,7 +182,7 @@ final class ExportTest {
     assertEquals(2, ran.code(), ran.toString());
     assertTrue(ran.text().contains("exported 2 entries"), ran.toString());
     assertTrue(ran.text().contains("imported 2 entries"), ran.toString());
-    assertTrue(ran.err().contains("standard input is this prompt's"), ran.toString());
+    assertTrue(ran.err().contains("the shell is using standard input"), ran.toString());
     assertArrayEquals(
         "value\n".getBytes(StandardCharsets.UTF_8),
         ok("-d", text("from"), "get", "-k", "a", "key").out());

@@ -67,7 +67,7 @@ final class ForeignImportTest {
     assertFalse(ok("-d", text("to"), "keyspaces").text().contains("btree"));
     says(
         2,
-        "it has no 'user'; did you mean 'users'?",
+        "the source has no 'user'; did you mean 'users'?",
         Ran.varve("import", "--from", "planted", "--only", "user=x", from, text("new")));
     assertFalse(Files.exists(temporary.resolve("new")));
   }
@@ -79,12 +79,12 @@ final class ForeignImportTest {
     ok("import", "--from", "planted", good, text("to"));
     says(
         3,
-        "cannot be read as a store of planted: planted",
+        "cannot be read as planted: planted",
         Ran.varve("import", "--overwrite", "--from", "planted", bad, text("to")));
     assertEquals("1\n", ok("-d", text("to"), "count", "-k", "users").text());
     ok("import", "--overwrite", "--from", "planted", good, text("to"));
     says(3, "it is empty", Ran.varve("import", "--from", "planted", file("e", ""), text("new")));
-    says(2, "there is no import from 'rocks'", Ran.varve("import", "--from", "rocks", good, "x"));
+    says(2, "unknown product 'rocks'", Ran.varve("import", "--from", "rocks", good, "x"));
     says(2, "for stores of other products", Ran.varve("import", "--only", "a", good, text("new")));
     says(2, "there is no file", Ran.varve("import", "--from", "planted", text("none"), "x"));
     assertFalse(Files.exists(temporary.resolve("new")));
@@ -123,7 +123,7 @@ final class ForeignImportTest {
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
     try {
-      says(2, "read by the module varve-import, which is not here", Ran.varve("import", from, "x"));
+      says(2, "needs the varve-import module", Ran.varve("import", from, "x"));
       System.setProperty("varve.brings", "true");
       Ran brought = Ran.varve("import", from, "x");
       assertEquals(ExitCode.BRING, brought.code());

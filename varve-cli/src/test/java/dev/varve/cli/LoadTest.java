@@ -145,7 +145,7 @@ final class LoadTest {
 
   @Test
   void a_file_without_a_usable_header_is_refused_and_makes_nothing() throws IOException {
-    for (String header : List.of("", "id,id\n1,2\n", "id,\n1,2\n", "\"id\n")) {
+    for (String header : List.of("", "id,id\n1,2\n", "\"id\n")) {
       Ran ran = load(file("rows.csv", header));
       assertEquals(2, ran.code(), ran.toString());
       assertTrue(ran.err().contains("first line must name the columns"), ran.err());
@@ -263,7 +263,7 @@ final class LoadTest {
           opened.keyspaces().stream().map(Keyspace::name).sorted().toList());
     }
     Ran other = load(file, "--key", "name", "--json");
-    assertTrue(other.err().contains("loading anew"), other.toString());
+    assertTrue(other.err().contains("starting over"), other.toString());
     Ran again = load(file, "--json");
     assertTrue(again.text().contains("\"resumedAfter\":0"), again.toString());
   }

@@ -132,7 +132,8 @@ public final class Bench {
       show(Workload.PUT, result);
       filled = result.latencies().count() == settings.entries();
       if (!filled) {
-        console.note("the put ended early; the rest is written before the next workload");
+        console.note(
+            "put reached the time limit; writing the remaining entries before the next workload");
       }
     }
     if (!filled) {
@@ -140,7 +141,7 @@ public final class Bench {
     }
     for (Workload workload : workloads) {
       if (workload.isOrdered() && !settings.engine().isOrdered()) {
-        console.note(workload.text() + ": the engine keeps no order");
+        console.note(workload.text() + ": skipped because the engine is unordered");
       } else if (workload == Workload.DISK) {
         disk(store);
       } else if (workload != Workload.PUT && workload != Workload.REOPEN) {
@@ -181,7 +182,7 @@ public final class Bench {
       console.line(
           String.format(
               Locale.ROOT,
-              "%-11s%s, %,.1f B an entry, with the log's segments",
+              "%-11s%s, %,.1f B per entry, including the log",
               Workload.DISK.text(),
               Amounts.bytes(bytes),
               each));
@@ -197,7 +198,7 @@ public final class Bench {
       byte[] value = keyspace(store).get(worker.key(0));
       long nanos = System.nanoTime() - begun;
       if (value == null) {
-        throw new IllegalStateException("an entry is not there after reopening");
+        throw new IllegalStateException("an entry is missing after reopening");
       }
       Latencies latencies = new Latencies();
       latencies.add(nanos);
@@ -284,7 +285,7 @@ public final class Bench {
     } else {
       if (!headed) {
         headed = true;
-        console.line(row("workload", "operations", "a second", "p50", "p99", "p99.9", "max"));
+        console.line(row("workload", "operations", "throughput", "p50", "p99", "p99.9", "max"));
       }
       console.line(
           row(

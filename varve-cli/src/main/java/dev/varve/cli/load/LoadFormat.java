@@ -1,21 +1,17 @@
 package dev.varve.cli.load;
 
 import dev.varve.cli.text.Nearest;
-import dev.varve.kv.Limits;
 import dev.varve.kv.UsageException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// What a file of rows looks like.
 public enum LoadFormat {
-  /// Comma-separated values, strictly as RFC 4180 has them.
+  /// Comma-separated values, or another detected delimiter.
   CSV,
-  /// Tab-separated values without quotes.
+  /// Tab-separated values.
   TSV,
-  /// One JSON object a line.
+  /// One JSON object per line, or a JSON array of objects.
   JSONL,
   /// One escaped key and value a line, as `dump` writes them.
   KV;
@@ -24,6 +20,9 @@ public enum LoadFormat {
   ///
   /// @throws UsageException when there is none
   public static LoadFormat named(String name) {
+    if (name.equalsIgnoreCase("json")) {
+      return JSONL;
+    }
     for (LoadFormat format : values()) {
       if (format.text().equals(name.toLowerCase(Locale.ROOT))) {
         return format;
@@ -47,33 +46,15 @@ public enum LoadFormat {
         return format;
       }
     }
-    if (plain.endsWith(".ndjson")) {
+    if (plain.endsWith(".ndjson") || plain.endsWith(".json")) {
       return JSONL;
     }
     throw new UsageException(
-        "the name '" + name + "' does not tell the format; give --format csv, tsv, jsonl or kv");
+        "cannot detect the format of '" + name + "'; use --format csv, tsv, jsonl or kv");
   }
 
   /// The name.
   public String text() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  /// Reads the rows of a stream.
-  ///
-  /// @param keyColumn the column whose value is the key, or null for the first
-  RowReader reader(InputStream in, @Nullable String keyColumn) throws IOException {
-    LineSource lines = new LineSource(in, Limits.VALUE_BYTES_MAX);
-    return switch (this) {
-      case CSV -> new CsvRows(lines, (byte) ',', true, keyColumn);
-      case TSV -> new CsvRows(lines, (byte) '\t', false, keyColumn);
-      case JSONL -> new JsonRows(lines, keyColumn);
-      case KV -> {
-        if (keyColumn != null) {
-          throw new UsageException("the kv format has no columns; leave --key away");
-        }
-        yield new KvRows(lines);
-      }
-    };
   }
 }

@@ -54,7 +54,7 @@ public final class LoadJob {
   /// How to load.
   ///
   /// @param batchRows how many rows a commit has at most
-  /// @param isStrict whether the first malformed row ends the load
+  /// @param isStrict whether the first malformed row or duplicate key ends the load
   /// @param durability when each commit is acknowledged
   /// @param bulkBytes from this size on a file is loaded at once, where that can be
   public record Settings(int batchRows, boolean isStrict, Durability durability, long bulkBytes) {
@@ -93,7 +93,13 @@ public final class LoadJob {
     if (isBulk(source, start)) {
       return runAtOnce(source, begun);
     }
-    RowReader rows = source.rows();
+    try (UniqueRows unique = new UniqueRows(source.rows())) {
+      return runInBatches(source, settings.isStrict() ? unique : source.rows(), start, begun);
+    }
+  }
+
+  private LoadReport runInBatches(LoadSource source, RowReader rows, LoadPosition start, long begun)
+      throws IOException {
     LoadPosition position = start;
     boolean complete = true;
     long read = 0;
@@ -110,7 +116,7 @@ public final class LoadJob {
         case Row.Malformed malformed -> {
           listener.malformed().accept(malformed);
           // Where the first ends the load, it stays unread, for a run with the file as it is.
-          complete = !settings.isStrict();
+          complete = !settings.isStrict() && !malformed.isFatal();
           position = complete ? position.afterRejected() : position;
         }
         case Row.Loadable loadable -> {
@@ -161,6 +167,17 @@ public final class LoadJob {
           case Row.Malformed malformed -> {
             listener.malformed().accept(malformed);
             position = position.afterRejected();
+            if (malformed.isFatal()) {
+              // A bulk load is all or nothing.
+              return new LoadReport(
+                  0,
+                  0,
+                  position.rejected(),
+                  0,
+                  source.bytesRead(),
+                  false,
+                  Duration.ofNanos(System.nanoTime() - begun));
+            }
           }
           case Row.Loadable loadable -> {
             load.put(loadable.key(), loadable.value());

@@ -1,45 +1,61 @@
 package dev.varve.cli.load;
 
+import dev.varve.cli.input.Inputs;
+import dev.varve.cli.input.ReadOptions;
+import dev.varve.cli.input.RecordReader;
 import dev.varve.kv.UsageException;
+import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Where rows come from: a file, unpacked when its name ends with `.gz`, or a stream.
+/// Where rows come from: a file, pipe or stream, optionally gzipped.
 ///
 /// @threads one at a time
 public final class LoadSource implements AutoCloseable {
   private static final int HEAD_BYTES = 1 << 16;
-  private static final int GZIP_BUFFER = 1 << 16;
 
   private final String name;
   private final @Nullable Path file;
   private final Counting counting;
-  private final InputStream unpacked;
+  private final BufferedInputStream unpacked;
   private final LoadFormat format;
   private final @Nullable String keyColumn;
   private final RowReader rows;
+  private final ReadOptions options;
+  private final @Nullable RecordReader records;
 
   private LoadSource(
-      String name, @Nullable Path file, InputStream in, LoadFormat format, @Nullable String key)
+      String name,
+      @Nullable Path file,
+      InputStream in,
+      LoadFormat format,
+      @Nullable String key,
+      ReadOptions options,
+      Consumer<String> notes)
       throws IOException {
+    this.options = options;
     this.name = name;
     this.file = file;
     this.counting = new Counting(in);
-    this.unpacked =
-        name.toLowerCase(Locale.ROOT).endsWith(".gz")
-            ? new GZIPInputStream(counting, GZIP_BUFFER)
-            : counting;
+    this.unpacked = Inputs.decompress(counting);
     this.format = format;
     this.keyColumn = key;
-    this.rows = format.reader(unpacked, key);
+    this.records =
+        switch (format) {
+          case CSV -> RecordReader.csv(unpacked, ',', options, KeyedRows.split(key), notes);
+          case TSV -> RecordReader.csv(unpacked, '\t', options, KeyedRows.split(key), notes);
+          case JSONL -> RecordReader.json(unpacked, options);
+          case KV -> null;
+        };
+    this.rows =
+        records == null ? new KvRows(unpacked, key, options) : new KeyedRows(records, key, notes);
   }
 
   /// A file.
@@ -49,16 +65,29 @@ public final class LoadSource implements AutoCloseable {
   /// @throws UsageException when it has no such column
   public static LoadSource of(Path file, LoadFormat format, @Nullable String key)
       throws IOException {
+    return of(file, format, key, ReadOptions.DEFAULTS, _ -> {});
+  }
+
+  /// Opens a file or pipe with options; `notes` receives what was detected or looks suspicious.
+  public static LoadSource of(
+      Path file,
+      LoadFormat format,
+      @Nullable String key,
+      ReadOptions options,
+      Consumer<String> notes)
+      throws IOException {
     if (Files.isDirectory(file)) {
-      throw new UsageException(file + " is a directory; give a file of rows");
+      throw new UsageException(file + " is a directory; give a file");
     }
     if (!Files.exists(file)) {
       throw new NoSuchFileException(file.toString());
     }
-    Path real = file.toRealPath();
-    InputStream in = Files.newInputStream(real);
+    // A pipe can be read only once, so it is treated as a stream.
+    Path real = Files.isRegularFile(file) ? file.toRealPath() : null;
+    InputStream in = Inputs.open(file);
     try {
-      return new LoadSource(String.valueOf(real.getFileName()), real, in, format, key);
+      return new LoadSource(
+          String.valueOf(file.getFileName()), real, in, format, key, options, notes);
     } catch (IOException | RuntimeException failure) {
       in.close();
       throw failure;
@@ -67,11 +96,33 @@ public final class LoadSource implements AutoCloseable {
 
   /// A stream, which cannot be read a second time.
   ///
-  /// @param name its name; it is unpacked if that ends with `.gz`
+  /// @param name its name in messages
   /// @throws UsageException when it has no such column
   public static LoadSource of(String name, InputStream in, LoadFormat format, @Nullable String key)
       throws IOException {
-    return new LoadSource(name, null, in, format, key);
+    return of(name, in, format, key, ReadOptions.DEFAULTS, _ -> {});
+  }
+
+  /// Opens a stream with options; `notes` receives what was detected or looks suspicious.
+  public static LoadSource of(
+      String name,
+      InputStream in,
+      LoadFormat format,
+      @Nullable String key,
+      ReadOptions options,
+      Consumer<String> notes)
+      throws IOException {
+    return new LoadSource(name, null, in, format, key, options, notes);
+  }
+
+  /// Returns the parsed records, for callers that do not store them under a key.
+  ///
+  /// @throws UsageException for the kv format
+  public RecordReader records() {
+    if (records == null) {
+      throw new UsageException("the kv format has no columns; use csv, tsv or jsonl");
+    }
+    return records;
   }
 
   /// The file's name.
@@ -89,12 +140,12 @@ public final class LoadSource implements AutoCloseable {
   }
 
   /** How many bytes of the file were read. */
-  long bytesRead() {
+  public long bytesRead() {
     return counting.count;
   }
 
   /** How many bytes the file has, or -1. */
-  long size() throws IOException {
+  public long size() throws IOException {
     return file == null ? -1 : Files.size(file);
   }
 
@@ -111,6 +162,8 @@ public final class LoadSource implements AutoCloseable {
       crc.update(head.readNBytes(HEAD_BYTES));
     }
     return format.text()
+        + " "
+        + options.layout()
         + " by "
         + (keyColumn == null ? "the first column" : keyColumn)
         + ", "

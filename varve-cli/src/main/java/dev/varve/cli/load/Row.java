@@ -14,5 +14,11 @@ public sealed interface Row {
   /// A row that cannot be loaded.
   ///
   /// @param reason why, as a clause
-  record Malformed(long line, String reason) implements Row {}
+  /// @param isFatal whether the rest of the input is unreadable
+  record Malformed(long line, String reason, boolean isFatal) implements Row {
+    /// A row after which reading continues.
+    public Malformed(long line, String reason) {
+      this(line, reason, false);
+    }
+  }
 }

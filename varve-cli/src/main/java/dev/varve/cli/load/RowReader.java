@@ -37,6 +37,6 @@ interface RowReader {
 
   /// What to say of a line that is too long to be read.
   static Row tooLong(long line) {
-    return new Row.Malformed(line, "the line is longer than a value may be");
+    return new Row.Malformed(line, "the line exceeds the record size limit; see --max-record-size");
   }
 }

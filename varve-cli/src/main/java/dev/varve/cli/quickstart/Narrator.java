@@ -71,7 +71,7 @@ final class Narrator {
     if (console.isJson()) {
       console.json(new JsonLine().put("chapter", chapter).put("claim", claim).put("holds", holds));
     } else {
-      console.line("   " + (holds ? styled(GREEN, "ok") : styled(RED, "NOT SO:")) + "  " + claim);
+      console.line("   " + (holds ? styled(GREEN, "ok") : styled(RED, "FAILED:")) + "  " + claim);
     }
     console.flush();
   }

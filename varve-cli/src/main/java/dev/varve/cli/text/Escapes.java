@@ -43,6 +43,18 @@ public final class Escapes {
     };
   }
 
+  /// Returns whether the text has no unpaired surrogate, so that UTF-8 can hold it.
+  public static boolean isWellFormed(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (Character.isSurrogate(c)
+          && (++i == text.length() || !Character.isSurrogatePair(c, text.charAt(i)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// The escaped form.
   public static String escape(byte[] bytes) {
     String text = utf8(bytes);
@@ -96,7 +108,7 @@ public final class Escapes {
         bytes.write(line[i]);
         i++;
       } else if (i + 1 == to) {
-        throw new IllegalArgumentException("a backslash ends the key or the value");
+        throw new IllegalArgumentException("the key or value ends with a lone backslash");
       } else if (line[i + 1] == 'x') {
         if (i + 3 >= to || !isHex(line[i + 2]) || !isHex(line[i + 3])) {
           throw new IllegalArgumentException("\\x is not followed by two hexadecimal digits");
@@ -118,7 +130,8 @@ public final class Escapes {
       case 'n' -> '\n';
       case 'r' -> '\r';
       default ->
-          throw new IllegalArgumentException("a backslash is followed by none of \\ t n r x");
+          throw new IllegalArgumentException(
+              "invalid escape; expected \\\\, \\t, \\n, \\r or \\xHH");
     };
   }
 

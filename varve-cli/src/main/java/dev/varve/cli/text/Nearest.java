@@ -23,13 +23,13 @@ public final class Nearest {
       }
     }
     if (known.isEmpty()) {
-      return "there is none yet";
+      return "none exist yet";
     }
     if (distance <= Math.max(2, given.length() / 3)) {
       return "did you mean '" + nearest + "'?";
     }
     String list = String.join(", ", known.stream().limit(LISTED_MAX).toList());
-    return "there is " + list + (known.size() > LISTED_MAX ? " and more" : "");
+    return "available: " + list + (known.size() > LISTED_MAX ? " and more" : "");
   }
 
   /// The least number of insertions, removals and changes of a letter that make one of the other.

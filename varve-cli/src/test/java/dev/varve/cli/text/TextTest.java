@@ -47,7 +47,7 @@ final class TextTest {
   @Test
   void a_hint_names_what_is_near_or_else_what_there_is() {
     assertEquals("did you mean 'rbtree'?", Nearest.hint("RBTRE", List.of("array", "rbtree")));
-    assertEquals("there is array, rbtree", Nearest.hint("lsm", List.of("array", "rbtree")));
-    assertEquals("there is none yet", Nearest.hint("a", List.of()));
+    assertEquals("available: array, rbtree", Nearest.hint("lsm", List.of("array", "rbtree")));
+    assertEquals("none exist yet", Nearest.hint("a", List.of()));
   }
 }

@@ -1,0 +1,192 @@
+package dev.varve.cli.input;
+
+import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import dev.varve.cli.input.TextLines.Line;
+import dev.varve.cli.text.Escapes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Parses rows with FastCSV. Each row is parsed separately because FastCSV cannot continue after a
+/// syntax error.
+final class CsvParser {
+  private static final int COLUMNS_MAX = 16_384;
+  private static final String BAD_QUOTES =
+      "unbalanced quotes; double each quote inside a quoted field, or use --no-quotes";
+
+  private final TextLines lines;
+  private final boolean quotes;
+  private final boolean trim;
+  private final CsvReader.CsvReaderBuilder builder;
+
+  /// A row, or the problem with it.
+  ///
+  /// @param source the lines that it consumed
+  /// @param isPadded whether an unquoted value has spaces around it
+  record Cells(
+      List<Line> source,
+      List<String> values,
+      boolean isPadded,
+      InputRecord.@Nullable Malformed problem) {
+    long line() {
+      return source.getFirst().number();
+    }
+
+    String text() {
+      return source.getFirst().text();
+    }
+
+    int filled() {
+      return (int) values.stream().filter(value -> !value.isBlank()).count();
+    }
+
+    boolean isBlank() {
+      return problem == null && usedWidth() == 0;
+    }
+
+    /// Returns the number of values without trailing blank ones.
+    int usedWidth() {
+      int width = values.size();
+      while (width > 0 && values.get(width - 1).isBlank()) {
+        width--;
+      }
+      return width;
+    }
+  }
+
+  CsvParser(TextLines lines, char delimiter, boolean quotes, boolean trim) {
+    this.lines = lines;
+    this.quotes = quotes;
+    this.trim = trim;
+    // FastCSV always needs a quote character. No valid field starts with INVALID.
+    builder =
+        CsvReader.builder()
+            .fieldSeparator(delimiter)
+            .quoteCharacter(quotes ? '"' : TextLines.INVALID)
+            .trimWhitespacesAroundQuotes(quotes)
+            .allowUnclosedQuote(true)
+            .skipEmptyLines(false)
+            .maxBufferSize(lines.limit());
+  }
+
+  /// Returns the next row, or null at the end.
+  @Nullable Cells next() throws IOException {
+    Line first = lines.next();
+    if (first == null) {
+      return null;
+    }
+    if (first.text().length() > lines.limit()) {
+      return rejected(List.of(first), lines.tooLong(), true);
+    }
+    Cells row = parse(List.of(first), first.text());
+    if (row.problem() == null && quotes && hasOddQuotes(first)) {
+      row = readMultiline(first);
+    }
+    for (Line line : row.source()) {
+      if (row.problem() == null && !Escapes.isWellFormed(line.text())) {
+        return rejected(row.source(), lines.invalidText(), false);
+      }
+    }
+    return row;
+  }
+
+  /// Reads on to the closing quote. If the quoting is broken, only the first line is rejected.
+  private Cells readMultiline(Line first) throws IOException {
+    StringBuilder text = new StringBuilder(first.text());
+    Line last = first;
+    for (Line line = lines.next(); line != null; line = lines.next()) {
+      if ((long) text.length() + last.ending().length() + line.text().length() > lines.limit()) {
+        return rejected(
+            List.of(new Line(first.number(), text.toString(), last.ending()), line),
+            lines.tooLong(),
+            true);
+      }
+      text.append(last.ending()).append(line.text());
+      last = line;
+      if (hasOddQuotes(line)) {
+        Line joined = new Line(first.number(), text.toString(), line.ending());
+        Cells row = parse(List.of(joined), joined.text());
+        if (row.problem() == null) {
+          return row;
+        }
+        break;
+      }
+    }
+    if (last != first) {
+      lines.unread(
+          List.of(
+              new Line(
+                  first.number() + 1,
+                  text.substring(first.text().length() + first.ending().length()),
+                  last.ending())));
+    }
+    return rejected(List.of(first), BAD_QUOTES, false);
+  }
+
+  private static boolean hasOddQuotes(Line line) {
+    boolean odd = false;
+    for (int i = line.text().indexOf('"'); i >= 0; i = line.text().indexOf('"', i + 1)) {
+      odd = !odd;
+    }
+    return odd;
+  }
+
+  private Cells parse(List<Line> source, String text) {
+    if (text.isEmpty()) {
+      return new Cells(source, List.of(), false, null);
+    }
+    try {
+      return builder.build(new Handler(source), text).iterator().next();
+    } catch (CsvParseException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      return rejected(source, quotes ? BAD_QUOTES : lines.invalidText(), false);
+    }
+  }
+
+  private static Cells rejected(List<Line> source, String reason, boolean isFatal) {
+    return new Cells(
+        source,
+        List.of(),
+        false,
+        new InputRecord.Malformed(source.getFirst().number(), reason, isFatal));
+  }
+
+  /// Collects the fields of one row.
+  private final class Handler extends AbstractBaseCsvCallbackHandler<Cells> {
+    private final List<Line> source;
+    private final List<String> values = new ArrayList<>();
+    private boolean padded;
+    private @Nullable String problem;
+
+    Handler(List<Line> source) {
+      this.source = source;
+    }
+
+    @Override
+    protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
+      if (index >= COLUMNS_MAX) {
+        problem = "the row has more than " + COLUMNS_MAX + " columns";
+        return;
+      }
+      String value = new String(buffer, offset, length);
+      if (quotes && !quoted && value.indexOf('"') >= 0) {
+        problem = BAD_QUOTES;
+      }
+      String stripped = quoted ? value : value.strip();
+      padded |= stripped.length() < length;
+      values.add(trim ? stripped : value);
+    }
+
+    @Override
+    protected Cells buildRecord() {
+      return problem == null
+          ? new Cells(source, values, padded, null)
+          : rejected(source, problem, false);
+    }
+  }
+}

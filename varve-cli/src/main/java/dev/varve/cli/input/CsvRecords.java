@@ -1,0 +1,124 @@
+package dev.varve.cli.input;
+
+import dev.varve.cli.input.CsvParser.Cells;
+import dev.varve.cli.text.Amounts;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the data rows of delimited text and reports rows that may not mean what they say.
+final class CsvRecords implements RecordReader {
+  private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub-?)?totals?:?|sum:?");
+
+  private final CsvParser parser;
+  private final CsvLayout layout;
+  private final ReadOptions.Csv given;
+  private final Consumer<String> notes;
+  private final Set<String> reported = new HashSet<>();
+  private final Deque<Cells> ahead = new ArrayDeque<>();
+  private final Matcher total = TOTAL.matcher("");
+  private boolean failed;
+
+  CsvRecords(TextLines lines, CsvLayout layout, ReadOptions.Csv given, Consumer<String> notes) {
+    this.parser = new CsvParser(lines, layout.delimiter(), layout.quotes(), layout.trim());
+    this.layout = layout;
+    this.given = given;
+    this.notes = notes;
+  }
+
+  @Override
+  public List<String> columns() {
+    return IntStream.range(0, layout.names().size())
+        .filter(i -> !layout.spacers().contains(i))
+        .mapToObj(layout.names()::get)
+        .toList();
+  }
+
+  @Override
+  public @Nullable InputRecord next() throws IOException {
+    while (!failed && ahead.size() <= given.footer()) {
+      Cells row = parser.next();
+      if (row == null) {
+        return null;
+      }
+      if (isRepeatedHeader(row.values())) {
+        warnOnce(row, "repeats the header; such lines are skipped unless you use --no-header");
+      } else if (!row.isBlank()) {
+        ahead.add(row);
+        failed = row.problem() != null && row.problem().isFatal();
+      }
+    }
+    return ahead.isEmpty() ? null : toRecord(ahead.remove());
+  }
+
+  /// Concatenated files repeat the header, each time with its byte order mark.
+  private boolean isRepeatedHeader(List<String> values) {
+    List<String> header = layout.header();
+    int size = header.size();
+    return size > 1
+        && values.size() == size
+        && values.getFirst().replace("\uFEFF", "").equals(header.getFirst())
+        && values.subList(1, size).equals(header.subList(1, size));
+  }
+
+  private InputRecord toRecord(Cells row) {
+    if (row.problem() != null) {
+      return row.problem();
+    }
+    int size = row.values().size();
+    int width = layout.names().size();
+    if (size != width
+        && (size > width || !IntStream.range(size, width).allMatch(layout.spacers()::contains))) {
+      return new InputRecord.Malformed(
+          row.line(),
+          Amounts.count(size, "column")
+              + " instead of "
+              + width
+              + "; fix the row, or see --delimiter, --skip and --skip-footer",
+          false);
+    }
+    warnIfSuspicious(row);
+    List<String> names = new ArrayList<>(size);
+    List<@Nullable String> values = new ArrayList<>(size);
+    for (int i = 0; i < size; i++) {
+      String value = row.values().get(i);
+      if (!value.isBlank() || !layout.spacers().contains(i)) {
+        names.add(layout.names().get(i));
+        values.add(value);
+      }
+    }
+    return new InputRecord.Values(
+        row.line(), names, values, Collections.nCopies(names.size(), InputRecord.Kind.TEXT), null);
+  }
+
+  private void warnIfSuspicious(Cells row) {
+    if (row.isPadded() && !layout.trim() && given.trim() == null) {
+      warnOnce(row, "has spaces around a value; they are kept unless you use --trim");
+    }
+    if (total.reset(row.values().getFirst()).matches()) {
+      warnOnce(
+          row, "looks like a totals row and is read as data; --skip-footer 1 ignores the last row");
+    }
+    if (!layout.quotes()
+        && given.quotes() == null
+        && (row.text().startsWith("\"") || row.text().contains("\t\""))) {
+      warnOnce(row, "has a quoted field; the quotes are kept unless you use --quotes");
+    }
+  }
+
+  private void warnOnce(Cells row, String message) {
+    if (reported.add(message)) {
+      notes.accept("warning: line " + row.line() + " " + message);
+    }
+  }
+}

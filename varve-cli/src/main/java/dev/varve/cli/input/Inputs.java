@@ -1,0 +1,73 @@
+package dev.varve.cli.input;
+
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/// Opens files, pipes and gzipped streams.
+public final class Inputs {
+  private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  private Inputs() {}
+
+  /// Opens a file or a pipe. A channel's stream would try to seek in a pipe.
+  public static InputStream open(Path path) throws IOException {
+    return Files.isRegularFile(path)
+        ? Files.newInputStream(path)
+        : new FileInputStream(path.toFile());
+  }
+
+  /// Returns a buffered stream that decompresses `in` if it starts with the gzip magic number.
+  public static BufferedInputStream decompress(InputStream in) throws IOException {
+    BufferedInputStream buffered = new BufferedInputStream(in, BUFFER_BYTES);
+    if (!isGzip(buffered)) {
+      return buffered;
+    }
+    try {
+      return new BufferedInputStream(new Gzip(buffered), BUFFER_BYTES);
+    } catch (EOFException | ZipException e) {
+      throw corrupt(e);
+    }
+  }
+
+  /// Returns whether the stream starts with the gzip magic number, without consuming it.
+  public static boolean isGzip(BufferedInputStream in) throws IOException {
+    return Arrays.equals(peek(in, GZIP_MAGIC.length), GZIP_MAGIC);
+  }
+
+  /// Returns up to `count` bytes without consuming them.
+  public static byte[] peek(BufferedInputStream in, int count) throws IOException {
+    in.mark(count);
+    byte[] head = in.readNBytes(count);
+    in.reset();
+    return head;
+  }
+
+  private static IOException corrupt(IOException cause) {
+    return new IOException("the gzip data is truncated or corrupt", cause);
+  }
+
+  /// Replaces the JDK's error messages, some of which are empty.
+  private static final class Gzip extends GZIPInputStream {
+    Gzip(InputStream in) throws IOException {
+      super(in, BUFFER_BYTES);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      try {
+        return super.read(bytes, offset, length);
+      } catch (EOFException | ZipException e) {
+        throw corrupt(e);
+      }
+    }
+  }
+}
