@@ -108,8 +108,8 @@ public interface Store extends AutoCloseable {
     throw new UnsupportedOperationException("writeAsync");
   }
 
-  /// Returns a future that completes when all commits up to `sequence` meet the store's configured
-  /// durability. At [Durability#NONE] and [Durability#PERIODIC] it is already complete.
+  /// Returns a future that completes when all commits up to `sequence` are synced. It requests that
+  /// sync, whatever the store's configured durability.
   ///
   /// It completes exceptionally with [StoreFailedException] if the store fails first. Dependent
   /// actions may run on the store's sync thread, where slow ones delay other futures. Cancelling
@@ -117,11 +117,6 @@ public interface Store extends AutoCloseable {
   ///
   /// @throws UsageException if `sequence` is negative or greater than [#lastSequence]
   default CompletableFuture<Void> whenDurable(long sequence) {
-    return whenDurable(sequence, options().durability());
-  }
-
-  /// As [#whenDurable(long)], at the given durability instead of the configured one.
-  default CompletableFuture<Void> whenDurable(long sequence, Durability durability) {
     throw new UnsupportedOperationException("whenDurable");
   }
 

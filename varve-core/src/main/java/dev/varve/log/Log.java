@@ -242,11 +242,6 @@ public final class Log implements AutoCloseable {
       group.await(sequence.get());
       return;
     }
-    schedulePeriodic();
-  }
-
-  /// Schedules a sync within the periodic interval. Never waits.
-  public void schedulePeriodic() {
     if (syncAsked.compareAndSet(false, true)) {
       env.background().submitAfter(options.periodicInterval(), this::periodicSync);
     }

@@ -247,18 +247,12 @@ public final class OpenStore implements Store {
   }
 
   @Override
-  public CompletableFuture<Void> whenDurable(long sequence, Durability durability) {
+  public CompletableFuture<Void> whenDurable(long sequence) {
     long last = lastSequence();
     if (sequence < 0 || sequence > last) {
       throw new UsageException("commit " + sequence + " does not exist; the last is " + last);
     }
-    if (CommitPipeline.isSynced(durability)) {
-      return syncs.whenSynced(sequence);
-    }
-    if (durability == Durability.PERIODIC && core.log().durableThrough() < sequence) {
-      core.log().schedulePeriodic();
-    }
-    return syncs.whenSynced(0);
+    return syncs.whenSynced(sequence);
   }
 
   @Override

@@ -168,10 +168,9 @@ class AsyncCommitTest {
   }
 
   @Test
-  void unsynced_store_syncs_only_on_request() {
+  void unsynced_store_syncs_on_request() {
     try (Store store = StoreFixture.openThreaded(fs, GROUP.withDurability(Durability.NONE))) {
-      assertTrue(put(store, 1).isDone());
-      store.whenDurable(store.lastSequence(), Durability.GROUP).join();
+      put(store, 1).join();
       assertEquals(1, countAfterPowerLoss());
       assertThrows(UsageException.class, () -> store.whenDurable(store.lastSequence() + 1).join());
     }
