@@ -50,6 +50,12 @@ public final class Varve {
 
   private Varve() {}
 
+  /// Returns a builder for opening the store in `directory`. The `open` methods are shortcuts for
+  /// it.
+  public static StoreBuilder builder(Path directory) {
+    return new StoreBuilder(directory);
+  }
+
   /// Opens the store in a directory, or creates one if the directory is empty or missing. Uses the
   /// options stored by the last open, or else [StoreOptions#defaults].
   ///
@@ -151,7 +157,7 @@ public final class Varve {
     return FileInspector.inspect(OsFileSystem.INSTANCE, file, itemsMax);
   }
 
-  private static StoreEnvironment system(FileSystem fileSystem) {
+  static StoreEnvironment system(FileSystem fileSystem) {
     return StoreEnvironment.system(fileSystem, ENGINES, false);
   }
 }

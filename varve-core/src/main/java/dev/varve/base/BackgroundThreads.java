@@ -56,6 +56,11 @@ public final class BackgroundThreads implements Background {
     }
   }
 
+  /// Returns a handle on these threads that closes independently and reports its own failures.
+  public Background share(Consumer<Throwable> onShareFailure) {
+    return new BackgroundShare(executor, onShareFailure);
+  }
+
   /** A scheduled executor drops what its tasks throw; nothing may be lost here. */
   private Runnable guarded(Runnable work) {
     return () -> {

@@ -39,10 +39,11 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
   private final BlockCacheShard[] shards;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
-  private final AtomicLong bytes = new AtomicLong();
-  private final AtomicLong files = new AtomicLong();
+  private final AtomicLong bytes;
+  private final AtomicLong files;
   private final AtomicLong hand = new AtomicLong();
-  private final ReadBuffers buffers = new ReadBuffers();
+  private final ReadBuffers buffers;
+  private final boolean ownsBlocks;
 
   /** The numbers of files that were written and not opened yet. */
   private final Map<Path, Long> written = new ConcurrentHashMap<>();
@@ -53,6 +54,10 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
   public BlockCache(MemoryBudget budget, long bytesMax) {
     this.budget = budget;
     this.bytesMax = bytesMax;
+    this.bytes = new AtomicLong();
+    this.files = new AtomicLong();
+    this.buffers = new ReadBuffers();
+    this.ownsBlocks = true;
     long count = Math.clamp(bytesMax / SHARD_BYTES_MIN, 1, SHARDS_MAX);
     this.shards = new BlockCacheShard[(int) Long.highestOneBit(count)];
     for (int i = 0; i < shards.length; i++) {
@@ -60,6 +65,27 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
     }
     account(shards.length * shards[0].tableBytes());
     budget.register(this);
+  }
+
+  private BlockCache(BlockCache shared) {
+    this.budget = shared.budget;
+    this.bytesMax = shared.bytesMax;
+    this.bytes = shared.bytes;
+    this.files = shared.files;
+    this.buffers = shared.buffers;
+    this.shards = shared.shards;
+    this.ownsBlocks = false;
+  }
+
+  /// Returns a view of this cache for one store. It counts its own hits and misses, and closing it
+  /// leaves the blocks of other stores in place.
+  public BlockCache newView() {
+    return new BlockCache(this);
+  }
+
+  @Override
+  public long cachedBytes() {
+    return bytes.get();
   }
 
   private void account(long delta) {
@@ -146,7 +172,7 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
     if (closed || size > bytesMax / shards.length / SHARE_MAX) {
       return;
     }
-    boolean grow = bytes.get() <= bytesMax - size && budget.fitsAsIs(size);
+    boolean grow = bytes.get() <= bytesMax - size && budget.mayGrow(bytes.get(), size);
     long hash = hash(place.file(), place.offset());
     account(shard(hash).put(place, block, grow ? 0 : size));
   }
@@ -217,6 +243,10 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
       return;
     }
     closed = true;
+    if (!ownsBlocks) {
+      written.keySet().forEach(this::forget);
+      return;
+    }
     budget.unregister(this);
     for (BlockCacheShard shard : shards) {
       account(shard.close());

@@ -1,7 +1,7 @@
 package dev.varve.cache;
 
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// How much memory all parts of a store use together, and may use. Parts that can do with less,
@@ -16,13 +16,42 @@ public final class MemoryBudget {
   private static final int KEPT_SHIFT = 3;
 
   private final long bytesMax;
-  private final AtomicLong used = new AtomicLong();
-  private final AtomicLong kept = new AtomicLong();
-  private final List<MemoryReclaimer> reclaimers = new CopyOnWriteArrayList<>();
+
+  // Common to all accounts of one budget.
+  private final AtomicLong used;
+  private final AtomicLong kept;
+  private final Reclaimers reclaimers;
+
+  // This account's part of them.
+  private final AtomicLong ownUsed = new AtomicLong();
+  private final AtomicLong ownKept = new AtomicLong();
+  private final Set<MemoryReclaimer> ownReclaimers = ConcurrentHashMap.newKeySet();
+  private volatile boolean released;
 
   /// A budget of `bytesMax` bytes.
   public MemoryBudget(long bytesMax) {
+    this(bytesMax, new AtomicLong(), new AtomicLong(), new Reclaimers());
+  }
+
+  private MemoryBudget(long bytesMax, AtomicLong used, AtomicLong kept, Reclaimers reclaimers) {
     this.bytesMax = bytesMax;
+    this.used = used;
+    this.kept = kept;
+    this.reclaimers = reclaimers;
+  }
+
+  /// Returns another account on the same budget, for one of the stores that share it.
+  public MemoryBudget newAccount() {
+    return new MemoryBudget(bytesMax, used, kept, reclaimers);
+  }
+
+  /// Returns everything that this account holds, now or later. A cursor or transaction that
+  /// outlives its store therefore takes nothing from other stores.
+  public void release() {
+    released = true;
+    ownReclaimers.forEach(this::unregister);
+    used.addAndGet(-ownUsed.getAndSet(0));
+    kept.addAndGet(-ownKept.getAndSet(0));
   }
 
   /// Notes that a part uses `bytes` more, or less where negative. What is used above the budget is
@@ -33,7 +62,10 @@ public final class MemoryBudget {
       reclaim(used.get() - (bytesMax - bytes));
     }
     long now = used.addAndGet(bytes);
-    if (bytes > 0 && now > bytesMax) {
+    ownUsed.addAndGet(bytes);
+    if (released) {
+      release();
+    } else if (bytes > 0 && now > bytesMax) {
       reclaim(now - bytesMax);
     }
   }
@@ -48,6 +80,7 @@ public final class MemoryBudget {
   /// As [#use], for memory of which [#mayKeep] was asked.
   public void keep(long bytes) {
     kept.addAndGet(bytes);
+    ownKept.addAndGet(bytes);
     use(bytes);
   }
 
@@ -76,7 +109,7 @@ public final class MemoryBudget {
       return true;
     }
     long spare = 0;
-    for (MemoryReclaimer reclaimer : reclaimers) {
+    for (MemoryReclaimer reclaimer : reclaimers.all()) {
       spare += reclaimer.spareBytes();
     }
     return used.get() - spare <= bytesMax - bytes;
@@ -90,20 +123,25 @@ public final class MemoryBudget {
   /// Has `reclaimer` asked for memory from now on.
   public void register(MemoryReclaimer reclaimer) {
     reclaimers.add(reclaimer);
+    ownReclaimers.add(reclaimer);
   }
 
   /// Has `reclaimer` asked no more.
   public void unregister(MemoryReclaimer reclaimer) {
     reclaimers.remove(reclaimer);
+    ownReclaimers.remove(reclaimer);
+  }
+
+  /// Returns whether a cache of `held` bytes may grow by `wanted`, at the cost of a larger cache if
+  /// the budget is full.
+  boolean mayGrow(long held, long wanted) {
+    if (!fitsAsIs(wanted)) {
+      reclaimers.reclaimFromLarger(held, wanted);
+    }
+    return fitsAsIs(wanted);
   }
 
   private void reclaim(long bytes) {
-    long left = bytes;
-    for (MemoryReclaimer reclaimer : reclaimers) {
-      if (left <= 0) {
-        return;
-      }
-      left -= reclaimer.reclaim(left);
-    }
+    reclaimers.reclaim(bytes);
   }
 }

@@ -14,4 +14,9 @@ public interface MemoryReclaimer {
   default long spareBytes() {
     return 0;
   }
+
+  /// Returns about how many bytes it could free. Larger caches are asked to shrink first.
+  default long cachedBytes() {
+    return spareBytes();
+  }
 }

@@ -1,6 +1,7 @@
 package dev.varve.engine;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.IngestedFile;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
@@ -80,6 +81,19 @@ public interface Engine extends AutoCloseable {
   default long drainingBytes() {
     return 0;
   }
+
+  /// Returns the memory held by unflushed writes for which no flush has been requested; 0 while
+  /// flushes fail.
+  default long bufferedBytes() {
+    return 0;
+  }
+
+  /// Flushes the [#bufferedBytes] in the background. Any thread may call it; it does not wait.
+  default void requestFlush() {}
+
+  /// Protects files that a commit later in the log will ingest from being deleted or overwritten.
+  /// Recovery calls it before it lets the engine flush.
+  default void reserve(List<IngestedFile> files) {}
 
   /// The value of a key at `sequence`, which is pinned, or at [#LATEST]; null when it has none.
   byte @Nullable [] get(byte[] key, long sequence);

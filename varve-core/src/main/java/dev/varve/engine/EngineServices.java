@@ -7,7 +7,8 @@ import java.time.Duration;
 ///
 /// @threads safe
 public interface EngineServices {
-  /// Returns whether the store accepts commits. False during recovery and for a verification copy.
+  /// Returns whether the engine may write files: once the store takes commits, and during the
+  /// replay of a log that does not fit in memory. A copy made for verification never writes.
   boolean isStarted();
 
   /// Runs `work` once, soon, in the background. Ignored once the store closes.

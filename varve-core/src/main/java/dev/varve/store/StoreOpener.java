@@ -12,30 +12,25 @@ import dev.varve.fs.FileSystem;
 import dev.varve.fs.LockHeldException;
 import dev.varve.fs.LockHolder;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.KeyspaceOptions;
-import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RecoveryReport;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.StoreOptions;
-import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
 import dev.varve.log.Log;
 import dev.varve.log.LogHistory;
 import dev.varve.log.LogOptions;
-import dev.varve.log.LogRecovery;
-import dev.varve.log.LogRecovery.ReplayFrom;
-import dev.varve.log.MalformedCommitException;
-import dev.varve.log.RecordKind;
 import dev.varve.log.RecoveredLog;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
-import dev.varve.store.state.KeyspaceTable;
 import dev.varve.store.state.StoreEnvironment;
+import dev.varve.store.state.StoredOptions;
 import dev.varve.store.state.Strays;
 import dev.varve.store.state.ThrottledListener;
 import java.io.IOException;
@@ -50,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens a store: makes it, or brings it back from its files.
 ///
-/// Bringing it back writes nothing: what a crash left behind is put aside when the first commit is
-/// made. A crash meanwhile therefore changes nothing.
+/// Recovery writes nothing unless the log does not fit in memory ([ReplayMemory]). What a crash
+/// left behind is removed after the first commit.
 ///
 /// @threads one call at a time for one directory; the lock file sees to that
 public final class StoreOpener {
@@ -90,7 +85,8 @@ public final class StoreOpener {
     return open(environment, directory, null, false, listener);
   }
 
-  private static Store open(
+  /// Opens the store in a directory, and creates a missing one if `mayCreate`.
+  public static Store open(
       StoreEnvironment environment,
       Path directory,
       @Nullable StoreOptions options,
@@ -98,7 +94,11 @@ public final class StoreOpener {
       ProgressListener listener) {
     StoreOpener opener = new StoreOpener(environment, directory, listener);
     try {
-      return opener.open(options, mayCreate);
+      OpenStore store = opener.open(options, mayCreate);
+      if (store.core().replayGate().isOpen()) {
+        opener.keepReplayed(store);
+      }
+      return store;
     } catch (IOException | ReadOnlyFileSystemException e) {
       throw translated(opener.directory, e);
     }
@@ -129,7 +129,21 @@ public final class StoreOpener {
         io);
   }
 
-  private Store open(@Nullable StoreOptions options, boolean mayCreate) throws IOException {
+  /** Names the files that replay wrote in the catalog, so that the next open need not repeat it. */
+  private void keepReplayed(OpenStore store) {
+    try {
+      store.flush(listener);
+    } catch (DiskFullException full) {
+      // The log still holds everything, and the caller may have opened the store to delete data.
+      return;
+    } catch (Throwable failure) {
+      try (store) {
+        throw failure;
+      }
+    }
+  }
+
+  private OpenStore open(@Nullable StoreOptions options, boolean mayCreate) throws IOException {
     boolean create = prepare(mayCreate);
     DirectoryLock lock = fs.lock(directory.resolve(StoreFileName.LOCK));
     @Nullable StoreCore core = null;
@@ -258,7 +272,7 @@ public final class StoreOpener {
             1,
             0,
             LogHistory.Kept.ALL,
-            (options == null ? StoreOptions.defaults() : options).toText(),
+            StoredOptions.text(options == null ? StoreOptions.defaults() : options),
             List.of(),
             List.of(),
             List.of());
@@ -272,6 +286,8 @@ public final class StoreOpener {
 
   private RecoveryReport recover(StoreCore core, Catalog catalog, boolean created)
       throws IOException {
+    List<String> names = fs.list(directory);
+    core.foundFiles(names);
     long snapshotEntries = 0;
     for (Catalog.Entry entry : catalog.keyspaces()) {
       KeyspaceState keyspace =
@@ -289,26 +305,21 @@ public final class StoreOpener {
     }
     catalog.dropped().forEach(core.keyspaceTable()::addDropped);
     core.keyspaceTable().reserveIdsBelow(catalog.nextKeyspace());
-    Replay replay = new Replay(core, catalog);
-    RecoveredLog recovered =
-        LogRecovery.recover(
-            core.logEnvironment(),
-            new ReplayFrom(
-                catalog.flushedThrough(),
-                catalog.durableThrough(),
-                catalog.segments().firstNeeded(),
-                catalog.segments().firstKept(),
-                catalog.incarnation()),
-            replay::visit,
-            listener);
+    RecoveredLog recovered = LogReplay.run(core, catalog, listener, true);
+    core.requireNoFailure();
     Log log =
         new Log(
             core.logEnvironment(),
             LogOptions.of(core.options()),
             recovered,
             () -> core.pipeline().failed());
-    core.foundStrays(strays(core));
-    core.start(log, catalog, recovered.bytes(), recovered.segments());
+    core.foundStrays(strays(core, names));
+    core.replayGate().lock();
+    try {
+      core.start(log, catalog, recovered.bytes(), recovered.segments());
+    } finally {
+      core.replayGate().unlock();
+    }
     return new RecoveryReport(
         created,
         recovered.clean(),
@@ -323,82 +334,13 @@ public final class StoreOpener {
         Duration.ofNanos(environment.clock().nanos() - begun));
   }
 
-  private Strays strays(StoreCore core) throws IOException {
-    Set<String> named = new HashSet<>();
+  private static Strays strays(StoreCore core, List<String> names) {
+    // Engines that flushed during replay have replaced files and removed their orphans.
+    Set<String> named = new HashSet<>(core.replayGate().isOpen() ? names : List.of());
     for (KeyspaceState keyspace : core.keyspaceTable().all()) {
       named.addAll(keyspace.engine().files(keyspace.engineState()));
     }
     return Strays.among(
-        fs.list(directory),
-        named,
-        files -> core.keyspaceTable().find(FilesNumber.keyspace(files)) != null);
-  }
-
-  /** Applies the commits that the engines' files lack. */
-  private static final class Replay {
-    private final StoreCore core;
-    private final Catalog catalog;
-    private final MutationReader reader = new MutationReader();
-
-    Replay(StoreCore core, Catalog catalog) {
-      this.core = core;
-      this.catalog = catalog;
-    }
-
-    void visit(RecordKind kind, long sequence, byte[] array, int offset, int length) {
-      if (kind != RecordKind.COMMIT) {
-        return;
-      }
-      reader.reset(array, offset, offset + length);
-      while (reader.next()) {
-        switch (reader.kind()) {
-          case CREATE_KEYSPACE, DROP_KEYSPACE -> {
-            if (sequence > catalog.catalogThrough()) {
-              applyCatalogChange(sequence);
-            }
-          }
-          case PUT, DELETE, DELETE_RANGE, INGEST -> apply(sequence);
-        }
-      }
-      if (reader.problem() != null) {
-        throw new MalformedCommitException(
-            "commit " + sequence + " to hold mutations", "" + reader.problem());
-      }
-      core.moments().publish(sequence);
-      core.applier().finish(sequence);
-    }
-
-    /** What a store would have refused, no store committed. */
-    private void applyCatalogChange(long sequence) {
-      boolean creates = reader.kind() == MutationReader.Kind.CREATE_KEYSPACE;
-      KeyspaceTable keyspaces = core.keyspaceTable();
-      if (creates != (keyspaces.find(reader.keyspace()) == null)
-          || (creates && keyspaces.find(reader.name()) != null)) {
-        throw new MalformedCommitException(
-            "commit " + sequence + (creates ? " to make a new keyspace" : " to drop a keyspace"),
-            "keyspace " + reader.keyspace() + (creates ? ", which there is" : ", which is not"));
-      }
-      try {
-        core.catalog().apply(sequence, reader);
-      } catch (UsageException e) {
-        throw new MalformedCommitException("commit " + sequence + " to make a keyspace", e);
-      }
-    }
-
-    private void apply(long sequence) {
-      KeyspaceState keyspace = core.keyspaceTable().find(reader.keyspace());
-      if (keyspace == null) {
-        // Dropped by a commit that the catalog knows already.
-        if (sequence > catalog.catalogThrough()) {
-          throw new MalformedCommitException(
-              "commit " + sequence + " to name a keyspace that there is",
-              "keyspace " + reader.keyspace());
-        }
-        return;
-      }
-      if (sequence > Math.max(keyspace.flushedThrough(), keyspace.engine().flushedThrough())) {
-        core.applier().apply(sequence, keyspace, reader);
-      }
-    }
+        names, named, files -> core.keyspaceTable().find(FilesNumber.keyspace(files)) != null);
   }
 }

@@ -73,7 +73,9 @@ final class LsmCleaningTest {
     void before(FileOperation operation) {
       if (Thread.currentThread() == thread) {
         beforeFlushing(operation);
-      } else if (operation.kind() == FileOperation.Kind.LIST) {
+      } else if (operation.kind() == FileOperation.Kind.EXISTS
+          && operation.path().toString().contains("ks-")) {
+        // An engine lists its files by checking that each exists.
         begin();
       } else if (operation.kind() == FileOperation.Kind.CREATE) {
         looked.countDown();

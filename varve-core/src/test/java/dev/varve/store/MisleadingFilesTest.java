@@ -12,6 +12,7 @@ import dev.varve.format.Envelope;
 import dev.varve.format.FilesNumber;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
@@ -39,6 +40,17 @@ final class MisleadingFilesTest {
   private static CorruptionException refusal(
       int nextKeyspace, String options, UnaryOperator<List<Catalog.Entry>> change)
       throws IOException {
+    CorruptionException refused = refusal(CorruptionException.class, nextKeyspace, options, change);
+    assertEquals(CATALOG, refused.file());
+    return refused;
+  }
+
+  private static <T extends Throwable> T refusal(
+      Class<T> expected,
+      int nextKeyspace,
+      String options,
+      UnaryOperator<List<Catalog.Entry>> change)
+      throws IOException {
     MemoryFileSystem fs = StoreFixture.memory();
     InlineBackground background = new InlineBackground();
     try (Store store = StoreFixture.openInline(fs, StoreOptions.defaults(), background)) {
@@ -60,21 +72,24 @@ final class MisleadingFilesTest {
             was.dropped(),
             change.apply(was.keyspaces()))
         .write(fs, StoreFixture.DIRECTORY);
-    CorruptionException refused =
-        assertThrows(
-            CorruptionException.class,
-            () -> StoreFixture.openInline(fs, StoreOptions.defaults(), new InlineBackground()));
-    assertEquals(CATALOG, refused.file());
-    return refused;
+    return assertThrows(
+        expected,
+        () -> StoreFixture.openInline(fs, StoreOptions.defaults(), new InlineBackground()));
   }
 
   @Test
-  void a_catalog_with_options_that_are_none_is_damaged() throws IOException {
-    assertTrue(refusal(2, "memory=much\n", entries -> entries).offset() > Envelope.SIZE);
-    assertTrue(
-        refusal(2, "", entries -> List.of(with(entries.getFirst(), 1, "a", "engine=none such\n")))
-                .offset()
-            > Envelope.SIZE);
+  void an_unknown_option_in_the_catalog_is_a_format_error() throws IOException {
+    for (String option : List.of("cipher=aes\n", "memory=much\n", "engine=columns\n")) {
+      assertEquals(CATALOG, refusal(FormatException.class, 2, option, entries -> entries).file());
+      assertEquals(
+          CATALOG,
+          refusal(
+                  FormatException.class,
+                  2,
+                  "",
+                  entries -> List.of(with(entries.getFirst(), 1, "a", option)))
+              .file());
+    }
   }
 
   @Test

@@ -266,6 +266,17 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
+  public long bufferedBytes() {
+    Parts now = parts();
+    return now.flush.isRequested() || now.flush.failure() != null ? 0 : now.cache.dirtyBytes();
+  }
+
+  @Override
+  public void requestFlush() {
+    parts().flush.request();
+  }
+
+  @Override
   public void awaitRoom(long bytes, boolean mayRefuse) {
     parts().flush.throttle().await(bytes, mayRefuse);
   }

@@ -152,6 +152,11 @@ final class BtreeFlush {
     }
   }
 
+  /// Returns whether a background flush is queued or running.
+  boolean isRequested() {
+    return requested.get();
+  }
+
   private void runInBackground() {
     boolean ran;
     try {

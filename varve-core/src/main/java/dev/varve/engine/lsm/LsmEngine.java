@@ -19,6 +19,7 @@ import dev.varve.engine.lsm.version.SstableMeta.Counts;
 import dev.varve.engine.lsm.version.Version;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.IngestedFile;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.LsmStats;
 import dev.varve.kv.MutationReader;
@@ -171,7 +172,22 @@ public final class LsmEngine implements Engine {
 
   @Override
   public long drainingBytes() {
-    return flush.throttle().drainingBytes();
+    return flush.drainingBytes();
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return flush.bufferedBytes();
+  }
+
+  @Override
+  public void requestFlush() {
+    flush.requestAll();
+  }
+
+  @Override
+  public void reserve(List<IngestedFile> ingested) {
+    ingested.forEach(file -> files.reserve(file.number()));
   }
 
   @Override
@@ -391,7 +407,10 @@ public final class LsmEngine implements Engine {
 
   @Override
   public byte[] flush(long sequence, ProgressListener listener) throws IOException {
-    flush.run(sequence, listener);
+    // Naming the existing files must not wait for a flush that writers keep busy.
+    if (sequence != flushedThrough() || flush.isIdle()) {
+      flush.run(sequence, listener);
+    }
     return files.publish();
   }
 

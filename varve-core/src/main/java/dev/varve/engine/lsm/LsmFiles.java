@@ -392,6 +392,12 @@ final class LsmFiles {
     deleteFiles(unneeded.free(numbers));
   }
 
+  /// As [dev.varve.engine.Engine#reserve].
+  void reserve(long number) {
+    versions.reserve(number);
+    unneeded.reserve(number);
+  }
+
   /// These files are named by the log and have what nobody else has. As long as the catalog knows
   /// no manifest, a crash leads back to them, whatever became of them meanwhile.
   void keepLogged(Collection<Long> numbers) {

@@ -53,6 +53,9 @@ final class LsmFlush {
 
   private final AtomicReference<Work> work = new AtomicReference<>(Work.NONE);
 
+  /** Whether the background is to seal the active memtable first. */
+  private volatile boolean sealRequested;
+
   /** Why the last flush in the background failed. */
   private volatile @Nullable Exception failure;
 
@@ -89,10 +92,46 @@ final class LsmFlush {
     }
   }
 
+  /// As [dev.varve.engine.Engine#requestFlush].
+  void requestAll() {
+    sealRequested = true;
+    request();
+  }
+
+  /// Returns whether no background flush is queued or running.
+  boolean isIdle() {
+    return work.get() == Work.NONE;
+  }
+
+  /// As [dev.varve.engine.Engine#bufferedBytes].
+  long bufferedBytes() {
+    if (failure != null) {
+      return 0;
+    }
+    ReadState seen = state.now();
+    long bytes = sealRequested || seen.active().isEmpty() ? 0 : seen.active().memoryBytes();
+    if (isIdle()) {
+      for (Memtable sealed : seen.sealed()) {
+        bytes += sealed.memoryBytes();
+      }
+    }
+    return bytes;
+  }
+
+  /// As [dev.varve.engine.Engine#drainingBytes].
+  long drainingBytes() {
+    long active = sealRequested && failure == null ? state.now().active().memoryBytes() : 0;
+    return active + throttle.drainingBytes();
+  }
+
   /** Never on two threads at once: those of the background have other things to do. */
   private void runInBackground() {
     do {
       work.set(Work.LOOK);
+      if (sealRequested) {
+        boolean _ = context.services().betweenCommits(state::seal);
+        sealRequested = false;
+      }
       try {
         run(Long.MAX_VALUE, ProgressListener.NONE);
       } catch (CancellationException e) {

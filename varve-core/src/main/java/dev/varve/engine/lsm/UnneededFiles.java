@@ -27,6 +27,8 @@ final class UnneededFiles {
   /** Files that the log names and that no manifest has which the catalog knows. */
   private final Set<Long> logged = new HashSet<>();
 
+  private final Set<Long> reserved = new HashSet<>();
+
   /** Whether a state was made that is not in the catalog yet. */
   private boolean unpublished;
 
@@ -72,9 +74,16 @@ final class UnneededFiles {
     }
   }
 
-  /// Those of [#keepLogged] that are still wanted.
+  /// Records a file that recovery has yet to ingest.
+  synchronized void reserve(long number) {
+    reserved.add(number);
+  }
+
+  /// Returns the files that are no orphans because the log names them.
   synchronized Set<Long> logged() {
-    return Set.copyOf(logged);
+    Set<Long> all = new HashSet<>(logged);
+    all.addAll(reserved);
+    return all;
   }
 
   /// Nothing is free from now on until [#settled]; answers whether that was so already.

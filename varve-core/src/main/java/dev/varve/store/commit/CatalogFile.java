@@ -7,6 +7,7 @@ import dev.varve.log.Log;
 import dev.varve.log.LogHistory;
 import dev.varve.store.state.Catalog;
 import dev.varve.store.state.FeedConsumers;
+import dev.varve.store.state.StoredOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -62,7 +63,7 @@ public final class CatalogFile {
               nextKeyspace,
               begunNoted ? log.incarnation() : newest.incarnation(),
               segments,
-              store.options().toText(),
+              StoredOptions.text(store.options()),
               consumers.all(),
               store.keyspaceTable().droppedAfter(log.history().keptAfter()),
               keyspaces);
@@ -131,7 +132,7 @@ public final class CatalogFile {
   /// @throws IOException as [#write]
   void writeLast() throws IOException {
     if (log.durableThrough() != newest.durableThrough()
-        || !newest.options().equals(store.options().toText())
+        || !newest.options().equals(StoredOptions.text(store.options()))
         || !newest.consumers().equals(consumers.all())) {
       writeAgain();
     }

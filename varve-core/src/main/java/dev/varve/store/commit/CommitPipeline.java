@@ -22,6 +22,7 @@ import dev.varve.log.RecordKind;
 import dev.varve.store.state.Moments;
 import dev.varve.store.state.MutationApplier;
 import dev.varve.store.state.SnapshotLimits;
+import dev.varve.store.state.WriteBuffers;
 import dev.varve.txn.RecentCommits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,10 +50,8 @@ public final class CommitPipeline {
    *
    * Order of locks: lanes, by number. No lock is held while a commit waits to be durable. */
 
-  /** A write waits 800 ms for memory that is being given back. */
-  private static final int DRAIN_NAPS = 200;
-
-  private static final long DRAIN_NAP_NANOS = 4_000_000;
+  /** Write buffers are measured each time this part of the budget was written. */
+  private static final int TRIM_SHIFT = 6;
 
   /** How often a commit looks for its turn before it lets others run. */
   private static final int SPINS = 200;
@@ -78,6 +77,7 @@ public final class CommitPipeline {
   private final Moments moments;
   private final FailureLatch failure;
   private final MemoryBudget budget;
+  private final WriteBuffers buffers;
   private final MutationWriter[] scratch;
   private final Flusher flusher;
   private final CatalogFile catalog;
@@ -96,6 +96,7 @@ public final class CommitPipeline {
   private @Nullable Thread applying;
 
   private volatile boolean closed;
+  private volatile long nextTrim;
 
   CommitPipeline(
       Path directory,
@@ -103,6 +104,7 @@ public final class CommitPipeline {
       Moments moments,
       FailureLatch failure,
       MemoryBudget budget,
+      WriteBuffers buffers,
       Flusher flusher,
       CatalogFile catalog,
       MutationApplier applier,
@@ -115,6 +117,7 @@ public final class CommitPipeline {
     this.moments = moments;
     this.failure = failure;
     this.budget = budget;
+    this.buffers = buffers;
     this.flusher = flusher;
     this.catalog = catalog;
     this.applier = applier;
@@ -138,9 +141,8 @@ public final class CommitPipeline {
     }
     try {
       engine.awaitRoom(bytes, mayRefuse);
-      if (mayRefuse && !budget.fits(bytes)) {
-        applier.awaitRoomBeside(engine, bytes);
-        awaitDrained(bytes);
+      if (mayRefuse) {
+        awaitMemory(bytes);
       }
     } catch (VarveException e) {
       requireSound();
@@ -148,12 +150,11 @@ public final class CommitPipeline {
     }
   }
 
-  /** A large write may lack room though no engine is behind: it waits where that makes it fit. */
-  private void awaitDrained(long bytes) {
-    for (int naps = 0;
-        naps < DRAIN_NAPS && !fits(bytes) && budget.fitsSoon(bytes - applier.drainingBytes());
-        naps++) {
-      Nap.of(this, DRAIN_NAP_NANOS);
+  /// Flushes write buffers and waits until `bytes` fit in the budget, if that can make them fit.
+  /// The caller holds no lane.
+  public void awaitMemory(long bytes) {
+    if (!budget.fits(bytes)) {
+      buffers.awaitFree(bytes, () -> !closed && !failure.isFailed());
     }
   }
 
@@ -237,9 +238,14 @@ public final class CommitPipeline {
 
   /** Has engines give back what is free, and what only snapshots needed that are closed. */
   private void reclaimIfScarce() {
+    if (acceptedBytes > nextTrim) {
+      nextTrim = acceptedBytes + (budget.bytesMax() >> TRIM_SHIFT);
+      buffers.trim();
+    }
     if (budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT)) {
       return;
     }
+    buffers.relieve(budget.bytesMax() >> RECLAIM_SHIFT);
     lockLanes();
     try {
       if (!closed && !failure.isFailed()) {
@@ -383,7 +389,7 @@ public final class CommitPipeline {
   private boolean fits(long bytes) {
     return budget.fits(bytes)
         || budget.fitsSoon(
-            bytes - Math.min(applier.drainingBytes(), budget.bytesMax() >> BORROW_SHIFT));
+            bytes - Math.min(buffers.drainingBytes(), budget.bytesMax() >> BORROW_SHIFT));
   }
 
   /** A batch that passes is taken whole, so it must not be a large one. */

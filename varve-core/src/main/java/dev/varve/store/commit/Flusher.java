@@ -34,6 +34,9 @@ public final class Flusher {
   /** For how long nothing is written before the log counts as idle. */
   private static final Duration REST_AFTER = Duration.ofMillis(500);
 
+  /** The catalog names a keyspace's first files after this part of the budget was written. */
+  private static final int UNNAMED_SHIFT = 3;
+
   private final StoreCore store;
   private final Log log;
   private final FailureLatch failure;
@@ -43,6 +46,9 @@ public final class Flusher {
 
   private final CatalogFile catalog;
   private volatile long flushedThrough;
+
+  /** The bytes accepted when the catalog last named files that engines wrote. Under the lock. */
+  private long namedAt;
 
   // Whoever has the turn.
   private long logBytes;
@@ -166,9 +172,11 @@ public final class Flusher {
     CommitPipeline pipeline = store.pipeline();
     Moment moment;
     long visible;
+    long accepted;
     pipeline.lockLanes();
     try {
       visible = store.moments().visibleThrough();
+      accepted = pipeline.acceptedBytes();
       moment = moment();
     } finally {
       pipeline.unlockAll();
@@ -185,6 +193,8 @@ public final class Flusher {
     }
     boolean due =
         through > flushedThrough && log.frees(through, catalog.newest().segments().firstNeeded());
+    due |=
+        accepted - namedAt > store.budget().bytesMax() >> UNNAMED_SHIFT && hasUnnamedFiles(moment);
     if (!due && !last) {
       return;
     }
@@ -203,6 +213,7 @@ public final class Flusher {
       return;
     }
     publish(moment, states, visible, each);
+    namedAt = accepted;
     pipeline.lockLanes();
     try {
       logBytes = Math.min(logBytes, log.usedBytes());
@@ -210,6 +221,18 @@ public final class Flusher {
     } finally {
       pipeline.unlockAll();
     }
+  }
+
+  /**
+   * Recovery ignores a keyspace's files, and replays all its commits, until a catalog names them.
+   */
+  private static boolean hasUnnamedFiles(Moment moment) {
+    return moment.keyspaces.stream()
+        .anyMatch(
+            each ->
+                each.engineState().length == 0
+                    && each.engine().flushedThrough() > 0
+                    && each.engine().stats().fileBytes() > 0);
   }
 
   /// Why the last flush in the background failed, or null.

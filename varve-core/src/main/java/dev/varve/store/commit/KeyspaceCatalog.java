@@ -104,6 +104,7 @@ public final class KeyspaceCatalog {
 
   private KeyspaceState create(String name, KeyspaceOptions wanted) {
     requireCodec(wanted);
+    store.pipeline().awaitMemory(name.length());
     long sequence = 0;
     KeyspaceState keyspace;
     store.pipeline().lockAll();

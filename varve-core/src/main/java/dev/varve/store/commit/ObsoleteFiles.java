@@ -151,7 +151,7 @@ public final class ObsoleteFiles {
     return names.stream().filter(name -> numberOf(name) == files).toList();
   }
 
-  private static int numberOf(String name) {
+  static int numberOf(String name) {
     StoreFileName parsed = StoreFileName.parse(name);
     return numberOf(parsed instanceof StoreFileName.Temporary ? temporaryOf(name) : parsed);
   }

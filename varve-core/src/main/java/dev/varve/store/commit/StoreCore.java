@@ -27,9 +27,11 @@ import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.Moments;
 import dev.varve.store.state.MutationApplier;
 import dev.varve.store.state.OwnKeyspaces;
+import dev.varve.store.state.ResourcePool;
 import dev.varve.store.state.SnapshotLimits;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.state.Strays;
+import dev.varve.store.state.WriteBuffers;
 import dev.varve.txn.LockTable;
 import dev.varve.txn.RecentCommits;
 import java.io.IOException;
@@ -51,6 +53,9 @@ public final class StoreCore {
   private final StoreOptions options;
   private final StoreId id;
   private final FailureLatch failure = new FailureLatch();
+  private final ResourcePool pool;
+  private final ResourcePool.Lease lease;
+  private final ReplayGate replayGate = new ReplayGate();
   private final MemoryBudget budget;
   private final BlockCache cache;
   private final StoreEngines engines;
@@ -85,6 +90,7 @@ public final class StoreCore {
   private final CopiedFiles copiedFiles = new CopiedFiles();
 
   private volatile Strays strays = Strays.NONE;
+  private volatile boolean started;
   private boolean closed;
 
   public StoreCore(
@@ -98,27 +104,28 @@ public final class StoreCore {
     this.options = options;
     this.id = id;
     this.directoryLock = directoryLock;
-    this.budget = new MemoryBudget(options.memory().bytes());
-    // What others leave: it gives way to them, and does not fill up what they need next.
-    this.cache = new BlockCache(budget, options.memory().bytes() / 8 * 7);
+    this.pool = environment.pools().apply(options);
+    this.lease = pool.lease();
+    this.budget = lease.budget();
+    this.cache = lease.cache();
     this.engines = new StoreEngines(this, cache);
     this.locks = new LockTable(environment.clock());
     this.snapshotLimits = new SnapshotLimits(options, environment.clock());
-    this.recent = new RecentCommits(budget, options.memory().bytes() >> RECENT_COMMITS_SHIFT);
+    this.recent = new RecentCommits(budget, budget.bytesMax() >> RECENT_COMMITS_SHIFT);
     this.prepared = new PreparedTransactions(this);
     this.leaks = new LeakDetector(options.leakDetection());
-    this.background = makeBackground();
-    this.logWork = makeBackground();
-    this.longWork = makeBackground();
+    this.background = makeBackground(ResourcePool.Work.FLUSH);
+    this.logWork = makeBackground(ResourcePool.Work.LOG);
+    this.longWork = makeBackground(ResourcePool.Work.COMPACTION);
   }
 
-  private Background makeBackground() {
-    return environment
-        .background()
-        .apply(
-            cause -> {
-              Throwable _ = failure.fail(cause);
-            });
+  private Background makeBackground(ResourcePool.Work work) {
+    return pool.background(
+        work,
+        cause -> {
+          Throwable _ = failure.fail(cause);
+        },
+        environment.background());
   }
 
   /// Begins to take commits, with what recovery found.
@@ -138,6 +145,7 @@ public final class StoreCore {
             moments,
             failure,
             budget,
+            lease.buffers(),
             newFlusher,
             file,
             applier,
@@ -145,8 +153,10 @@ public final class StoreCore {
             prepared.holds(),
             snapshotLimits,
             clock());
+    started = true;
     prepared.load();
     keyspaces.all().forEach(keyspace -> keyspace.engine().started());
+    lease.buffers().add(keyspaces);
   }
 
   private static <T> T started(@Nullable T part) {
@@ -284,7 +294,29 @@ public final class StoreCore {
 
   /// Whether recovery is done.
   boolean isStarted() {
-    return log != null;
+    return started;
+  }
+
+  /// Returns the lock between log replay and the engines' background work.
+  public ReplayGate replayGate() {
+    return replayGate;
+  }
+
+  /// Returns the unflushed writes of all stores that share this store's budget.
+  public WriteBuffers writeBuffers() {
+    return lease.buffers();
+  }
+
+  /// Passes the names in the store's directory to the engines that are yet to be created.
+  public void foundFiles(List<String> names) {
+    engines.found(names);
+  }
+
+  /// Throws if background work failed during recovery.
+  public void requireNoFailure() throws IOException {
+    if (failure.isFailed()) {
+      throw new IOException("a flush during recovery failed: " + failure.cause(), failure.cause());
+    }
   }
 
   /// Makes and ends keyspaces.
@@ -396,13 +428,18 @@ public final class StoreCore {
       keyspace.engine().close();
     }
     spares.close();
-    cache.close();
+    leavePool();
     if (first != null && !(first instanceof StoreFailedException)) {
       Throwable _ = failure.fail(first);
     }
     if (failure.isFailed()) {
       throw pipeline().failed();
     }
+  }
+
+  private void leavePool() {
+    lease.buffers().remove(keyspaces);
+    pool.release(lease);
   }
 
   private void writeCatalog() throws IOException {
@@ -418,13 +455,14 @@ public final class StoreCore {
 
   /// Gives back what opening had taken, after it failed.
   public void abandon(Throwable why) {
+    keyspaces.all().forEach(keyspace -> keyspace.engine().stop());
     background.close();
     longWork.close();
     logWork.close();
     for (KeyspaceState keyspace : keyspaces.all()) {
       keyspace.engine().close();
     }
-    cache.close();
+    leavePool();
     try {
       directoryLock.close();
     } catch (IOException e) {

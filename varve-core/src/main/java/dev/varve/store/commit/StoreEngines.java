@@ -7,8 +7,17 @@ import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineServices;
+import dev.varve.format.FilesNumber;
+import dev.varve.fs.FileSystem;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.store.state.EngineFiles;
+import dev.varve.store.state.KeyspaceState;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Makes the engines of a store's keyspaces, and does for them what they cannot do by themselves.
 ///
@@ -18,9 +27,26 @@ final class StoreEngines {
   private final BlockCache cache;
   private final ReaderEpochs epochs = new ReaderEpochs(Runtime.getRuntime().availableProcessors());
 
+  /** The files found when the store was opened, by file number, until an engine takes them. */
+  private final Map<Integer, List<String>> found = new ConcurrentHashMap<>();
+
   StoreEngines(StoreCore store, BlockCache cache) {
     this.store = store;
     this.cache = cache;
+  }
+
+  /// Records the names in the store's directory, before any engine is created.
+  void found(List<String> names) {
+    for (String name : names) {
+      found.computeIfAbsent(ObsoleteFiles.numberOf(name), _ -> new ArrayList<>()).add(name);
+    }
+  }
+
+  private FileSystem filesOf(int files) {
+    return new EngineFiles(
+        store.fileSystem(),
+        store.directory(),
+        Objects.requireNonNullElse(found.remove(files), List.of()));
   }
 
   /// Makes an engine.
@@ -38,7 +64,7 @@ final class StoreEngines {
                 files,
                 name,
                 options,
-                store.fileSystem(),
+                isCopy ? store.fileSystem() : filesOf(files),
                 store.directory(),
                 store.id(),
                 store.moments(),
@@ -46,16 +72,32 @@ final class StoreEngines {
                 budget,
                 store.background(),
                 cache,
-                isCopy ? new CopyServices() : new CoreServices(),
+                isCopy ? new CopyServices() : new CoreServices(FilesNumber.keyspace(files)),
                 store.environment().random(),
                 store.clock()));
   }
 
   /** What this store does for its engines. */
   private final class CoreServices implements EngineServices {
+    private final int keyspace;
+
+    CoreServices(int keyspace) {
+      this.keyspace = keyspace;
+    }
+
     @Override
     public boolean isStarted() {
-      return store.isStarted();
+      return store.isStarted() || (store.replayGate().isOpen() && isReachedByReplay());
+    }
+
+    /**
+     * An engine whose files are ahead of replay must not flush: it would record an older commit.
+     */
+    private boolean isReachedByReplay() {
+      KeyspaceState state = store.keyspaceTable().find(keyspace);
+      return state != null
+          && Math.max(state.flushedThrough(), state.engine().flushedThrough())
+              <= store.moments().visibleThrough();
     }
 
     @Override
@@ -75,22 +117,30 @@ final class StoreEngines {
 
     @Override
     public boolean betweenCommits(Runnable work) {
-      return store.pipeline().betweenCommits(work);
+      return store.replayGate().betweenCommits(store, work);
     }
 
     @Override
     public void syncLog(long through) {
-      store.log().syncThrough(through);
+      // Recovery makes the whole log durable before it lets engines flush.
+      if (store.isStarted()) {
+        store.log().syncThrough(through);
+      }
     }
 
     @Override
     public void beginLogSync(long through) {
-      store.log().beginSync(through);
+      if (store.isStarted()) {
+        store.log().beginSync(through);
+      }
     }
 
     @Override
     public void flushed() {
-      store.flusher().engineFlushed();
+      store.writeBuffers().flushed();
+      if (store.isStarted()) {
+        store.flusher().engineFlushed();
+      }
     }
 
     @Override

@@ -15,7 +15,6 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.StoreOptions;
-import dev.varve.kv.UsageException;
 import dev.varve.log.LogHistory;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -325,13 +324,8 @@ public record Catalog(
 
     /** Options as text, which `parse` takes. */
     String options(Function<String, ?> parse) {
-      int begin = at;
       String text = text();
-      try {
-        var _ = parse.apply(text);
-      } catch (UsageException e) {
-        throw new CorruptionException(path, begin, "options", "" + e.getMessage(), e);
-      }
+      var _ = StoredOptions.parse(path, text, parse);
       return text;
     }
 

@@ -1,43 +1,30 @@
 package dev.varve.store.state;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspaces of a store, by name and by number.
 ///
 /// @threads safe. Changes: one thread at a time.
 public final class KeyspaceTable {
-  /**
-   * Replaced as a whole by each change.
-   *
-   * @param byId at least half of it empty; a keyspace stands where its number's low bits say, or in
-   *     the next place that was free. So numbers may be large, as they are after many keyspaces
-   */
-  private record State(
-      Map<String, KeyspaceState> byName, @Nullable KeyspaceState[] byId, boolean prepares) {
-    static State of(Map<String, KeyspaceState> byName) {
-      Collection<KeyspaceState> all = byName.values();
-      @Nullable KeyspaceState[] byId =
-          new KeyspaceState[2 * Integer.highestOneBit(Math.max(1, all.size() * 2 - 1))];
-      for (KeyspaceState keyspace : all) {
-        int at = keyspace.id() & (byId.length - 1);
-        while (byId[at] != null) {
-          at = (at + 1) & (byId.length - 1);
-        }
-        byId[at] = keyspace;
-      }
-      return new State(byName, byId, all.stream().anyMatch(KeyspaceState::prepares));
-    }
-  }
+  private final Map<String, KeyspaceState> byName = new ConcurrentHashMap<>();
+  private final Map<Integer, KeyspaceState> byId = new ConcurrentHashMap<>();
 
-  private volatile State state = State.of(Map.of());
+  /** The numbers of the keyspaces that prepare their commits. Under the monitor. */
+  private final Set<Integer> preparing = new HashSet<>();
+
+  private volatile boolean prepares;
+
+  /** All keyspaces by number, or null after a change. */
+  private volatile @Nullable List<KeyspaceState> sorted;
 
   /** Those that are gone, as long as the log may speak of them, by number. */
   private final NavigableMap<Integer, Dropped> dropped = new TreeMap<>();
@@ -46,38 +33,38 @@ public final class KeyspaceTable {
   private volatile int nextId = 1;
 
   public @Nullable KeyspaceState find(String name) {
-    return state.byName.get(name);
+    return byName.get(name);
   }
 
   /// The keyspace of this number, or null when there is none or it was dropped.
   public @Nullable KeyspaceState find(int id) {
-    @Nullable KeyspaceState[] byId = state.byId;
-    int at = id & (byId.length - 1);
-    KeyspaceState found = byId[at];
-    while (found != null && found.id() != id) {
-      at = (at + 1) & (byId.length - 1);
-      found = byId[at];
-    }
-    return found;
+    return byId.get(id);
   }
 
   /// All keyspaces, by number.
   public List<KeyspaceState> all() {
-    List<KeyspaceState> all = new ArrayList<>(state.byName.values());
-    all.sort(Comparator.comparingInt(KeyspaceState::id));
+    List<KeyspaceState> all = sorted;
+    return all == null ? sort() : all;
+  }
+
+  private synchronized List<KeyspaceState> sort() {
+    List<KeyspaceState> all =
+        byId.values().stream().sorted(Comparator.comparingInt(KeyspaceState::id)).toList();
+    sorted = all;
     return all;
   }
 
   /// All keyspaces but the store's own, by name.
   public Collection<KeyspaceState> allByName() {
-    NavigableMap<String, KeyspaceState> sorted = new TreeMap<>(state.byName);
-    sorted.keySet().removeIf(OwnKeyspaces::isOwn);
-    return sorted.values();
+    NavigableMap<String, KeyspaceState> named = new TreeMap<>();
+    all().forEach(keyspace -> named.put(keyspace.name(), keyspace));
+    named.keySet().removeIf(OwnKeyspaces::isOwn);
+    return named.values();
   }
 
   /// Whether an engine [dev.varve.engine.Engine#prepares].
   public boolean prepares() {
-    return state.prepares;
+    return prepares;
   }
 
   public int nextId() {
@@ -89,12 +76,12 @@ public final class KeyspaceTable {
     nextId = Math.max(nextId, id);
   }
 
-  /// Adds a keyspace, or puts it in the place of the one that has its name and number. What each
-  /// [KeyspaceState#prepares] is asked anew.
-  public void add(KeyspaceState keyspace) {
-    Map<String, KeyspaceState> byName = new HashMap<>(state.byName);
+  /// Adds a keyspace, or puts it in the place of the one that has its name and number. Its
+  /// [KeyspaceState#prepares] is read again.
+  public synchronized void add(KeyspaceState keyspace) {
+    changing(keyspace, keyspace.prepares());
+    byId.put(keyspace.id(), keyspace);
     byName.put(keyspace.name(), keyspace);
-    state = State.of(byName);
     reserveIdsBelow(keyspace.id() + 1);
   }
 
@@ -120,10 +107,16 @@ public final class KeyspaceTable {
     dropped.put(keyspace.id, keyspace);
   }
 
-  public void remove(KeyspaceState keyspace, long sequence) {
+  public synchronized void remove(KeyspaceState keyspace, long sequence) {
     addDropped(new Dropped(keyspace.id(), keyspace.name(), sequence));
-    Map<String, KeyspaceState> byName = new HashMap<>(state.byName);
+    changing(keyspace, false);
     byName.remove(keyspace.name());
-    state = State.of(byName);
+    byId.remove(keyspace.id());
+  }
+
+  private void changing(KeyspaceState keyspace, boolean itPrepares) {
+    sorted = null;
+    boolean _ = itPrepares ? preparing.add(keyspace.id()) : preparing.remove(keyspace.id());
+    prepares = !preparing.isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 package dev.varve.store.state;
 
 import dev.varve.engine.CommitMemory;
-import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.kv.MutationReader;
 import java.util.ArrayList;
@@ -100,31 +99,6 @@ public final class MutationApplier {
     for (KeyspaceState keyspace : keyspaces.all()) {
       keyspace.reclaim();
     }
-  }
-
-  /// Waits for each engine but this one, as long as it gives memory back. One that cannot refuses
-  /// nothing that is not its own.
-  public void awaitRoomBeside(Engine engine, long bytes) {
-    for (KeyspaceState keyspace : keyspaces.all()) {
-      if (keyspace.engine() != engine) {
-        keyspace.engine().awaitRoom(bytes, false);
-      }
-      NextEngine next = keyspace.next();
-      if (next != null) {
-        next.awaitRoom(bytes);
-      }
-    }
-  }
-
-  /// [Engine#drainingBytes] of all engines.
-  public long drainingBytes() {
-    long bytes = 0;
-    for (KeyspaceState keyspace : keyspaces.all()) {
-      NextEngine next = keyspace.next();
-      bytes +=
-          keyspace.engine().drainingBytes() + (next == null ? 0 : next.engine().drainingBytes());
-    }
-    return bytes;
   }
 
   /// Ends a commit.

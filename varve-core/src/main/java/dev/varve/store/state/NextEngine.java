@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// It knows of which keys the copy may be older than what was committed since it began: of those
 /// that were written, and by chance of a few others.
 ///
-/// @threads whoever has the turn, or all lanes; [#failure] and [#awaitRoom] any
+/// @threads whoever has the turn, or all lanes; [#failure] any
 public final class NextEngine {
   /** 128 KiB: after 100,000 writes one unwritten key in eleven counts as written. */
   private static final int FILTER_BITS = 1 << 20;
@@ -75,13 +75,6 @@ public final class NextEngine {
   void reclaim() {
     if (!outdated && failure == null) {
       guard(engine()::reclaim);
-    }
-  }
-
-  /// Waits as long as it gives memory back: what it waits to write takes room from all others.
-  void awaitRoom(long bytes) {
-    if (failure == null) {
-      engine().awaitRoom(bytes, false);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
 import dev.varve.engine.EngineRegistry;
 import dev.varve.fs.FileSystem;
+import dev.varve.kv.StoreOptions;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,19 +19,38 @@ import java.util.function.Function;
 /// @param engines makes its engines
 /// @param ephemeral whether the store is gone with the process, so that nothing need be written for
 ///   a reopen
+/// @param pools returns the memory, cache and shared threads for a store with these options
 public record StoreEnvironment(
     FileSystem fileSystem,
     Clock clock,
     RandomSource random,
     Function<Consumer<Throwable>, Background> background,
     EngineRegistry engines,
-    boolean ephemeral) {
-
+    boolean ephemeral,
+    Function<StoreOptions, ResourcePool> pools) {
   /**
    * Of each kind of background work: a segment is made while others are synced, a store is flushed
    * while an engine writes what is full, two compactions run.
    */
   private static final int BACKGROUND_THREADS = 2;
+
+  /// Creates an environment whose stores share nothing.
+  public StoreEnvironment(
+      FileSystem fileSystem,
+      Clock clock,
+      RandomSource random,
+      Function<Consumer<Throwable>, Background> background,
+      EngineRegistry engines,
+      boolean ephemeral) {
+    this(
+        fileSystem,
+        clock,
+        random,
+        background,
+        engines,
+        ephemeral,
+        options -> new ResourcePool(options.memory().bytes()));
+  }
 
   /// The real world, but for its files.
   public static StoreEnvironment system(
@@ -41,6 +61,13 @@ public record StoreEnvironment(
         RandomSource.secure(),
         onFailure -> new BackgroundThreads("varve-background", BACKGROUND_THREADS, onFailure),
         engines,
-        ephemeral);
+        ephemeral,
+        ResourcePool::of);
+  }
+
+  /// Returns a copy whose stores use `pool`.
+  public StoreEnvironment withPool(ResourcePool pool) {
+    return new StoreEnvironment(
+        fileSystem, clock, random, background, engines, ephemeral, _ -> pool);
   }
 }

@@ -12,6 +12,7 @@ import dev.varve.store.commit.ObsoleteFiles;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.StoredOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +154,7 @@ public final class StoreImage {
           store.keyspaceTable().nextId(),
           log.hasBegun() ? log.incarnation() : known.incarnation(),
           new LogHistory.Kept(firstNeeded, firstNeeded),
-          store.options().toText(),
+          StoredOptions.text(store.options()),
           store.consumers().all(),
           store.keyspaceTable().droppedAfter(log.history().keptAfter()),
           entries);

@@ -15,6 +15,9 @@ final class ReadBuffers implements AutoCloseable {
   private static final int BYTES_MIN = 8 << 10;
   private static final int KEPT = 8;
 
+  /** Buffers are kept only while the budget could keep this part more: keyspaces may be many. */
+  private static final int SPARE_SHIFT = 2;
+
   private final MemoryBudget budget;
   private final AtomicReferenceArray<byte[]> kept = new AtomicReferenceArray<>(KEPT);
   private volatile boolean closed;
@@ -38,13 +41,14 @@ final class ReadBuffers implements AutoCloseable {
       drop(buffer);
     }
     byte[] made = new byte[Math.min(BYTES_MAX, Math.max(BYTES_MIN, needed + needed / 4))];
-    budget.use(HeapLayout.bytesOf(made));
+    budget.keep(HeapLayout.bytesOf(made));
     return made;
   }
 
   /// Gives a buffer back.
   void give(byte[] buffer) {
-    if (!kept.compareAndSet(slot(), null, buffer)) {
+    if (!budget.mayKeep(budget.bytesMax() >> SPARE_SHIFT)
+        || !kept.compareAndSet(slot(), null, buffer)) {
       drop(buffer);
     } else if (closed) {
       dropAll();
@@ -52,7 +56,7 @@ final class ReadBuffers implements AutoCloseable {
   }
 
   private void drop(byte[] buffer) {
-    budget.use(-HeapLayout.bytesOf(buffer));
+    budget.keep(-HeapLayout.bytesOf(buffer));
   }
 
   private void dropAll() {

@@ -1,0 +1,140 @@
+package dev.varve.store.state;
+
+import dev.varve.base.Nap;
+import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.Engine;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/// The unflushed writes of all stores that share a memory budget. Flushes the largest buffers when
+/// memory runs low, and makes writers wait for them.
+///
+/// @threads safe
+public final class WriteBuffers {
+  /** Buffers may take this many eighths of the budget before the largest are flushed. */
+  private static final int BUFFER_EIGHTHS = 3;
+
+  /** Less than this part of the budget is flushed only for a write that would be rejected. */
+  private static final int WORTH_SHIFT = 6;
+
+  private static final long NAP_NANOS = 4_000_000;
+
+  /** A writer gives up after ten seconds in which no flush completed. */
+  private static final int NAPS_MAX = 2_500;
+
+  private record Buffer(Engine engine, long bytes) {}
+
+  private final MemoryBudget budget;
+  private final Set<KeyspaceTable> stores = ConcurrentHashMap.newKeySet();
+  private final AtomicLong flushes = new AtomicLong();
+
+  WriteBuffers(MemoryBudget budget) {
+    this.budget = budget;
+  }
+
+  /// Adds the keyspaces of a store whose engines may flush.
+  public void add(KeyspaceTable store) {
+    stores.add(store);
+  }
+
+  /// Removes a store that closes.
+  public void remove(KeyspaceTable store) {
+    stores.remove(store);
+  }
+
+  /// Records that a flush completed.
+  public void flushed() {
+    flushes.incrementAndGet();
+  }
+
+  /// Requests flushes if the buffers exceed their part of the budget.
+  public void trim() {
+    List<Buffer> buffers = buffers();
+    flushLargest(buffers, total(buffers) - budget.bytesMax() / 8 * BUFFER_EIGHTHS);
+  }
+
+  /// Requests flushes toward `bytes` of free memory, unless they would gain little.
+  public void relieve(long bytes) {
+    List<Buffer> buffers = buffers();
+    if (total(buffers) >= budget.bytesMax() >> WORTH_SHIFT) {
+      flushLargest(buffers, missing(bytes) - drainingBytes());
+    }
+  }
+
+  /// Waits until `bytes` fit. Returns early if flushes cannot free enough, or make no progress.
+  ///
+  /// @param wanted returns false when the caller no longer needs the memory
+  public void awaitFree(long bytes, BooleanSupplier wanted) {
+    long seen = flushes.get();
+    for (int naps = 0; naps < NAPS_MAX && !budget.fits(bytes) && wanted.getAsBoolean(); naps++) {
+      List<Buffer> buffers = buffers();
+      if (!budget.fitsSoon(bytes - total(buffers) - drainingBytes())) {
+        return;
+      }
+      flushLargest(buffers, missing(bytes));
+      // An engine whose flushes fail has nothing draining.
+      if (budget.fits(bytes) || !budget.fitsSoon(bytes - drainingBytes())) {
+        return;
+      }
+      Nap.of(this, NAP_NANOS);
+      long now = flushes.get();
+      naps = now == seen ? naps : 0;
+      seen = now;
+    }
+  }
+
+  /// Returns about how much memory the flushes and compactions under way will free.
+  public long drainingBytes() {
+    return engines().stream().mapToLong(Engine::drainingBytes).sum();
+  }
+
+  private long missing(long bytes) {
+    return bytes - (budget.bytesMax() - budget.used());
+  }
+
+  private static void flushLargest(List<Buffer> buffers, long bytes) {
+    if (bytes <= 0) {
+      return;
+    }
+    buffers.sort(Comparator.comparingLong(Buffer::bytes).reversed());
+    long left = bytes;
+    for (int i = 0; i < buffers.size() && left > 0; i++) {
+      buffers.get(i).engine.requestFlush();
+      left -= buffers.get(i).bytes;
+    }
+  }
+
+  private static long total(List<Buffer> buffers) {
+    return buffers.stream().mapToLong(Buffer::bytes).sum();
+  }
+
+  private List<Buffer> buffers() {
+    List<Buffer> buffers = new ArrayList<>();
+    for (Engine engine : engines()) {
+      long bytes = engine.bufferedBytes();
+      if (bytes > 0) {
+        buffers.add(new Buffer(engine, bytes));
+      }
+    }
+    return buffers;
+  }
+
+  private List<Engine> engines() {
+    List<Engine> engines = new ArrayList<>();
+    for (KeyspaceTable store : stores) {
+      for (KeyspaceState keyspace : store.all()) {
+        engines.add(keyspace.engine());
+        NextEngine next = keyspace.next();
+        if (next != null && next.failure() == null) {
+          engines.add(next.engine());
+        }
+      }
+    }
+    return engines;
+  }
+}
