@@ -94,11 +94,14 @@ final class TransactionView extends EngineView {
   @Override
   EngineCursor walk(KeyRange range, long sequence) {
     transaction.beginRead();
-    Engine engine = keyspace().at(sequence).engine();
+    KeyspaceState state = keyspace().at(sequence);
+    Engine engine = state.engine();
     EngineCursor cursor = engine.cursor(range, sequence);
-    return transaction.options().readOnly()
-        ? cursor
-        : access.over(
-            cursor, range, engine.kind().isOrdered(), key -> engine.contains(key, sequence));
+    if (transaction.options().readOnly()) {
+      return cursor;
+    }
+    return engine.kind().isOrdered()
+        ? access.over(cursor, range, Math.min(sequence, state.changedAt()))
+        : access.overUnordered(cursor, key -> engine.contains(key, sequence));
   }
 }

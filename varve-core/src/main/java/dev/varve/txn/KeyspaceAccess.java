@@ -70,13 +70,16 @@ public final class KeyspaceAccess {
 
   /// Puts what the transaction writes over a cursor of the engine, and takes note of what is read.
   ///
-  /// @param ordered whether the engine keeps an order
-  /// @param inEngine whether the engine has an entry where the cursor walks
-  public EngineCursor over(
-      EngineCursor base, KeyRange range, boolean ordered, Predicate<byte[]> inEngine) {
-    return ordered
-        ? new MergedCursor(base, range, this)
-        : new UnorderedMergedCursor(base, this, inEngine);
+  /// @param version equal for two cursors only if they see the same entries of the engine
+  public EngineCursor over(EngineCursor base, KeyRange range, long version) {
+    return new MergedCursor(base, range, this, version);
+  }
+
+  /// As [#over], for an engine without order.
+  ///
+  /// @param inEngine whether the engine has a key at the cursor's snapshot
+  public EngineCursor overUnordered(EngineCursor base, Predicate<byte[]> inEngine) {
+    return new UnorderedMergedCursor(base, this, inEngine);
   }
 
   /** Takes note of what a cursor goes over; null when nobody wants to know. */
@@ -166,8 +169,8 @@ public final class KeyspaceAccess {
     if (range == null) {
       return false;
     }
-    for (var entry : keys.entrySet()) {
-      if (write.sequence() > entry.getValue() && range.contains(entry.getKey())) {
+    for (long since : KeyspaceWrites.within(keys, range).values()) {
+      if (write.sequence() > since) {
         return true;
       }
     }

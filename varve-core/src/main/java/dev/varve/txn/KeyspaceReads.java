@@ -4,7 +4,6 @@ import dev.varve.base.Bytes;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationWriter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -22,7 +21,7 @@ public final class KeyspaceReads {
   private final List<RangeRead> ranges = new ArrayList<>(0);
 
   /** The ranges in order, those that touch made one; null until [#meets] needs it. */
-  private @Nullable List<RangeRead> merged;
+  private @Nullable RangeSet merged;
 
   private boolean everything;
 
@@ -60,10 +59,8 @@ public final class KeyspaceReads {
     if (range == null) {
       return false;
     }
-    for (RangeRead read : ranges) {
-      if (read.meets(range)) {
-        return true;
-      }
+    if (merged().overlaps(range)) {
+      return true;
     }
     byte @Nullable [] from = range.from();
     byte[] first = from == null ? (keys.isEmpty() ? null : keys.first()) : keys.ceiling(from);
@@ -79,22 +76,7 @@ public final class KeyspaceReads {
       }
       return false;
     }
-    List<RangeRead> all = merged;
-    if (all == null) {
-      all = merge();
-      merged = all;
-    }
-    int least = 0;
-    int end = all.size();
-    while (least < end) {
-      int middle = (least + end) >>> 1;
-      if (Bytes.compare(all.get(middle).low(), key) <= 0) {
-        least = middle + 1;
-      } else {
-        end = middle;
-      }
-    }
-    return least > 0 && all.get(least - 1).contains(key);
+    return merged().find(key) != null;
   }
 
   /** Writes a delete for each key and range that was read: so they can be compared with commits. */
@@ -106,25 +88,20 @@ public final class KeyspaceReads {
     for (byte[] key : keys) {
       writer.delete(keyspace, key);
     }
-    for (RangeRead read : merge()) {
-      KeyRange range = read.range();
-      if (!range.isEmpty()) {
-        writer.deleteRange(keyspace, range);
-      }
-    }
+    settle();
+    merged().ranges().forEach(range -> writer.deleteRange(keyspace, range));
   }
 
-  private List<RangeRead> merge() {
-    List<RangeRead> sorted = new ArrayList<>(ranges);
-    sorted.sort(Comparator.comparing(RangeRead::low, Bytes::compare));
-    List<RangeRead> all = new ArrayList<>();
-    for (RangeRead next : sorted) {
-      if (!all.isEmpty() && all.getLast().reaches(next)) {
-        all.getLast().extend(next);
-      } else {
-        all.add(next.copy());
+  private RangeSet merged() {
+    if (merged == null) {
+      merged = new RangeSet();
+      for (RangeRead read : ranges) {
+        KeyRange range = read.range();
+        if (!range.isEmpty()) {
+          merged.add(range);
+        }
       }
     }
-    return all;
+    return merged;
   }
 }

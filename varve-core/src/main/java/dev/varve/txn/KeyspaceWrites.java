@@ -3,8 +3,6 @@ package dev.varve.txn;
 import dev.varve.base.Bytes;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -22,10 +20,16 @@ public final class KeyspaceWrites {
   static final byte[] DELETED = {};
 
   private final NavigableMap<byte[], byte[]> keys = new TreeMap<>(Bytes::compare);
-  private final List<KeyRange> ranges = new ArrayList<>(0);
+  private final RangeSet ranges = new RangeSet();
 
-  /** Grows with each change. */
-  private long changes;
+  /** The entries of `keys` that are puts. Built when a cursor first meets a delete. */
+  private @Nullable NavigableMap<byte[], byte[]> puts;
+
+  /** Ranges in which cursors found every entry of the engine hidden, as of `skippedVersion`. */
+  private @Nullable RangeSet skipped;
+
+  private long skippedVersion;
+  private long undos;
 
   /// Whether nothing is written.
   public boolean isEmpty() {
@@ -47,8 +51,9 @@ public final class KeyspaceWrites {
     return keys.keySet();
   }
 
-  long changes() {
-    return changes;
+  /** Counts undone writes. Only an undo can uncover an entry of the engine. */
+  long undos() {
+    return undos;
   }
 
   /** The value, [#DELETED], or null when nothing is written there. */
@@ -58,81 +63,92 @@ public final class KeyspaceWrites {
   }
 
   private boolean isInRange(byte[] key) {
-    for (int i = 0; i < ranges.size(); i++) {
-      if (ranges.get(i).contains(key)) {
-        return true;
-      }
-    }
-    return false;
+    return ranges.find(key) != null;
   }
 
-  /** Sets what becomes of a key; answers what its entry was, or null. */
-  byte @Nullable [] set(byte[] key, byte[] value) {
-    changes++;
-    return keys.put(key, value);
+  /** Returns a range around `key` in which the engine has no visible entry, if one is known. */
+  @Nullable KeyRange hiddenRange(byte[] key, long version) {
+    KeyRange known = skipped != null && skippedVersion == version ? skipped.find(key) : null;
+    return known != null ? known : ranges.find(key);
+  }
+
+  /** Remembers that every entry of this version of the engine in `range` is hidden. */
+  void noteHidden(KeyRange range, long version) {
+    if (skipped == null || skippedVersion != version) {
+      skipped = new RangeSet();
+      skippedVersion = version;
+    }
+    skipped.add(range);
+  }
+
+  /** Sets a key's entry, or removes it if `value` is null. Returns the previous entry, or null. */
+  byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
+    if (puts != null && (value == null || value == DELETED)) {
+      puts.remove(key);
+    } else if (puts != null) {
+      puts.put(key, value);
+    }
+    return value == null ? keys.remove(key) : keys.put(key, value);
   }
 
   /** Makes a key's entry what it was before [#set]. */
   void unset(byte[] key, byte @Nullable [] before) {
-    changes++;
-    if (before == null) {
-      keys.remove(key);
-    } else {
-      keys.put(key, before);
+    undos++;
+    if (before == null && skipped != null && skipped.find(key) != null) {
+      skipped = null;
     }
+    set(key, before);
   }
 
-  /** Deletes a range; answers the entries that were in it. */
-  NavigableMap<byte[], byte[]> setRange(KeyRange range) {
-    changes++;
-    NavigableMap<byte[], byte[]> within = within(range);
-    NavigableMap<byte[], byte[]> before = new TreeMap<>(within);
-    within.clear();
-    ranges.add(range);
-    return before;
+  /** Deletes a range and returns the action that undoes this. */
+  Runnable setRange(KeyRange range) {
+    NavigableMap<byte[], byte[]> before = new TreeMap<>(within(keys, range));
+    before.keySet().forEach(key -> set(key, null));
+    Runnable undoRange = ranges.add(range);
+    return () -> {
+      undos++;
+      skipped = null;
+      undoRange.run();
+      before.forEach(this::set);
+    };
   }
 
-  /** Undoes the last [#setRange]. */
-  void unsetRange(NavigableMap<byte[], byte[]> before) {
-    changes++;
-    ranges.removeLast();
-    keys.putAll(before);
-  }
-
-  private NavigableMap<byte[], byte[]> within(KeyRange range) {
-    byte @Nullable [] from = range.from();
+  static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> map, KeyRange range) {
+    byte[] from = RangeSet.from(range);
     byte @Nullable [] to = range.to();
-    if (from == null) {
-      return to == null ? keys : keys.headMap(to, false);
-    }
-    return to == null ? keys.tailMap(from, true) : keys.subMap(from, true, to, false);
+    return to == null ? map.tailMap(from, true) : map.subMap(from, true, to, false);
   }
 
-  /** The first value put at `key` or behind, or behind alone. */
+  /** Returns the first put after `key`, or at it if `inclusive`. A null key is before all. */
   Map.@Nullable Entry<byte[], byte[]> above(byte @Nullable [] key, boolean inclusive) {
+    NavigableMap<byte[], byte[]> map = puts == null ? keys : puts;
     Map.Entry<byte[], byte[]> entry =
-        key == null
-            ? keys.firstEntry()
-            : inclusive ? keys.ceilingEntry(key) : keys.higherEntry(key);
-    while (entry != null && entry.getValue() == DELETED) {
-      entry = keys.higherEntry(entry.getKey());
-    }
-    return entry;
+        key == null ? map.firstEntry() : inclusive ? map.ceilingEntry(key) : map.higherEntry(key);
+    return entry != null && entry.getValue() == DELETED
+        ? indexPuts().higherEntry(entry.getKey())
+        : entry;
   }
 
-  /** The last value put at `key` or before, or before alone. */
+  /** Returns the last put before `key`, or at it if `inclusive`. A null key is after all. */
   Map.@Nullable Entry<byte[], byte[]> below(byte @Nullable [] key, boolean inclusive) {
+    NavigableMap<byte[], byte[]> map = puts == null ? keys : puts;
     Map.Entry<byte[], byte[]> entry =
-        key == null ? keys.lastEntry() : inclusive ? keys.floorEntry(key) : keys.lowerEntry(key);
-    while (entry != null && entry.getValue() == DELETED) {
-      entry = keys.lowerEntry(entry.getKey());
-    }
-    return entry;
+        key == null ? map.lastEntry() : inclusive ? map.floorEntry(key) : map.lowerEntry(key);
+    return entry != null && entry.getValue() == DELETED
+        ? indexPuts().lowerEntry(entry.getKey())
+        : entry;
+  }
+
+  private NavigableMap<byte[], byte[]> indexPuts() {
+    NavigableMap<byte[], byte[]> index = new TreeMap<>(keys);
+    index.values().removeIf(value -> value == DELETED);
+    puts = index;
+    return index;
   }
 
   /// Encodes it for a commit.
   public void encode(int keyspace, MutationWriter writer) {
-    for (KeyRange range : ranges) {
+    for (KeyRange range : ranges.ranges()) {
       writer.deleteRange(keyspace, range);
     }
     for (Map.Entry<byte[], byte[]> entry : keys.entrySet()) {
@@ -154,11 +170,6 @@ public final class KeyspaceWrites {
     if (range == null || isEmpty()) {
       return false;
     }
-    for (KeyRange own : ranges) {
-      if (Spans.overlap(own, range)) {
-        return true;
-      }
-    }
-    return !within(range).isEmpty();
+    return ranges.overlaps(range) || !within(keys, range).isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.txn;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 final class MergedCursor implements EngineCursor {
-  /* The base stands on the engine's next entry, in the direction of the last move, that the writes do
-   * not hide, or on the entry where the cursor stands if that is the engine's. What is written is
-   * looked up by key at each move, so the writes may change meanwhile; when they have, or the
-   * direction does, the base is sought anew from where the cursor stands. */
+  /* The base is at or past the cursor's key, in the direction of the last move, and has passed only
+   * entries that the writes hide. Writes are looked up by key at each move, so they may change in
+   * between. The base is sought again only when the direction changes or a write is undone. */
 
+  /** A run of this many hidden entries is remembered, so that later seeks jump over it. */
+  private static final int REMEMBERED_RUN = 8;
+
+  private final long version;
   private final EngineCursor base;
   private final KeyRange range;
   private final byte @Nullable [] from;
@@ -31,10 +35,11 @@ final class MergedCursor implements EngineCursor {
   private byte @Nullable [] value;
 
   private boolean ascending = true;
-  private long changesSeen;
+  private long undosSeen;
   private @Nullable RangeRead read;
 
-  MergedCursor(EngineCursor base, KeyRange range, KeyspaceAccess access) {
+  MergedCursor(EngineCursor base, KeyRange range, KeyspaceAccess access, long version) {
+    this.version = version;
     this.base = base;
     this.range = range;
     this.from = range.from();
@@ -81,7 +86,7 @@ final class MergedCursor implements EngineCursor {
 
   private void begin(boolean up, boolean found) {
     ascending = up;
-    changesSeen = writes.changes();
+    undosSeen = writes.undos();
     baseKey = found ? base.key() : null;
   }
 
@@ -94,7 +99,7 @@ final class MergedCursor implements EngineCursor {
 
   /** Has the base stand behind the cursor's key in a direction. */
   private void advanceBase(byte[] at, boolean up) {
-    if (ascending != up || changesSeen != writes.changes()) {
+    if (ascending != up || undosSeen != writes.undos()) {
       begin(up, up ? base.seek(at) : base.seekForPrevious(at));
     }
     if (baseKey != null && Bytes.compare(baseKey, at) == 0) {
@@ -106,8 +111,40 @@ final class MergedCursor implements EngineCursor {
     baseKey = (ascending ? base.next() : base.previous()) ? base.key() : null;
   }
 
-  private void skipHidden() {
-    while (baseKey != null && writes.find(baseKey) != null) {
+  /** Moves the base to its next visible entry, but no further than needed to reach `written`. */
+  private void skipHidden(Map.@Nullable Entry<byte[], byte[]> written) {
+    byte @Nullable [] first = baseKey;
+    int steps = 0;
+    for (; baseKey != null && precedes(baseKey, written) && writes.find(baseKey) != null; steps++) {
+      KeyRange hidden = writes.hiddenRange(baseKey, version);
+      if (hidden == null) {
+        moveBase();
+      } else {
+        jumpOver(hidden);
+      }
+    }
+    if (first != null && steps >= REMEMBERED_RUN) {
+      KeyRange since = ascending ? KeyRange.atLeast(first) : KeyRange.atMost(first);
+      KeyRange until =
+          baseKey == null
+              ? range
+              : ascending ? KeyRange.lessThan(baseKey) : KeyRange.greaterThan(baseKey);
+      writes.noteHidden(since.intersect(until), version);
+    }
+  }
+
+  private boolean precedes(byte[] at, Map.@Nullable Entry<byte[], byte[]> written) {
+    if (written == null) {
+      return true;
+    }
+    int order = Bytes.compare(at, written.getKey());
+    return ascending ? order < 0 : order > 0;
+  }
+
+  private void jumpOver(KeyRange hidden) {
+    byte @Nullable [] end = ascending ? hidden.to() : hidden.from();
+    begin(ascending, end != null && (ascending ? base.seek(end) : base.seekForPrevious(end)));
+    if (baseKey != null && hidden.contains(baseKey)) {
       moveBase();
     }
   }
@@ -127,13 +164,13 @@ final class MergedCursor implements EngineCursor {
   }
 
   private boolean settleUp(byte @Nullable [] bound, boolean inclusive) {
-    skipHidden();
     Map.Entry<byte[], byte[]> written = writes.isEmpty() ? null : writes.above(bound, inclusive);
     if (written != null && range.isAbove(written.getKey())) {
       written = null;
     }
+    skipHidden(written);
     boolean own =
-        written != null && (baseKey == null || Bytes.compare(written.getKey(), baseKey) < 0);
+        written != null && (baseKey == null || Bytes.compare(written.getKey(), baseKey) <= 0);
     stand(own ? written : null);
     if (read != null) {
       read.endAt(key == null ? to : key, key != null);
@@ -142,13 +179,13 @@ final class MergedCursor implements EngineCursor {
   }
 
   private boolean settleDown(byte @Nullable [] bound, boolean inclusive) {
-    skipHidden();
     Map.Entry<byte[], byte[]> written = writes.isEmpty() ? null : writes.below(bound, inclusive);
     if (written != null && range.isBelow(written.getKey())) {
       written = null;
     }
+    skipHidden(written);
     boolean own =
-        written != null && (baseKey == null || Bytes.compare(written.getKey(), baseKey) > 0);
+        written != null && (baseKey == null || Bytes.compare(written.getKey(), baseKey) >= 0);
     stand(own ? written : null);
     if (read != null) {
       read.beginAt(key == null ? from : key);
@@ -169,6 +206,16 @@ final class MergedCursor implements EngineCursor {
   @Override
   public byte[] value() {
     return value == null ? base.value() : value.clone();
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    return slice.wrap(standing());
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    return value == null ? base.borrowValue(slice) : slice.wrap(value);
   }
 
   @Override

@@ -15,6 +15,9 @@ final class RangeRead {
   private byte @Nullable [] high;
   private boolean withHigh;
 
+  /** The seek sets the far end. Later moves only widen the range, even if the cursor turns. */
+  private boolean moved;
+
   /// @param low the lowest key, or null for the least of all
   /// @param high the highest key, or null for no end
   /// @param withHigh whether the highest key is in it
@@ -24,19 +27,22 @@ final class RangeRead {
     this.withHigh = withHigh;
   }
 
-  byte[] low() {
-    return low;
-  }
-
-  /// Has it begin at a key, or at the least of all.
+  /// Records a backward move to `key`, or past the least key if that is null.
   void beginAt(byte @Nullable [] key) {
-    low = key == null ? LEAST : key;
+    byte[] reached = key == null ? LEAST : key;
+    if (!moved || Bytes.compare(reached, low) < 0) {
+      low = reached;
+    }
+    moved = true;
   }
 
-  /// Has it end with a key, or, without, before it; null for no end.
+  /// Records a forward move to `key` or, if not `with`, to just before it. Null is past all keys.
   void endAt(byte @Nullable [] key, boolean with) {
-    high = key;
-    withHigh = with;
+    if (!moved || key == null || endsBefore(key)) {
+      high = key;
+      withHigh = with;
+    }
+    moved = true;
   }
 
   boolean contains(byte[] key) {
@@ -51,43 +57,11 @@ final class RangeRead {
     return withHigh ? order > 0 : order >= 0;
   }
 
-  boolean meets(KeyRange range) {
-    if (range.isEmpty()) {
-      return false;
-    }
-    byte @Nullable [] from = range.from();
-    byte @Nullable [] to = range.to();
-    return (from == null || !endsBefore(from)) && (to == null || Bytes.compare(low, to) < 0);
-  }
-
   /// The keys in it.
   KeyRange range() {
     if (high == null) {
       return KeyRange.atLeast(low);
     }
     return withHigh ? KeyRange.closed(low, high) : KeyRange.of(low, high);
-  }
-
-  RangeRead copy() {
-    return new RangeRead(low, high, withHigh);
-  }
-
-  /// Whether another one, which begins no earlier, begins within it.
-  boolean reaches(RangeRead later) {
-    return !endsBefore(later.low);
-  }
-
-  /// Has it end where another one ends, if that is later.
-  void extend(RangeRead other) {
-    if (high == null) {
-      return;
-    }
-    byte @Nullable [] end = other.high;
-    int order = end == null ? 1 : Bytes.compare(end, high);
-    if (order > 0) {
-      endAt(end, other.withHigh);
-    } else if (order == 0) {
-      withHigh |= other.withHigh;
-    }
   }
 }

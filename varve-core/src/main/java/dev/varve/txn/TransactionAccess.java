@@ -10,7 +10,6 @@ import dev.varve.kv.Savepoint;
 import dev.varve.kv.UsageException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction reads and writes, in all keyspaces, and its savepoints.
@@ -123,9 +122,9 @@ public final class TransactionAccess {
     checkRangeEnd(range.to());
     long added = 2L * ENTRY_BYTES + length(range.from()) + length(range.to());
     use(added);
-    NavigableMap<byte[], byte[]> before = keyspace.writes().setRange(range);
+    Runnable undo = keyspace.writes().setRange(range);
     if (!savepoints.isEmpty()) {
-      undos.add(new Undo(added, () -> keyspace.writes().unsetRange(before)));
+      undos.add(new Undo(added, undo));
     }
   }
 

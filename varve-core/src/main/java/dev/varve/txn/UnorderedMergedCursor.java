@@ -1,7 +1,9 @@
 package dev.varve.txn;
 
 import dev.varve.engine.EngineCursor;
+import dev.varve.kv.ByteSlice;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +86,16 @@ final class UnorderedMergedCursor implements EngineCursor {
   @Override
   public byte[] value() {
     return value == null ? base.value() : value.clone();
+  }
+
+  @Override
+  public ByteSlice borrowKey(ByteSlice slice) {
+    return slice.wrap(Objects.requireNonNull(key));
+  }
+
+  @Override
+  public ByteSlice borrowValue(ByteSlice slice) {
+    return value == null ? base.borrowValue(slice) : slice.wrap(value);
   }
 
   @Override

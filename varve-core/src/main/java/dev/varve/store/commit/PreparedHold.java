@@ -1,9 +1,9 @@
 package dev.varve.store.commit;
 
 import dev.varve.kv.MutationReader;
-import dev.varve.txn.TouchedKeys;
 import dev.varve.txn.TransactionLife;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +15,7 @@ final class PreparedHold {
   private final String id;
   private final long preparedMillis;
   private final long byteSize;
-  private final TouchedKeys writes;
-  private final TouchedKeys dependencies;
+  private final Set<Integer> keyspaces = new HashSet<>();
   private final TransactionLife life;
   private final CountDownLatch resolved = new CountDownLatch(1);
 
@@ -25,8 +24,11 @@ final class PreparedHold {
     this.id = id;
     this.preparedMillis = record.preparedMillis();
     this.byteSize = record.bytes().length;
-    this.writes = TouchedKeys.of(record.writes());
-    this.dependencies = TouchedKeys.of(record.held());
+    for (MutationReader mutations : List.of(record.writes(), record.held())) {
+      while (mutations.next()) {
+        keyspaces.add(mutations.keyspace());
+      }
+    }
     this.life = life;
   }
 
@@ -48,24 +50,7 @@ final class PreparedHold {
 
   /// The numbers of the keyspaces that it holds something of.
   Set<Integer> keyspaces() {
-    Set<Integer> all = new HashSet<>(writes.keyspaces());
-    all.addAll(dependencies.keyspaces());
-    return all;
-  }
-
-  /// Whether a commit of these mutations has to wait.
-  boolean holds(byte[] array, int from, int end) {
-    MutationReader reader = new MutationReader();
-    return writes.meets(reader.reset(array, from, end))
-        || dependencies.meets(reader.reset(array, from, end));
-  }
-
-  /// Whether another one cannot be prepared beside it.
-  boolean excludes(PreparedRecord other) {
-    // Each may be committed before the other, so neither may write what the other depends on.
-    return writes.meets(other.writes())
-        || dependencies.meets(other.writes())
-        || writes.meets(other.held());
+    return keyspaces;
   }
 
   /// Tells those who wait that it is resolved.

@@ -2,7 +2,9 @@ package dev.varve.store.commit;
 
 import dev.varve.base.Clock;
 import dev.varve.kv.LockTimeoutException;
+import dev.varve.kv.MutationReader;
 import dev.varve.kv.MutationWriter;
+import dev.varve.txn.HeldRanges;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -22,6 +24,8 @@ public final class PreparedHolds {
 
   private final Clock clock;
   private final Map<String, PreparedHold> holds = new ConcurrentHashMap<>();
+  private final HeldRanges<PreparedHold> writes = new HeldRanges<>();
+  private final HeldRanges<PreparedHold> dependencies = new HeldRanges<>();
 
   /** For those who have nothing to wait for: one look. */
   private volatile boolean any;
@@ -38,12 +42,16 @@ public final class PreparedHolds {
     return holds.get(id);
   }
 
-  void add(PreparedHold hold) {
+  void add(PreparedHold hold, PreparedRecord record) {
+    writes.add(hold, record.writes());
+    dependencies.add(hold, record.held());
     holds.put(hold.id(), hold);
     any = true;
   }
 
   void remove(PreparedHold hold) {
+    writes.remove(hold);
+    dependencies.remove(hold);
     holds.remove(hold.id());
     any = !holds.isEmpty();
   }
@@ -55,21 +63,27 @@ public final class PreparedHolds {
     if (!any) {
       return;
     }
-    for (PreparedHold hold : holds.values()) {
-      if (hold.holds(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end())) {
-        throw new KeysHeld(hold);
-      }
-    }
+    MutationReader reader = new MutationReader();
+    requireNone(
+        writes.find(reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end())));
+    requireNone(
+        dependencies.find(
+            reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end())));
   }
 
   /// Checks that a transaction may be prepared beside the others.
   ///
   /// @throws KeysHeld when it has to wait for one of them
   void requireFree(PreparedRecord record) {
-    for (PreparedHold hold : holds.values()) {
-      if (hold.excludes(record)) {
-        throw new KeysHeld(hold);
-      }
+    // Either may commit first, so neither may write what the other depends on.
+    requireNone(writes.find(record.writes()));
+    requireNone(dependencies.find(record.writes()));
+    requireNone(writes.find(record.held()));
+  }
+
+  private static void requireNone(@Nullable PreparedHold hold) {
+    if (hold != null) {
+      throw new KeysHeld(hold);
     }
   }
 

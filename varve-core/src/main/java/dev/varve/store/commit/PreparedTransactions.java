@@ -141,7 +141,7 @@ public final class PreparedTransactions {
         lock(life, record.writes(), true);
         // What it has only read is locked by nobody: many may have.
         lock(life, record.held(), false);
-        holds.add(new PreparedHold(id, record, life));
+        holds.add(new PreparedHold(id, record, life), record);
         return;
       }
     } else if (key[0] == RESOLVED && key.length == 1 + Long.BYTES && value.length > 1) {
@@ -209,7 +209,7 @@ public final class PreparedTransactions {
     long sequence = store.pipeline().commit(0, entry, Durability.GROUP, false);
     TransactionLife heir = newLife();
     store.locks().hand(life, heir);
-    holds.add(new PreparedHold(id, record, heir));
+    holds.add(new PreparedHold(id, record, heir), record);
     return sequence;
   }
 
@@ -261,9 +261,10 @@ public final class PreparedTransactions {
     boolean commits = resolution == Resolution.COMMITTED;
     MutationWriter writer =
         new MutationWriter(ROOM_BYTES + (commits ? Math.toIntExact(hold.byteSize()) : 0));
+    byte[] bytes = Objects.requireNonNull(own.engine().get(key, Engine.LATEST));
+    PreparedRecord record = Objects.requireNonNull(PreparedRecord.decode(bytes));
     if (commits) {
-      byte[] bytes = Objects.requireNonNull(own.engine().get(key, Engine.LATEST));
-      MutationReader writes = Objects.requireNonNull(PreparedRecord.decode(bytes)).writes();
+      MutationReader writes = record.writes();
       while (writes.next()) {
         PreparedRecord.copy(writes, writes.keyspace(), writer);
       }
@@ -278,7 +279,7 @@ public final class PreparedTransactions {
     if (oldest != null) {
       writer.delete(own.id(), outcomeKey(Objects.requireNonNull(outcomes.get(oldest)).number()));
     }
-    long sequence = commit(hold, writer, !commits);
+    long sequence = commit(hold, record, writer, !commits);
     if (oldest != null) {
       outcomes.remove(oldest);
     }
@@ -290,7 +291,8 @@ public final class PreparedTransactions {
   }
 
   /** Makes a commit that the transaction's own hold is not in the way of. */
-  private long commit(PreparedHold hold, MutationWriter writer, boolean freesSpace) {
+  private long commit(
+      PreparedHold hold, PreparedRecord record, MutationWriter writer, boolean freesSpace) {
     holds.remove(hold);
     boolean committed = false;
     try {
@@ -300,7 +302,7 @@ public final class PreparedTransactions {
     } finally {
       if (!committed) {
         // The device or the memory is full; it is prepared still.
-        holds.add(hold);
+        holds.add(hold, record);
       }
     }
   }
