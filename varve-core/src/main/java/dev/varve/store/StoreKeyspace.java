@@ -19,6 +19,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.SwapResult;
 import dev.varve.kv.UsageException;
+import dev.varve.kv.WriteBatch;
 import dev.varve.store.commit.BeforeLane;
 import dev.varve.store.commit.CommitPipeline;
 import dev.varve.store.commit.KeysHeld;
@@ -30,6 +31,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class StoreKeyspace extends EngineView implements Keyspace {
-  /** What a commit counts for at the throttle that is not known yet. */
-  private static final long DECIDED_BYTES = 128;
-
   private final OpenStore owner;
   private final StoreCore store;
 
@@ -168,137 +167,57 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     }
   }
 
-  /** What a read and a write in one decide. */
-  private interface Decision<T> {
-    /** Looks, and writes to `writer` what is to be committed, if anything. */
-    @Nullable T decide(MutationWriter writer);
-  }
-
-  /** Reads and writes while nobody else commits. */
-  private <T> @Nullable T decide(boolean freesSpace, Decision<T> decision) {
-    try {
-      return tryDecide(freesSpace, decision);
-    } catch (KeysHeld held) {
-      return store.pipeline().again(held, () -> tryDecide(freesSpace, decision));
+  /** Puts `value`, or deletes if it is null, if the current value passes. Returns that value. */
+  private byte @Nullable [] writeIf(
+      byte[] key, byte @Nullable [] value, Predicate<byte @Nullable []> condition) {
+    if (value != null) {
+      Limits.checkValue(value);
     }
+    ReadModifyWrite.Decision decision =
+        (current, writer) -> {
+          if (!condition.test(valueOf(current))) {
+            return;
+          }
+          if (value != null) {
+            writer.put(id, key, value);
+          } else if (current != null) {
+            writer.delete(id, key);
+          }
+        };
+    return valueOf(ReadModifyWrite.ofKey(this, key).run(value == null, decision));
   }
 
-  private <T> @Nullable T tryDecide(boolean freesSpace, Decision<T> decision) {
-    CommitPipeline pipeline = store.pipeline();
-    Durability durability = store.options().durability();
-    long sequence = 0;
-    @Nullable T answer;
-    pipeline.awaitRoom(keyspace().engine(), DECIDED_BYTES, !freesSpace);
-    pipeline.lockAll();
-    try {
-      requireReadable();
-      MutationWriter writer = pipeline.scratch(0);
-      answer = decision.decide(writer);
-      if (writer.count() > 0) {
-        sequence = pipeline.commit(0, writer, durability, freesSpace);
-      }
-    } finally {
-      pipeline.unlockAll();
-    }
-    pipeline.awaitDurable(sequence, durability);
-    return answer;
-  }
-
-  private <T> T decideAlways(boolean freesSpace, Decision<T> decision) {
-    return Objects.requireNonNull(decide(freesSpace, decision));
-  }
-
-  private void fetch(byte[] key) {
-    BeforeLane.fetch(store, keyspace(), key, 0, key.length);
-  }
-
-  private byte @Nullable [] newest(byte[] key) {
-    return keyspace().engine().get(key, Engine.LATEST);
+  private static byte @Nullable [] valueOf(@Nullable Entry entry) {
+    return entry == null ? null : entry.value();
   }
 
   @Override
   public byte @Nullable [] remove(byte[] key) {
-    Limits.checkKey(key);
-    fetch(key);
-    return this.<byte[]>decide(
-        true,
-        writer -> {
-          byte @Nullable [] current = newest(key);
-          if (current != null) {
-            writer.delete(id, key);
-          }
-          return current;
-        });
+    return writeIf(key, null, _ -> true);
   }
 
   @Override
   public byte @Nullable [] getAndPut(byte[] key, byte[] value) {
-    Limits.checkKey(key);
-    Limits.checkValue(value);
-    fetch(key);
-    return this.<byte[]>decide(
-        false,
-        writer -> {
-          byte @Nullable [] current = newest(key);
-          writer.put(id, key, value);
-          return current;
-        });
+    return writeIf(key, Objects.requireNonNull(value), _ -> true);
   }
 
   @Override
   public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
-    Limits.checkKey(key);
-    Limits.checkValue(value);
-    fetch(key);
-    return this.<byte[]>decide(
-        false,
-        writer -> {
-          byte @Nullable [] current = newest(key);
-          if (current == null) {
-            writer.put(id, key, value);
-          }
-          return current;
-        });
+    return writeIf(key, Objects.requireNonNull(value), Objects::isNull);
   }
 
   @Override
   public byte @Nullable [] replace(byte[] key, byte[] value) {
-    Limits.checkKey(key);
-    Limits.checkValue(value);
-    fetch(key);
-    return this.<byte[]>decide(
-        false,
-        writer -> {
-          byte @Nullable [] current = newest(key);
-          if (current != null) {
-            writer.put(id, key, value);
-          }
-          return current;
-        });
+    return writeIf(key, Objects.requireNonNull(value), Objects::nonNull);
   }
 
   @Override
   public SwapResult compareAndSet(
       byte[] key, byte @Nullable [] expected, byte @Nullable [] updated) {
-    Limits.checkKey(key);
-    if (updated != null) {
-      Limits.checkValue(updated);
-    }
-    fetch(key);
-    return this.<SwapResult>decideAlways(
-        updated == null,
-        writer -> {
-          byte @Nullable [] current = newest(key);
-          if (!Arrays.equals(current, expected)) {
-            return new SwapResult.Refused(current, updated);
-          }
-          if (updated != null) {
-            writer.put(id, key, updated);
-          } else if (current != null) {
-            writer.delete(id, key);
-          }
-          return new SwapResult.Swapped(current, updated);
-        });
+    byte @Nullable [] current = writeIf(key, updated, value -> Arrays.equals(value, expected));
+    return Arrays.equals(current, expected)
+        ? new SwapResult.Swapped(current, updated)
+        : new SwapResult.Refused(current, updated);
   }
 
   @Override
@@ -330,18 +249,18 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   ///
   /// @param answersPrevious whether what it was is answered, rather than what it is now
   long count(byte[] key, StoreCounter.Change change, boolean answersPrevious) {
-    fetch(key);
-    return this.<Long>decideAlways(
-        false,
-        writer -> {
-          byte @Nullable [] value = newest(key);
-          long current = value == null ? 0 : Counter.decode(value);
+    long[] result = new long[1];
+    ReadModifyWrite.Decision decision =
+        (entry, writer) -> {
+          long current = entry == null ? 0 : Counter.decode(entry.value());
           long updated = change.of(current);
           if (updated != current) {
             writer.put(id, key, Counter.encode(updated));
           }
-          return answersPrevious ? current : updated;
-        });
+          result[0] = answersPrevious ? current : updated;
+        };
+    ReadModifyWrite.ofKey(this, key).run(false, decision);
+    return result[0];
   }
 
   @Override
@@ -356,15 +275,13 @@ final class StoreKeyspace extends EngineView implements Keyspace {
 
   private @Nullable Entry pop(KeyRange range, boolean first) {
     requireOrder(first ? "popFirst" : "popLast");
-    return this.<Entry>decide(
-        true,
-        writer -> {
-          @Nullable Entry entry = first ? first(range) : last(range);
+    ReadModifyWrite.Decision decision =
+        (entry, writer) -> {
           if (entry != null) {
             writer.delete(id, entry.key());
           }
-          return entry;
-        });
+        };
+    return ReadModifyWrite.ofEnd(this, range, first).run(true, decision);
   }
 
   @Override
@@ -375,13 +292,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     if (range.isEmpty()) {
       return;
     }
-    int _ =
-        this.<Integer>decideAlways(
-            true,
-            writer -> {
-              writer.deleteRange(id, range);
-              return 0;
-            });
+    owner.write(new WriteBatch().deleteRange(this, range));
   }
 
   @Override

@@ -23,9 +23,11 @@ import dev.varve.store.state.Moments;
 import dev.varve.store.state.MutationApplier;
 import dev.varve.store.state.SnapshotLimits;
 import dev.varve.store.state.WriteBuffers;
+import dev.varve.txn.ReadGuards;
 import dev.varve.txn.RecentCommits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,9 @@ public final class CommitPipeline {
 
   private volatile boolean closed;
   private volatile long nextTrim;
+
+  /** Created under all lanes by the first read-modify-write; until then commits skip it. */
+  private volatile @Nullable ReadGuards guards;
 
   CommitPipeline(
       Path directory,
@@ -195,6 +200,21 @@ public final class CommitPipeline {
     for (int lane = 0; lane < scratch.length; lane++) {
       log.lock(lane);
     }
+  }
+
+  /// Returns the guards of read-modify-writes.
+  public ReadGuards guards() {
+    if (guards == null) {
+      lockLanes();
+      try {
+        if (guards == null) {
+          guards = new ReadGuards();
+        }
+      } finally {
+        unlockAll();
+      }
+    }
+    return Objects.requireNonNull(guards);
   }
 
   /// Gives every lane back.
@@ -328,6 +348,10 @@ public final class CommitPipeline {
       applying = null;
       // With several lanes the turn is another's from here on.
       moments.publish(sequence);
+      ReadGuards readers = guards;
+      if (readers != null) {
+        readers.committed(writer);
+      }
       published = true;
     } catch (StoreFailedException e) {
       throw e;
