@@ -77,6 +77,13 @@ public final class Numbers {
     throw CommandException.error(message);
   }
 
+  /// Like [#parseDouble], but skips leading white space and reads empty text as 0.
+  public static double parseLeniently(byte[] bytes, String message) {
+    return bytes.length == 0
+        ? 0
+        : parseDouble(new String(bytes, ISO_8859_1).stripLeading().getBytes(ISO_8859_1), message);
+  }
+
   public static byte[] bytes(long value) {
     return Long.toString(value).getBytes(ISO_8859_1);
   }

@@ -135,6 +135,9 @@ public final class Database {
       expiring += addedExpiring;
       storage.state.put(stateKey, Bytes.ofLongs(generation, size, expiring));
     }
+  }
+
+  void notifyChanged(byte[] key) {
     owner.listener.changed(index, key);
   }
 

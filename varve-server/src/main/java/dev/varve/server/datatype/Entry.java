@@ -96,6 +96,7 @@ public final class Entry {
     if (stored.type() != Type.NONE) {
       db.storage().keys.delete(storedKey);
       replaceHeader(Header.ABSENT);
+      db.notifyChanged(key);
     }
     return existed;
   }
@@ -163,6 +164,12 @@ public final class Entry {
   }
 
   void save(Type newType, byte[] body) {
+    saveQuietly(newType, body);
+    db.notifyChanged(key);
+  }
+
+  /// Saves without aborting transactions that watch the key or waking clients blocked on it.
+  void saveQuietly(Type newType, byte[] body) {
     if (key.length > Database.KEY_BYTES_MAX) {
       throw CommandException.error("key is longer than " + Database.KEY_BYTES_MAX + " bytes");
     }

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.server.shard.Scan;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +150,17 @@ public sealed class MemberMap permits Members {
         return;
       }
     }
+  }
+
+  final List<byte[]> sortedNames(Allowance allowance) {
+    List<byte[]> sorted = new ArrayList<>();
+    visit(
+        (name, value) -> {
+          allowance.charge((long) name.length + value.length);
+          return sorted.add(name);
+        });
+    sorted.sort(Arrays::compareUnsigned);
+    return sorted;
   }
 
   private void visitByName(BiPredicate<byte[], byte[]> visitor) {

@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -47,6 +48,25 @@ public final class SortedSetValue {
   /// Returns the number of members with a lower score, or also an equal one if `inclusive`.
   public long countBelow(double score, boolean inclusive) {
     return tree.rank(Bytes.ofLongs(encodeScore(score) + (inclusive ? 1 : 0)));
+  }
+
+  /// Returns the number of members with a lower name, given that names ascend with rank.
+  public long rankByName(byte[] name) {
+    double lowest = get(0).score();
+    if (lowest == get(size() - 1).score()) {
+      return rank(lowest, name);
+    }
+    long low = 0;
+    long high = size();
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(get(middle).member(), name) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   public Scored get(long rank) {

@@ -16,6 +16,18 @@ public final class DataCommands {
     StringCommands.register(new Family(all, "@string"));
     HashCommands.register(new Family(all, "@hash"));
     ListCommands.register(new Family(all, "@list"));
+    SetCommands.register(new Family(all, "@set"));
+    SortedSetCommands.register(new Family(all, "@sortedset"));
+    SortedSetRanges.register(new Family(all, "@sortedset"));
+    SortedSetAlgebra.register(new Family(all, "@sortedset"));
+    BitmapCommands.register(new Family(all, "@bitmap"));
+    HyperLogLogCommands.register(new Family(all, "@hyperloglog"));
+    GeoCommands.register(new Family(all, "@geo"));
+    StreamCommands.register(new Family(all, "@stream"));
+    StreamGroupCommands.register(new Family(all, "@stream"));
+    StreamInfoCommands.register(new Family(all, "@stream"));
+    ObjectCommands.register(new Family(all, ""));
+    Sort.register(new Family(all, "@set @sortedset @list @dangerous"));
     return List.copyOf(all);
   }
 }

@@ -17,6 +17,8 @@ record Family(List<Command<Handler>> commands, String category) {
   static final Keys WRITES = Keys.at(1, WRITE);
   static final Keys UPDATES = Keys.at(1, READ_WRITE);
   static final Keys READS_ALL = Keys.range(1, -1, 1, READ);
+  static final Keys COMBINES = WRITES.and(Keys.range(2, -1, 1, READ));
+  static final Keys DERIVES = WRITES.and(Keys.at(2, READ));
   static final Keys MOVES = UPDATES.and(Keys.at(2, WRITE));
 
   /// Adds a command; see [Command#of].

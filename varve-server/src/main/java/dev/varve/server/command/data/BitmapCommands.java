@@ -1,0 +1,209 @@
+package dev.varve.server.command.data;
+
+import static dev.varve.server.command.Keys.Access.READ;
+import static dev.varve.server.command.Keys.Access.WRITE;
+import static dev.varve.server.command.data.Family.READS;
+import static dev.varve.server.command.data.Family.UPDATES;
+import static dev.varve.server.reply.CommandException.error;
+import static dev.varve.server.reply.CommandException.syntax;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.command.Keys;
+import dev.varve.server.command.Numbers;
+import dev.varve.server.datatype.Database;
+import dev.varve.server.datatype.StringValue;
+import dev.varve.server.reply.Reply;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.IntBinaryOperator;
+
+/// Bitmap commands. Bit 0 is the most significant bit of a string's first byte.
+final class BitmapCommands {
+  private static final int WINDOW_BYTES = 16 << 10;
+  private static final String BAD_OFFSET = "bit offset is not an integer or out of range";
+
+  private BitmapCommands() {}
+
+  static void register(Family table) {
+    table.add(
+        "getbit key offset",
+        3,
+        "readonly fast",
+        READS,
+        "Returns one bit.",
+        (c, a) -> Reply.of(bitAt(a).read(StringCommands.open(c, a))));
+    table.add(
+        "setbit key offset bit",
+        4,
+        "write denyoom",
+        UPDATES,
+        "Sets one bit and returns its old value.",
+        BitmapCommands::set);
+    table.add(
+        "bitcount key [start end [BYTE|BIT]]",
+        -2,
+        "readonly",
+        READS,
+        "Counts the set bits.",
+        BitmapCommands::count);
+    table.add(
+        "bitpos key bit [start [end [BYTE|BIT]]]",
+        -3,
+        "readonly",
+        READS,
+        "Finds the first set or clear bit.",
+        BitmapCommands::position);
+    table.add(
+        "bitop AND|OR|XOR|NOT destination key [key ...]",
+        -4,
+        "write denyoom",
+        Keys.at(2, WRITE).and(Keys.range(3, -1, 1, READ)),
+        "Stores a bitwise combination.",
+        BitmapCommands::combine);
+    table.add(
+        "bitfield key [GET type offset|SET type offset value|INCRBY type offset increment|OVERFLOW"
+            + " WRAP|SAT|FAIL ...]",
+        -2,
+        "write denyoom",
+        UPDATES,
+        "Reads and writes integers of 1 to 64 bits.",
+        (c, a) -> BitField.run(c, a, false));
+    table.add(
+        "bitfield_ro key [GET type offset ...]",
+        -2,
+        "readonly fast",
+        READS,
+        "Read-only BITFIELD.",
+        (c, a) -> BitField.run(c, a, true));
+  }
+
+  /// Parses an offset in units of `unit` bits and returns it in bits.
+  static long offset(byte[] text, int unit) {
+    long offset = Numbers.parseLong(text, BAD_OFFSET);
+    if (offset < 0 || offset > (8L * StringValue.BYTES_MAX - 1) / unit) {
+      throw error(BAD_OFFSET);
+    }
+    return offset * unit;
+  }
+
+  private static BitField bitAt(Args args) {
+    return new BitField(false, 1, offset(args.get(2), 1));
+  }
+
+  private static Reply set(Context context, Args args) {
+    BitField bit = bitAt(args);
+    if (!args.is(3, "0") && !args.is(3, "1")) {
+      throw error("bit is not an integer or out of range");
+    }
+    StringValue string = StringCommands.open(context, args);
+    long old = bit.read(string);
+    bit.write(string, args.integer(3));
+    return Reply.of(old);
+  }
+
+  /// Returns the number of bits per index that the optional argument at `at` selects.
+  private static int unit(Args args, int at) {
+    return at < args.size() && Pops.either(args, at, "bit", "byte") ? 1 : 8;
+  }
+
+  private static Span bits(StringValue string, long start, long end, int unit) {
+    Span span = Span.ofString(start, end, 8L * string.length() / unit);
+    return new Span(span.from() * unit, span.to() * unit);
+  }
+
+  /// Reads the bytes from bit `at`, a multiple of 8, with the bits outside `span` cleared.
+  private static byte[] window(StringValue string, Span span, long at, boolean invert) {
+    byte[] bytes =
+        string.read((int) (at / 8), (int) Math.min(WINDOW_BYTES, Math.ceilDiv(span.to() - at, 8)));
+    for (int i = 0; invert && i < bytes.length; i++) {
+      bytes[i] = (byte) ~bytes[i];
+    }
+    bytes[0] &= (byte) (0xff >> Math.max(0, span.from() - at));
+    bytes[bytes.length - 1] &= (byte) (0xff << Math.max(0, at + 8L * bytes.length - span.to()));
+    return bytes;
+  }
+
+  private static Reply count(Context context, Args args) {
+    StringValue string = StringCommands.open(context, args);
+    if (!string.exists()) {
+      return Reply.ZERO;
+    }
+    if (args.size() == 3 || args.size() > 5) {
+      throw syntax();
+    }
+    long start = args.size() > 2 ? args.integer(2) : 0;
+    long end = args.size() > 2 ? args.integer(3) : -1;
+    if (start < 0 && end < start) {
+      return Reply.ZERO;
+    }
+    Span span = bits(string, start, end, unit(args, 4));
+    long count = 0;
+    for (long at = span.from() & -8; at < span.to(); at += 8 * WINDOW_BYTES) {
+      count += BitSet.valueOf(window(string, span, at, false)).cardinality();
+    }
+    return Reply.of(count);
+  }
+
+  private static Reply position(Context context, Args args) {
+    boolean clear = args.integer(2) == 0;
+    if (!clear && args.integer(2) != 1) {
+      throw error("The bit argument must be 1 or 0.");
+    }
+    StringValue string = StringCommands.open(context, args);
+    if (!string.exists()) {
+      return Reply.of(clear ? 0 : -1);
+    }
+    if (args.size() > 6) {
+      throw syntax();
+    }
+    long start = args.size() > 3 ? args.integer(3) : 0;
+    int unit = unit(args, 5);
+    Span span = bits(string, start, args.size() > 4 ? args.integer(4) : -1, unit);
+    for (long at = span.from() & -8; at < span.to(); at += 8 * WINDOW_BYTES) {
+      byte[] bytes = window(string, span, at, clear);
+      for (int i = 0; i < bytes.length; i++) {
+        if (bytes[i] != 0) {
+          return Reply.of(at + 8L * i + Integer.numberOfLeadingZeros(bytes[i] << 24));
+        }
+      }
+    }
+    // Without an explicit end, the string counts as padded with zeros.
+    return Reply.of(clear && args.size() <= 4 && span.size() > 0 ? span.to() : -1);
+  }
+
+  private static Reply combine(Context context, Args args) {
+    IntBinaryOperator operator =
+        switch (args.word(1)) {
+          case "and" -> (a, b) -> a & b;
+          case "or" -> (a, b) -> a | b;
+          case "xor" -> (a, b) -> a ^ b;
+          case "not" -> (a, b) -> ~b;
+          default -> throw syntax();
+        };
+    if (args.is(1, "not") && args.size() != 4) {
+      throw error("BITOP NOT must be called with a single source key.");
+    }
+    Database db = context.db();
+    int length =
+        args.from(3).stream()
+            .mapToInt(key -> new StringValue(db.entry(key)).length())
+            .max()
+            .orElse(0);
+    db.allowance().charge(2L * length);
+    byte[] result = new byte[length];
+    Arrays.fill(result, (byte) (args.is(1, "and") ? -1 : 0));
+    for (byte[] key : args.from(3)) {
+      byte[] source = new StringValue(db.entry(key)).read(0, length);
+      for (int i = 0; i < length; i++) {
+        result[i] = (byte) operator.applyAsInt(result[i], source[i]);
+      }
+    }
+    if (length == 0) {
+      db.entry(args.get(2)).delete();
+    } else {
+      new StringValue(db.entry(args.get(2)).reset()).write(0, result);
+    }
+    return Reply.of(length);
+  }
+}

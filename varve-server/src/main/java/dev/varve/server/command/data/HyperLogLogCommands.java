@@ -1,0 +1,70 @@
+package dev.varve.server.command.data;
+
+import static dev.varve.server.command.Keys.Access.READ;
+import static dev.varve.server.command.data.Family.READS_ALL;
+import static dev.varve.server.command.data.Family.UPDATES;
+import static dev.varve.server.command.data.Family.WRITES;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.command.Keys;
+import dev.varve.server.datatype.StringValue;
+import dev.varve.server.reply.Reply;
+
+/// HyperLogLog commands.
+final class HyperLogLogCommands {
+  private HyperLogLogCommands() {}
+
+  static void register(Family table) {
+    table.add(
+        "pfadd key [element ...]",
+        -2,
+        "write denyoom fast",
+        WRITES,
+        "Counts elements.",
+        HyperLogLogCommands::add);
+    table.add(
+        "pfcount key [key ...]",
+        -2,
+        "readonly",
+        READS_ALL,
+        "Estimates the number of distinct elements.",
+        (c, a) -> Reply.of(union(c, a).count()));
+    table.add(
+        "pfmerge destination [key ...]",
+        -2,
+        "write denyoom",
+        UPDATES.and(Keys.range(2, -1, 1, READ)),
+        "Adds other counters to the destination.",
+        HyperLogLogCommands::merge);
+  }
+
+  private static Reply add(Context context, Args args) {
+    StringValue string = StringCommands.open(context, args);
+    HyperLogLog counter = new HyperLogLog();
+    load(counter, string);
+    boolean changed = Replies.count(args.from(2), counter::add) > 0 || !string.exists();
+    if (changed) {
+      string.set(counter.encode());
+    }
+    return Reply.of(changed);
+  }
+
+  private static Reply merge(Context context, Args args) {
+    StringCommands.open(context, args).set(union(context, args).encode());
+    return Reply.OK;
+  }
+
+  private static HyperLogLog union(Context context, Args args) {
+    HyperLogLog union = new HyperLogLog();
+    args.from(1).forEach(key -> load(union, new StringValue(context.db().entry(key))));
+    return union;
+  }
+
+  private static void load(HyperLogLog counter, StringValue string) {
+    if (string.exists()) {
+      // No valid encoding reaches 64 KiB, so a longer string is rejected without reading it all.
+      counter.merge(string.read(0, Math.min(string.length(), 64 << 10)));
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.varve.server.command.data;
+
+import static dev.varve.server.command.Keys.Access.ANY;
+import static dev.varve.server.command.data.Family.READS;
+import static dev.varve.server.command.data.Family.WRITES;
+import static dev.varve.server.reply.CommandException.error;
+import static dev.varve.server.reply.CommandException.syntax;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.command.Keys;
+import dev.varve.server.command.Numbers;
+import dev.varve.server.command.dump.Dump;
+import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.StringValue;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Commands that serialize a value or describe how it is stored.
+final class ObjectCommands {
+  private static final int EMBEDDED_STRING_BYTES_MAX = 44;
+
+  private ObjectCommands() {}
+
+  static void register(Family table) {
+    String read = "readonly @keyspace";
+    Keys key = Keys.at(2, ANY);
+    table.add(
+        "dump key",
+        2,
+        read,
+        READS,
+        "Serializes a value in Redis's format.",
+        (c, a) -> describe(c, a.get(1), entry -> Reply.bulk(Dump.serialize(entry))));
+    table.add(
+        "restore key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]",
+        -4,
+        "write denyoom @keyspace @dangerous",
+        WRITES,
+        "Creates a key from the result of DUMP. IDLETIME and FREQ are ignored.",
+        ObjectCommands::restore);
+    table.add(
+        "object|encoding key",
+        3,
+        read,
+        key,
+        "Names the Redis encoding closest to the stored form.",
+        (c, a) -> describe(c, a.get(2), entry -> Reply.bulk(encoding(entry))));
+    table.add(
+        "object|refcount key",
+        3,
+        read,
+        key,
+        "Returns 1: values are never shared.",
+        (c, a) -> describe(c, a.get(2), entry -> Reply.ONE));
+    for (String name : List.of("idletime", "freq")) {
+      table.add(
+          "object|" + name + " key",
+          3,
+          read,
+          key,
+          "Fails: reads are not tracked.",
+          (c, a) ->
+              describe(
+                  c,
+                  a.get(2),
+                  entry ->
+                      Reply.error(
+                          "ERR Varve does not evict keys and does not track access to them")));
+    }
+    table.add(
+        "memory|usage key [SAMPLES count]",
+        -3,
+        "readonly",
+        key,
+        "Returns the stored bytes before compression. Reads the whole value.",
+        ObjectCommands::usage);
+  }
+
+  private static Reply describe(Context context, byte[] key, Function<Entry, Reply> description) {
+    Entry entry = context.db().entry(key);
+    return entry.exists() ? description.apply(entry) : Reply.NULL;
+  }
+
+  private static String encoding(Entry entry) {
+    return switch (entry.type()) {
+      case LIST -> entry.isInline() ? "listpack" : "quicklist";
+      case HASH, SET -> entry.isInline() ? "listpack" : "hashtable";
+      case ZSET -> entry.isInline() ? "listpack" : "skiplist";
+      case STREAM -> "stream";
+      case STRING, NONE -> {
+        StringValue string = new StringValue(entry);
+        yield string.length() > EMBEDDED_STRING_BYTES_MAX
+            ? "raw"
+            : Numbers.isLong(string.bytes()) ? "int" : "embstr";
+      }
+    };
+  }
+
+  private static Reply usage(Context context, Args args) {
+    for (int i = 3; i < args.size(); i += 2) {
+      if (!args.is(i, "samples") || args.integer(i + 1) < 0) {
+        throw syntax();
+      }
+    }
+    return describe(context, args.get(2), entry -> Reply.of(entry.storedBytes()));
+  }
+
+  private static Reply restore(Context context, Args args) {
+    Set<String> options = restoreOptions(args);
+    Entry entry = context.db().entry(args.get(1));
+    if (entry.exists() && !options.contains("replace")) {
+      throw new CommandException("BUSYKEY Target key name already exists.");
+    }
+    long ttl = args.integer(2);
+    if (ttl < 0) {
+      throw error("Invalid TTL value, must be >= 0");
+    }
+    Dump.restore(args.get(3), entry.reset(), context.db().allowance());
+    if (ttl > 0) {
+      entry.expireAt(
+          options.contains("absttl") ? ttl : Expiry.PX.parse(args, 2, 1, context.db().now()));
+    }
+    return Reply.OK;
+  }
+
+  private static Set<String> restoreOptions(Args args) {
+    Set<String> options = new HashSet<>();
+    for (int i = 4; i < args.size(); i++) {
+      options.add(args.word(i));
+      if (args.is(i, "idletime") && !options.contains("freq")) {
+        if (args.integer(++i) < 0) {
+          throw error("Invalid IDLETIME value, must be >= 0");
+        }
+      } else if (args.is(i, "freq") && !options.contains("idletime")) {
+        if (args.integer(++i) < 0 || args.integer(i) > 255) {
+          throw error("Invalid FREQ value, must be >= 0 and <= 255");
+        }
+      } else if (!args.is(i, "replace") && !args.is(i, "absttl")) {
+        throw syntax();
+      }
+    }
+    return options;
+  }
+}

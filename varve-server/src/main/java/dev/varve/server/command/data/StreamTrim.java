@@ -1,0 +1,90 @@
+package dev.varve.server.command.data;
+
+import static dev.varve.server.reply.CommandException.error;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.datatype.StreamId;
+import dev.varve.server.datatype.StreamValue;
+import org.jspecify.annotations.Nullable;
+
+/// The trimming options of `XADD` and `XTRIM`.
+final class StreamTrim {
+  /// Approximate trimming removes multiples of this, as Redis does with its default node size.
+  private static final long BLOCK = 100;
+
+  private static final long DEFAULT_LIMIT = 100 * BLOCK;
+
+  private long maxLength = -1;
+  private @Nullable StreamId minId;
+  private boolean approximate;
+  private long limit = -1;
+
+  /// Parses options from `start` on and returns the position of the first other argument.
+  int parse(Args args, int start) {
+    int at = start;
+    while (at + 1 < args.size()) {
+      if (args.is(at, "limit")) {
+        limit = notNegative(args.integer(at + 1), "LIMIT");
+        at += 2;
+      } else if (args.is(at, "maxlen") || args.is(at, "minid")) {
+        at = parseThreshold(args, at);
+      } else {
+        break;
+      }
+    }
+    return at;
+  }
+
+  private int parseThreshold(Args args, int at) {
+    if (hasThreshold()) {
+      throw error("syntax error, MAXLEN and MINID options at the same time are not compatible");
+    }
+    approximate = args.is(at + 1, "~");
+    int valueAt = at + 2 < args.size() && (approximate || args.is(at + 1, "=")) ? at + 2 : at + 1;
+    if (args.is(at, "maxlen")) {
+      maxLength = notNegative(args.integer(valueAt), "MAXLEN");
+    } else {
+      minId = StreamIds.exact(args, valueAt);
+    }
+    return valueAt + 1;
+  }
+
+  private static long notNegative(long value, String option) {
+    if (value < 0) {
+      throw error("The " + option + " argument must be >= 0.");
+    }
+    return value;
+  }
+
+  private boolean hasThreshold() {
+    return maxLength >= 0 || minId != null;
+  }
+
+  void check(boolean required) {
+    if (limit > 0 && !hasThreshold()) {
+      throw error("syntax error, LIMIT cannot be used without specifying a trimming strategy");
+    }
+    if (required && !hasThreshold()) {
+      throw error("syntax error, XTRIM must be called with a trimming strategy");
+    }
+    if (limit >= 0 && !approximate) {
+      throw error("syntax error, LIMIT cannot be used without the special ~ option");
+    }
+  }
+
+  /// Trims the stream and returns the number of entries removed.
+  long apply(StreamValue stream) {
+    if (!hasThreshold()) {
+      return 0;
+    }
+    long count = minId != null ? stream.countBefore(minId) : Math.max(0, stream.size() - maxLength);
+    if (approximate && limit != 0) {
+      count = Math.min(count, limit < 0 ? DEFAULT_LIMIT : limit);
+    }
+    if (approximate && count < stream.size()) {
+      count -= count % BLOCK;
+    }
+    stream.removeOldest(count);
+    return count;
+  }
+}
