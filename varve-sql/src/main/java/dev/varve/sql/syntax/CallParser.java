@@ -1,0 +1,175 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Parses function calls, including those with keywords between their arguments, and windows.
+final class CallParser {
+  private final Tokens in;
+  private final ExprParser exprs;
+  private final QueryParser queries;
+
+  CallParser(Tokens in, ExprParser exprs, QueryParser queries) {
+    this.in = in;
+    this.exprs = exprs;
+    this.queries = queries;
+  }
+
+  Expr call() {
+    int at = in.position();
+    String name = in.label().text();
+    if (name.equals("exists")) {
+      return new Expr.Exists(queries.parenthesized(), at);
+    }
+    in.expect("(");
+    return switch (name) {
+      case "cast" -> closed(cast(at));
+      case "extract" -> closed(extract(at));
+      case "position" -> closed(position(at));
+      case "substring" -> closed(substring(at));
+      case "trim" -> closed(trim(at));
+      case "match" -> closed(match(at));
+      case "row" -> closed(new Expr.Operation("row", in.list(exprs::expression), at));
+      default -> ordinary(name, at);
+    };
+  }
+
+  private <T> T closed(T result) {
+    in.expect(")");
+    return result;
+  }
+
+  private Expr cast(int at) {
+    Expr operand = exprs.expression();
+    if (in.accept(",")) {
+      int position = in.position();
+      return new Expr.Cast(
+          operand,
+          new TypeName(in.optionValue().toLowerCase(Locale.ROOT), List.of(), position),
+          at);
+    }
+    in.expect("as");
+    return new Expr.Cast(operand, exprs.type(), at);
+  }
+
+  private Expr extract(int at) {
+    Expr field = new Expr.Literal(in.optionValue(), at);
+    in.expect("from");
+    return new Expr.Call("extract", List.of(field, exprs.expression()), at);
+  }
+
+  private Expr position(int at) {
+    Expr part = exprs.operand();
+    if (!in.accept(",")) {
+      in.expect("in");
+    }
+    return new Expr.Call("strpos", List.of(exprs.operand(), part), at);
+  }
+
+  private Expr substring(int at) {
+    List<Expr> arguments = in.list(exprs::expression);
+    if (in.at("from") || in.at("for")) {
+      arguments.add(in.accept("from") ? exprs.expression() : new Expr.Literal(1L, at));
+      if (in.accept("for")) {
+        arguments.add(exprs.expression());
+      }
+    }
+    return new Expr.Call("substring", arguments, at);
+  }
+
+  private Expr trim(int at) {
+    String name = in.at("leading") ? "ltrim" : in.at("trailing") ? "rtrim" : "trim";
+    in.acceptAny("leading", "trailing", "both");
+    List<Expr> arguments = in.at("from") ? new ArrayList<>() : in.list(exprs::expression);
+    if (in.accept("from")) {
+      arguments.addFirst(exprs.expression());
+    }
+    return new Expr.Call(name, arguments, at);
+  }
+
+  private Expr match(int at) {
+    List<Expr> arguments = in.list(exprs::expression);
+    if (in.accept(")", "against")) {
+      in.expect("(");
+      arguments.add(exprs.expression());
+    }
+    return new Expr.Call("match", arguments, at);
+  }
+
+  private Expr ordinary(String name, int at) {
+    boolean distinct = in.at("distinct");
+    in.acceptAny("distinct", "all");
+    List<Expr> arguments = new ArrayList<>();
+    if (in.accept("*")) {
+      arguments.add(new Expr.Star(null, at));
+    } else if (!in.at(")")) {
+      arguments.addAll(in.list(exprs::expression));
+    }
+    List<Query.Order> order = queries.orderBy();
+    if (in.accept("separator")) {
+      arguments.add(exprs.expression());
+    }
+    in.expect(")");
+    if (order.isEmpty() && in.accept("within", "group")) {
+      in.expect("(");
+      order = closed(queries.orderBy());
+    }
+    Expr filter = null;
+    if (in.accept("filter", "(")) {
+      in.expect("where");
+      filter = closed(exprs.expression());
+    }
+    Expr.Window over = null;
+    if (in.accept("over")) {
+      over = in.at("(") ? window() : new Expr.Window(in.name(), List.of(), List.of(), null);
+    }
+    return new Expr.Call(name, arguments, distinct, order, filter, over, at);
+  }
+
+  Expr.Window window() {
+    in.expect("(");
+    Name base = in.atName() && !in.at("partition") && !atFrame() ? in.name() : null;
+    List<Expr> partition = in.accept("partition", "by") ? in.list(exprs::expression) : List.of();
+    return closed(new Expr.Window(base, partition, queries.orderBy(), atFrame() ? frame() : null));
+  }
+
+  private boolean atFrame() {
+    return in.at("rows") || in.at("range") || in.at("groups");
+  }
+
+  private Expr.Frame frame() {
+    Expr.FrameUnit unit = Expr.FrameUnit.valueOf(in.next().text().toUpperCase(Locale.ROOT));
+    boolean between = in.accept("between");
+    Expr.FrameBound start = bound(-1);
+    Expr.FrameBound end = new Expr.FrameBound(0, null);
+    if (between) {
+      in.expect("and");
+      end = bound(1);
+    }
+    if (start.direction() > end.direction()) {
+      throw in.error(SqlState.SYNTAX_ERROR, "the window frame starts after its end");
+    }
+    if (in.at("exclude")) {
+      throw in.unsupported("EXCLUDE in a window frame");
+    }
+    return new Expr.Frame(unit, start, end);
+  }
+
+  private Expr.FrameBound bound(int unboundedDirection) {
+    if (in.accept("current", "row")) {
+      return new Expr.FrameBound(0, null);
+    }
+    if (in.accept("unbounded")) {
+      in.expect(unboundedDirection < 0 ? "preceding" : "following");
+      return new Expr.FrameBound(unboundedDirection, null);
+    }
+    Expr offset = exprs.operand();
+    if (in.accept("following")) {
+      return new Expr.FrameBound(1, offset);
+    }
+    in.expect("preceding");
+    return new Expr.FrameBound(-1, offset);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.varve.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An expression before names and types are resolved.
+public sealed interface Expr {
+  /// Returns the offset that errors about this expression point to.
+  int position();
+
+  /// Null, or a `Boolean`, `Long`, `BigDecimal`, `Double`, `String` or `byte[]`.
+  record Literal(@Nullable Object value, int position) implements Expr {}
+
+  /// `?`, `?1` or `$1`; the index is zero-based.
+  record Parameter(int index, int position) implements Expr {}
+
+  /// A column name with an optional table.
+  record ColumnName(@Nullable String table, String name, int position) implements Expr {}
+
+  /// `*` or `table.*`.
+  record Star(@Nullable String table, int position) implements Expr {}
+
+  /// `DEFAULT` in `VALUES` or `SET`.
+  record Default(int position) implements Expr {}
+
+  /// An operator, named by its symbol or lower-case keywords. `and` and `or` take any number of
+  /// operands; `in` takes the tested value followed by the list; `row` is a row constructor.
+  record Operation(String operator, List<Expr> operands, int position) implements Expr {}
+
+  /// A call of a scalar, aggregate or window function. `order` holds an aggregate's `ORDER BY` or
+  /// `WITHIN GROUP`.
+  record Call(
+      String name,
+      List<Expr> arguments,
+      boolean distinct,
+      List<Query.Order> order,
+      @Nullable Expr filter,
+      @Nullable Window over,
+      int position)
+      implements Expr {
+    /// Creates a call without aggregate or window clauses.
+    public Call(String name, List<Expr> arguments, int position) {
+      this(name, arguments, false, List.of(), null, null, position);
+    }
+  }
+
+  /// `CAST(x AS type)`, `x::type` or a typed literal.
+  record Cast(Expr operand, TypeName type, int position) implements Expr {}
+
+  /// `CASE`, with one result for each condition.
+  record Case(
+      @Nullable Expr operand,
+      List<Expr> conditions,
+      List<Expr> results,
+      Expr otherwise,
+      int position)
+      implements Expr {}
+
+  /// A subquery that yields one value.
+  record Subquery(Query query, int position) implements Expr {}
+
+  /// `EXISTS (query)`.
+  record Exists(Query query, int position) implements Expr {}
+
+  /// `x operator ANY (query)`. The parser also expresses `IN` and `ALL` with it.
+  record Any(Expr operand, String operator, Query query, int position) implements Expr {}
+
+  /// A window, which may extend a named one.
+  record Window(
+      @Nullable Name base, List<Expr> partition, List<Query.Order> order, @Nullable Frame frame) {}
+
+  /// The rows of a partition that a window function sees.
+  record Frame(FrameUnit unit, FrameBound start, FrameBound end) {}
+
+  /// The unit of a frame's offsets.
+  enum FrameUnit {
+    ROWS,
+    RANGE,
+    GROUPS
+  }
+
+  /// An end of a frame. The direction is -1 for preceding, 0 for the current row and 1 for
+  /// following; a direction without an offset is unbounded.
+  record FrameBound(int direction, @Nullable Expr offset) {}
+}

@@ -1,0 +1,362 @@
+package dev.varve.sql.syntax;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.SqlState;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Parses operators and literals, with PostgreSQL's precedence.
+final class ExprParser {
+  private static final int OR = 1;
+  private static final int AND = 2;
+  private static final int NOT = 3;
+  private static final int IS = 4;
+  private static final int COMPARISON = 5;
+  private static final int PREDICATE = 6;
+  private static final int OTHER = 7;
+  private static final int SUM = 8;
+  private static final int PRODUCT = 9;
+  private static final int POWER = 10;
+  private static final int CAST = 11;
+  private static final int MAX_NUMBER_LENGTH = 1000;
+  private static final Map<String, String> NEGATED =
+      Map.of("=", "<>", "<>", "=", "<", ">=", "<=", ">", ">", "<=", ">=", "<");
+  private static final Set<String> LITERAL_TYPES =
+      Tokens.words(
+          "date time timestamp timestamptz datetime uuid json jsonb vector bytea numeric decimal"
+              + " boolean point text");
+  private static final Set<String> UNITS =
+      Tokens.words(
+          "year years month months week weeks day days hour hours minute minutes second seconds");
+
+  private final Tokens in;
+  private final QueryParser queries;
+  final CallParser calls;
+
+  ExprParser(Tokens in, QueryParser queries) {
+    this.in = in;
+    this.queries = queries;
+    calls = new CallParser(in, this, queries);
+  }
+
+  /// Parses an expression that stops before comparisons, `IN` and `NOT`.
+  Expr operand() {
+    return expression(OTHER);
+  }
+
+  Expr expression() {
+    return expression(OR);
+  }
+
+  private Expr expression(int minimum) {
+    int outer = in.enter();
+    Expr left = prefixed();
+    for (int level = precedence(0); level >= minimum; level = precedence(0)) {
+      left = infix(left, level);
+      in.chain();
+    }
+    in.leave(outer);
+    return left;
+  }
+
+  private int precedence(int ahead) {
+    Token token = in.peek(ahead);
+    if (token.kind() != Kind.WORD && token.kind() != Kind.SYMBOL) {
+      return 0;
+    }
+    return switch (token.text()) {
+      case "or" -> OR;
+      case "and" -> AND;
+      case "is", "isnull", "notnull" -> IS;
+      case "=", "<>", "<", "<=", ">", ">=" -> COMPARISON;
+      case "between", "in", "like", "ilike" -> PREDICATE;
+      case "not" -> ahead == 0 && precedence(1) == PREDICATE ? PREDICATE : 0;
+      case "||",
+          "<->",
+          "<=>",
+          "<#>",
+          "->",
+          "->>",
+          "&",
+          "|",
+          "#",
+          "<<",
+          ">>",
+          "~",
+          "~*",
+          "!~",
+          "!~*",
+          "@>",
+          "<@" ->
+          OTHER;
+      case "+", "-" -> SUM;
+      case "*", "/", "%" -> PRODUCT;
+      case "^" -> POWER;
+      case "::" -> CAST;
+      default -> 0;
+    };
+  }
+
+  private Expr infix(Expr left, int level) {
+    int at = in.position();
+    boolean negated = in.accept("not");
+    String operator = in.next().text();
+    return switch (level) {
+      case OR, AND -> {
+        List<Expr> operands = new ArrayList<>(List.of(left));
+        do {
+          operands.add(expression(level + 1));
+        } while (in.accept(operator));
+        yield new Expr.Operation(operator, operands, at);
+      }
+      case IS ->
+          operator.equals("is")
+              ? is(left, at)
+              : not(operator.equals("notnull"), operation("is null", at, left));
+      case COMPARISON -> comparison(left, operator, at);
+      case PREDICATE -> not(negated, predicate(left, operator, at));
+      case CAST -> new Expr.Cast(left, type(), at);
+      default -> operation(operator, at, left, expression(level + 1));
+    };
+  }
+
+  private Expr is(Expr left, int at) {
+    boolean negated = in.accept("not");
+    if (in.acceptAny("null", "unknown")) {
+      return not(negated, operation("is null", at, left));
+    }
+    if (in.at("true") || in.at("false")) {
+      return not(negated, operation("is", at, left, primary()));
+    }
+    if (in.accept("distinct", "from")) {
+      return not(!negated, operation("is", at, left, expression(COMPARISON)));
+    }
+    throw in.expected("NULL, TRUE, FALSE or DISTINCT FROM");
+  }
+
+  private Expr comparison(Expr left, String operator, int at) {
+    boolean all = in.at("all");
+    if (!in.acceptAny("all", "any", "some")) {
+      return operation(operator, at, left, expression(PREDICATE));
+    }
+    return not(
+        all,
+        new Expr.Any(
+            left,
+            all ? requireNonNull(NEGATED.get(operator)) : operator,
+            queries.parenthesized(),
+            at));
+  }
+
+  private Expr predicate(Expr left, String operator, int at) {
+    if (operator.equals("in") && queries.atSubquery()) {
+      return new Expr.Any(left, "=", queries.parenthesized(), at);
+    }
+    List<Expr> operands = new ArrayList<>(List.of(left));
+    if (operator.equals("in")) {
+      if (!in.accept("(", ")")) {
+        operands.addAll(in.parenthesized(this::expression));
+      }
+    } else {
+      operands.add(operand());
+      if (operator.equals("between")) {
+        in.expect("and");
+        operands.add(operand());
+      } else if (in.accept("escape")) {
+        operands.add(operand());
+      }
+    }
+    return new Expr.Operation(operator, operands, at);
+  }
+
+  private Expr prefixed() {
+    int at = in.position();
+    if (in.accept("not")) {
+      return operation("not", at, expression(NOT));
+    }
+    if (in.at("-") && in.peek(1).kind() == Kind.NUMBER && !in.peek(2).is("::")) {
+      return number(in.next().text(), at);
+    }
+    if (in.at("-") || in.at("+") || in.at("~")) {
+      return operation(in.next().text(), at, expression(CAST));
+    }
+    return primary();
+  }
+
+  private Expr primary() {
+    int at = in.position();
+    return switch (in.peek().kind()) {
+      case NUMBER -> number("", at);
+      case STRING -> new Expr.Literal(in.next().text(), at);
+      case HEX -> hex(at);
+      case PARAMETER -> in.parameter();
+      case WORD -> word(at);
+      case QUOTED_NAME -> column(at);
+      default -> bracketed(at);
+    };
+  }
+
+  private Expr hex(int at) {
+    String digits = in.peek().text();
+    if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
+      throw in.expected("pairs of hexadecimal digits");
+    }
+    return new Expr.Literal(HexFormat.of().parseHex(in.next().text()), at);
+  }
+
+  private Expr number(String sign, int at) {
+    String text = sign + in.peek().text();
+    if (in.peek(1).kind() == Kind.WORD && in.peek(1).start() == in.peek().end()) {
+      throw in.expected("a space after the number");
+    }
+    boolean approximate = text.indexOf('e') >= 0 || text.indexOf('E') >= 0;
+    if (text.length() > MAX_NUMBER_LENGTH
+        || (approximate && Double.isInfinite(Double.parseDouble(text)))) {
+      throw in.error(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "the number is out of range");
+    }
+    in.next();
+    if (approximate) {
+      return new Expr.Literal(Double.parseDouble(text), at);
+    }
+    boolean whole =
+        text.indexOf('.') < 0
+            && (text.length() < 19 || new BigInteger(text).bitLength() < Long.SIZE);
+    return new Expr.Literal(whole ? Long.valueOf(text) : new BigDecimal(text), at);
+  }
+
+  private Expr bracketed(int at) {
+    if (in.accept("[")) {
+      List<Expr> elements = in.list(this::expression);
+      in.expect("]");
+      return new Expr.Call("vector", elements, at);
+    }
+    if (!in.at("(")) {
+      throw in.expected("an expression");
+    }
+    if (queries.atSubquery()) {
+      return new Expr.Subquery(queries.parenthesized(), at);
+    }
+    List<Expr> elements = in.parenthesized(this::expression);
+    return elements.size() == 1 ? elements.getFirst() : new Expr.Operation("row", elements, at);
+  }
+
+  private Expr word(int at) {
+    String word = in.peek().text();
+    Token following = in.peek(1);
+    if (in.accept("null")) {
+      return new Expr.Literal(null, at);
+    }
+    if (in.acceptAny("true", "false")) {
+      return new Expr.Literal(word.equals("true"), at);
+    }
+    if (in.accept("default")) {
+      return new Expr.Default(at);
+    }
+    if (in.accept("case")) {
+      return caseExpression(at);
+    }
+    if (following.is("[") && in.accept("array")) {
+      return bracketed(at);
+    }
+    if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
+      return calls.call();
+    }
+    if (in.acceptAny("current_date", "current_timestamp", "localtimestamp")) {
+      in.accept("(", ")");
+      return new Expr.Call(word.equals("current_date") ? word : "now", List.of(), at);
+    }
+    boolean text = following.kind() == Kind.STRING || following.kind() == Kind.PARAMETER;
+    if ((text || following.kind() == Kind.NUMBER) && in.accept("interval")) {
+      return interval(at);
+    }
+    if (LITERAL_TYPES.contains(word)
+        && (text || ((following.is("with") || following.is("without")) && in.peek(2).is("time")))) {
+      TypeName type = type();
+      return new Expr.Cast(expression(CAST), type, at);
+    }
+    if (!in.atName()) {
+      throw in.expected("an expression");
+    }
+    return column(at);
+  }
+
+  private Expr interval(int at) {
+    TypeName type = new TypeName("interval", List.of(), at);
+    Expr amount = primary();
+    if (in.peek().kind() != Kind.WORD || !UNITS.contains(in.peek().text())) {
+      return new Expr.Cast(amount, type, at);
+    }
+    Expr unit = new Expr.Cast(new Expr.Literal("1 " + in.next().text(), at), type, at);
+    return operation(
+        "*", at, unit, new Expr.Cast(amount, new TypeName("double", List.of(), at), at));
+  }
+
+  private Expr column(int at) {
+    String table = null;
+    String name = in.name().text();
+    for (int parts = 1; parts < 3 && in.accept("."); parts++) {
+      if (in.accept("*")) {
+        return new Expr.Star(name, at);
+      }
+      if (name.equals("pg_catalog") && in.peek(1).is("(")) {
+        return calls.call();
+      }
+      table = name;
+      name = in.label().text();
+    }
+    return new Expr.ColumnName(table, name, at);
+  }
+
+  private Expr caseExpression(int at) {
+    Expr operand = in.at("when") ? null : expression();
+    List<Expr> conditions = new ArrayList<>();
+    List<Expr> results = new ArrayList<>();
+    do {
+      in.expect("when");
+      conditions.add(expression());
+      in.expect("then");
+      results.add(expression());
+    } while (in.at("when"));
+    Expr otherwise = in.accept("else") ? expression() : new Expr.Literal(null, at);
+    in.expect("end");
+    return new Expr.Case(operand, conditions, results, otherwise, at);
+  }
+
+  TypeName type() {
+    if (!in.atName()) {
+      throw in.expected("a type");
+    }
+    int at = in.position();
+    String name = in.name().text();
+    if ((name.equals("double") && in.at("precision")) || in.at("varying")) {
+      name += " " + in.next().text();
+    }
+    List<Integer> arguments =
+        in.at("(") ? in.parenthesized(() -> (int) in.integer(Integer.MAX_VALUE)) : List.of();
+    if (in.accept("without", "time")) {
+      in.expect("zone");
+    } else if (in.accept("with", "time")) {
+      in.expect("zone");
+      name += "tz";
+    }
+    if (in.at("[")) {
+      throw in.unsupported("an array type");
+    }
+    return new TypeName(name, arguments, at);
+  }
+
+  private static Expr not(boolean negated, Expr expr) {
+    return negated ? operation("not", expr.position(), expr) : expr;
+  }
+
+  private static Expr operation(String operator, int position, Expr... operands) {
+    return new Expr.Operation(operator, List.of(operands), position);
+  }
+}

@@ -1,0 +1,170 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.syntax.Token.Kind;
+import java.util.Locale;
+
+/// Splits text into tokens. It never fails: the parser rejects tokens that it cannot use.
+final class Lexer {
+  private static final String[] LONG_SYMBOLS = {
+    "<->", "<=>", "<#>", "->>", "!~*", "->", "<=", ">=", "<>", "!=", "||", "::", "<<", ">>", "!~",
+    "~*", "@>", "<@"
+  };
+
+  private final String sql;
+  private int at;
+
+  Lexer(String sql) {
+    this.sql = sql;
+  }
+
+  Token next() {
+    while (at < sql.length()) {
+      int start = at;
+      char c = sql.charAt(at);
+      if (Character.isWhitespace(c) || c == 0xFEFF) {
+        at++;
+      } else if (sql.startsWith("--", at)) {
+        while (at < sql.length() && peek(0) != '\n' && peek(0) != '\r') {
+          at++;
+        }
+      } else if (!sql.startsWith("/*", at)) {
+        return token(c, start);
+      } else if (!skipBlockComment()) {
+        return new Token(Kind.UNTERMINATED, "comment", start, at);
+      }
+    }
+    return new Token(Kind.END, "", at, at);
+  }
+
+  private Token token(char c, int start) {
+    if (c == '\'' || c == '"' || c == '`') {
+      return quoted(c == '\'' ? Kind.STRING : Kind.QUOTED_NAME, start, false);
+    }
+    if (peek(1) == '\'' && "xXeEnN".indexOf(c) >= 0) {
+      at++;
+      return quoted(c == 'x' || c == 'X' ? Kind.HEX : Kind.STRING, start, c == 'e' || c == 'E');
+    }
+    if (isDigit(c) || (c == '.' && isDigit(peek(1)))) {
+      return number(start);
+    }
+    if (isLetter(c)) {
+      while (isLetter(peek(0)) || isDigit(peek(0)) || peek(0) == '$') {
+        at++;
+      }
+      return new Token(Kind.WORD, sql.substring(start, at).toLowerCase(Locale.ROOT), start, at);
+    }
+    if (c == '?' || (c == '$' && isDigit(peek(1)))) {
+      at++;
+      skipDigits();
+      return new Token(Kind.PARAMETER, sql.substring(start + 1, at), start, at);
+    }
+    return c == '$' ? dollarQuoted(start) : symbol(start);
+  }
+
+  private Token symbol(int start) {
+    for (String symbol : LONG_SYMBOLS) {
+      if (sql.startsWith(symbol, at)) {
+        at += symbol.length();
+        return new Token(Kind.SYMBOL, symbol.equals("!=") ? "<>" : symbol, start, at);
+      }
+    }
+    at++;
+    return new Token(Kind.SYMBOL, sql.substring(start, at), start, at);
+  }
+
+  private Token dollarQuoted(int start) {
+    int length = 1;
+    while (isLetter(peek(length)) || isDigit(peek(length))) {
+      length++;
+    }
+    if (peek(length) != '$' || length > Parser.MAX_NAME_LENGTH) {
+      return symbol(start);
+    }
+    String tag = sql.substring(start, start + length + 1);
+    int close = sql.indexOf(tag, start + tag.length());
+    at = close < 0 ? sql.length() : close + tag.length();
+    return close < 0
+        ? new Token(Kind.UNTERMINATED, "string", start, at)
+        : new Token(Kind.STRING, sql.substring(start + tag.length(), close), start, at);
+  }
+
+  private Token number(int start) {
+    skipDigits();
+    if (peek(0) == '.') {
+      at++;
+      skipDigits();
+    }
+    int exponent = peek(1) == '+' || peek(1) == '-' ? 2 : 1;
+    if ((peek(0) == 'e' || peek(0) == 'E') && isDigit(peek(exponent))) {
+      at += exponent;
+      skipDigits();
+    }
+    return new Token(Kind.NUMBER, sql.substring(start, at), start, at);
+  }
+
+  private Token quoted(Kind kind, int start, boolean escapes) {
+    char quote = sql.charAt(at++);
+    StringBuilder text = new StringBuilder();
+    while (at < sql.length()) {
+      char c = sql.charAt(at++);
+      if (c == quote) {
+        if (peek(0) != quote) {
+          return new Token(kind, text.toString(), start, at);
+        }
+        at++;
+      } else if (escapes && c == '\\' && at < sql.length()) {
+        c = escape();
+      }
+      text.append(c);
+    }
+    return new Token(Kind.UNTERMINATED, quote == '\'' ? "string" : "quoted name", start, at);
+  }
+
+  private char escape() {
+    if (Character.digit(peek(0), 8) >= 0) {
+      return code(8, 3);
+    }
+    char c = sql.charAt(at++);
+    if ((c == 'u' || c == 'x') && Character.digit(peek(0), 16) >= 0) {
+      return code(16, c == 'u' ? 4 : 2);
+    }
+    int known = "nrtbf".indexOf(c);
+    return known < 0 ? c : "\n\r\t\b\f".charAt(known);
+  }
+
+  private char code(int radix, int maxDigits) {
+    int code = 0;
+    for (int i = 0; i < maxDigits && Character.digit(peek(0), radix) >= 0; i++) {
+      code = code * radix + Character.digit(sql.charAt(at++), radix);
+    }
+    return (char) code;
+  }
+
+  private boolean skipBlockComment() {
+    int depth = 0;
+    do {
+      int change = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
+      depth += change;
+      at += change == 0 ? 1 : 2;
+    } while (depth > 0 && at < sql.length());
+    return depth == 0;
+  }
+
+  private void skipDigits() {
+    while (isDigit(peek(0))) {
+      at++;
+    }
+  }
+
+  private char peek(int ahead) {
+    return at + ahead < sql.length() ? sql.charAt(at + ahead) : '\0';
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static boolean isLetter(char c) {
+    return c == '_' || Character.isLetter(c) || (c > 127 && !Character.isSpaceChar(c));
+  }
+}

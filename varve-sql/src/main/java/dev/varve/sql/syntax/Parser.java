@@ -1,0 +1,303 @@
+package dev.varve.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Turns SQL text into syntax trees. Every failure is an [SqlException].
+public final class Parser {
+  /// The most characters in one statement.
+  public static final int MAX_LENGTH = 16 << 20;
+
+  /// The most characters in a name.
+  public static final int MAX_NAME_LENGTH = 128;
+
+  /// The deepest nesting of expressions, subqueries and joins.
+  public static final int MAX_NESTING = 200;
+
+  /// The longest chain of operators other than `AND` and `OR`, counting the nesting around it.
+  public static final int MAX_CHAIN = 500;
+
+  /// The most parameters in one statement.
+  public static final int MAX_PARAMETERS = 65_535;
+
+  private static final Set<String> KEYWORDS =
+      Stream.concat(
+              Tokens.RESERVED.stream(),
+              Tokens.words(
+                  """
+                  add against alter analyze auto_increment begin by cascade column commit conflict delete
+                  describe drop engine escape exists explain filter following if index indexes insert interval
+                  isolation key latest level match nothing nulls over partition preceding range recursive
+                  release rename rollback rows savepoint set show tables transaction truncate unbounded update
+                  values view within\
+                  """)
+                  .stream())
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final Tokens in;
+  private final QueryParser queries;
+
+  private Parser(String sql) {
+    in = new Tokens(sql);
+    queries = new QueryParser(in);
+  }
+
+  /// Parses one statement, which may end in a semicolon.
+  public static Parsed parse(String sql) {
+    Parser parser = new Parser(sql);
+    return new Parsed(parser.finish(parser.statement()), sql, parser.in.parameterCount());
+  }
+
+  /// Parses one expression.
+  public static Expr parseExpression(String sql) {
+    Parser parser = new Parser(sql);
+    return parser.finish(parser.queries.exprs.expression());
+  }
+
+  /// Splits a script at its semicolons and omits empty statements.
+  public static List<String> split(String script) {
+    List<String> statements = new ArrayList<>();
+    Lexer lexer = new Lexer(script);
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      int start = token.start();
+      int end = start;
+      for (; !token.is(";") && token.kind() != Token.Kind.END; token = lexer.next()) {
+        end = token.end();
+      }
+      if (end > start) {
+        statements.add(script.substring(start, end));
+      }
+    }
+    return statements;
+  }
+
+  /// Returns whether the text is blank or ends in a semicolon, ignoring comments.
+  public static boolean isComplete(String text) {
+    Lexer lexer = new Lexer(text);
+    boolean complete = true;
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      complete = token.is(";");
+    }
+    return complete;
+  }
+
+  /// Returns the common keywords in lower case, for completion.
+  public static Set<String> keywords() {
+    return KEYWORDS;
+  }
+
+  /// Returns a name as SQL text, in double quotes if it needs them.
+  public static String quote(String name) {
+    return name.matches("[a-z_][a-z0-9_]*") && !Tokens.RESERVED.contains(name)
+        ? name
+        : '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  private <T> T finish(T result) {
+    while (in.at(";")) {
+      in.next();
+    }
+    if (in.peek().kind() != Token.Kind.END) {
+      throw in.expected("the end of the statement");
+    }
+    return result;
+  }
+
+  private Statement statement() {
+    if (in.accept("explain")) {
+      boolean parenthesized = in.accept("(", "analyze");
+      if (parenthesized) {
+        in.expect(")");
+      }
+      boolean analyze = parenthesized || in.accept("analyze");
+      return new Statement.Explain(queryOrDml(), analyze);
+    }
+    Statement statement = new DdlParser(in, queries).statement();
+    statement = statement == null ? control() : statement;
+    return statement == null ? queryOrDml() : statement;
+  }
+
+  private Statement queryOrDml() {
+    List<Query.CommonTable> with = queries.with();
+    if (in.accept("insert")) {
+      return insert(with);
+    }
+    if (in.accept("update")) {
+      return new Statement.Update(
+          with,
+          target(),
+          assignments(),
+          in.accept("from") ? queries.from() : null,
+          queries.clause("where"),
+          returning());
+    }
+    if (in.accept("delete")) {
+      in.expect("from");
+      return new Statement.Delete(
+          with,
+          target(),
+          in.accept("using") ? queries.from() : null,
+          queries.clause("where"),
+          returning());
+    }
+    if (!in.at("select") && !in.at("values") && !in.at("(")) {
+      throw in.expected("a statement");
+    }
+    return queries.query(with);
+  }
+
+  private Query.Named target() {
+    Name table = in.tableName();
+    return new Query.Named(table, queries.alias(table), List.of());
+  }
+
+  private Statement insert(List<Query.CommonTable> with) {
+    in.expect("into");
+    Name table = in.tableName();
+    Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
+    List<Name> columns = queries.atSubquery() ? List.of() : in.optionalNames();
+    Query source =
+        in.accept("default", "values")
+            ? new Query(new Query.ValueRows(List.of(List.of()), table.position()))
+            : queries.query();
+    return new Statement.Insert(
+        with, target, columns, source, in.accept("on") ? onConflict() : null, returning());
+  }
+
+  private Statement.OnConflict onConflict() {
+    int at = in.position();
+    in.expect("conflict");
+    List<Name> columns = in.optionalNames();
+    Name constraint = columns.isEmpty() && in.accept("on", "constraint") ? in.name() : null;
+    in.expect("do");
+    if (in.accept("nothing")) {
+      return new Statement.OnConflict(columns, constraint, List.of(), null, at);
+    }
+    in.expect("update");
+    return new Statement.OnConflict(
+        columns, constraint, assignments(), queries.clause("where"), at);
+  }
+
+  private List<Statement.Assignment> assignments() {
+    in.expect("set");
+    List<Statement.Assignment> assignments = new ArrayList<>();
+    do {
+      boolean row = in.at("(");
+      List<Name> columns = row ? in.optionalNames() : List.of(in.name());
+      in.expect("=");
+      List<Expr> values =
+          row ? in.parenthesized(queries.exprs::expression) : List.of(queries.exprs.expression());
+      if (values.size() != columns.size()) {
+        throw in.expected("as many values as columns");
+      }
+      for (int i = 0; i < values.size(); i++) {
+        assignments.add(new Statement.Assignment(columns.get(i), values.get(i)));
+      }
+    } while (in.accept(","));
+    return assignments;
+  }
+
+  private List<Query.Item> returning() {
+    return in.accept("returning") ? in.list(queries::item) : List.of();
+  }
+
+  private @Nullable Statement control() {
+    if (transactionCommand("begin") || in.accept("start", "transaction")) {
+      Statement.SetTransaction modes = modes(false);
+      return new Statement.Begin(modes.isolation(), modes.readOnly());
+    }
+    if (transactionCommand("commit", "end")) {
+      return new Statement.Commit();
+    }
+    if (transactionCommand("rollback", "abort")) {
+      return new Statement.Rollback(in.accept("to") ? savepoint() : null);
+    }
+    if (in.at("savepoint")) {
+      return new Statement.Savepoint(savepoint());
+    }
+    if (in.accept("release")) {
+      return new Statement.Release(savepoint());
+    }
+    if (in.acceptAny("describe", "desc")) {
+      return new Statement.Show(new Name("columns", 0), in.tableName());
+    }
+    if (in.accept("show")) {
+      return show();
+    }
+    return in.accept("set") ? set() : null;
+  }
+
+  private boolean transactionCommand(String... words) {
+    if (!in.acceptAny(words)) {
+      return false;
+    }
+    in.acceptAny("transaction", "work");
+    return true;
+  }
+
+  private Name savepoint() {
+    in.accept("savepoint");
+    return in.name();
+  }
+
+  private Statement show() {
+    int at = in.position();
+    if (in.accept("create", "table")) {
+      return new Statement.Show(new Name("create table", at), in.tableName());
+    }
+    if (in.accept("transaction", "isolation")) {
+      in.expect("level");
+      return new Statement.Show(new Name("transaction_isolation", at), null);
+    }
+    return new Statement.Show(in.label(), in.acceptAny("from", "on", "in") ? in.tableName() : null);
+  }
+
+  private Statement set() {
+    if (in.accept("transaction")) {
+      return modes(false);
+    }
+    if (in.accept("session") && in.accept("characteristics")) {
+      in.expect("as", "transaction");
+      return modes(true);
+    }
+    Name name = in.name();
+    if (!in.accept("to")) {
+      in.expect("=");
+    }
+    return new Statement.SetOption(name, String.join(", ", in.list(in::optionValue)));
+  }
+
+  private Statement.SetTransaction modes(boolean session) {
+    String isolation = null;
+    Boolean readOnly = null;
+    while (true) {
+      if (in.accept("isolation", "level")) {
+        isolation = isolation();
+      } else if (in.accept("read", "only")) {
+        readOnly = true;
+      } else if (in.accept("read", "write")) {
+        readOnly = false;
+      } else {
+        return new Statement.SetTransaction(isolation, readOnly, session);
+      }
+      in.accept(",");
+    }
+  }
+
+  private String isolation() {
+    String twoWords = in.peek().text() + " " + in.peek(1).text();
+    if (in.accept("read", "committed")
+        || in.accept("read", "uncommitted")
+        || in.accept("repeatable", "read")) {
+      return twoWords;
+    }
+    if (in.at("snapshot") || in.at("serializable")) {
+      return in.next().text();
+    }
+    throw in.expected("READ COMMITTED, REPEATABLE READ, SNAPSHOT or SERIALIZABLE");
+  }
+}

@@ -1,0 +1,94 @@
+package dev.varve.sql.syntax;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A query: common table expressions, a body, an order and a row limit.
+public record Query(
+    List<CommonTable> with,
+    Body body,
+    List<Order> order,
+    @Nullable Expr limit,
+    @Nullable Expr offset,
+    boolean forUpdate)
+    implements Statement {
+  /// Creates a query that consists of a body alone.
+  public Query(Body body) {
+    this(List.of(), body, List.of(), null, null, false);
+  }
+
+  /// One entry of `WITH`.
+  public record CommonTable(Name name, List<Name> columns, Query query, boolean recursive) {}
+
+  /// One key of `ORDER BY`.
+  public record Order(Expr expr, boolean descending, boolean nullsFirst) {}
+
+  /// One entry of a select list or of `RETURNING`.
+  public record Item(Expr expr, @Nullable String alias) {}
+
+  /// The part of a query that produces rows.
+  public sealed interface Body {}
+
+  /// A `SELECT` block.
+  public record Select(
+      boolean distinct,
+      List<Expr> distinctOn,
+      List<Item> items,
+      @Nullable From from,
+      @Nullable Expr where,
+      List<Expr> groupBy,
+      @Nullable Expr having,
+      Map<String, Expr.Window> windows,
+      List<Expr> latestBy)
+      implements Body {}
+
+  /// `VALUES (...), (...)`.
+  public record ValueRows(List<List<Expr>> rows, int position) implements Body {}
+
+  /// `UNION`, `INTERSECT` or `EXCEPT`.
+  public record SetOperation(SetKind kind, boolean all, Body left, Body right, int position)
+      implements Body {}
+
+  /// A query in parentheses.
+  public record Nested(Query query) implements Body {}
+
+  /// The set operators.
+  public enum SetKind {
+    UNION,
+    INTERSECT,
+    EXCEPT
+  }
+
+  /// An entry of `FROM`.
+  public sealed interface From {}
+
+  /// A table, view or common table expression. The alias defaults to the name.
+  public record Named(Name name, Name alias, List<Name> columns) implements From {}
+
+  /// A subquery in `FROM`.
+  public record Derived(Query query, Name alias, List<Name> columns, boolean lateral)
+      implements From {}
+
+  /// A function in `FROM`, such as `generate_series`.
+  public record TableCall(Expr.Call call, Name alias, List<Name> columns) implements From {}
+
+  /// A join. A comma or `CROSS JOIN` is an inner join without a condition.
+  public record Join(
+      JoinKind kind,
+      From left,
+      From right,
+      @Nullable Expr on,
+      List<Name> using,
+      boolean natural,
+      int position)
+      implements From {}
+
+  /// The join types.
+  public enum JoinKind {
+    INNER,
+    LEFT,
+    RIGHT,
+    FULL
+  }
+}

@@ -1,0 +1,290 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.syntax.Query.JoinKind;
+import dev.varve.sql.syntax.Query.SetKind;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Parses queries.
+final class QueryParser {
+  private static final Set<String> CONTINUATIONS =
+      Tokens.words("union intersect except order limit offset fetch");
+
+  private final Tokens in;
+  final ExprParser exprs;
+
+  QueryParser(Tokens in) {
+    this.in = in;
+    exprs = new ExprParser(in, this);
+  }
+
+  /// Returns whether the next parenthesis holds a query. It does in `((SELECT 1) UNION ...)`, but
+  /// not in `((SELECT 1) + 2)`.
+  boolean atSubquery() {
+    int open = 0;
+    while (open <= Parser.MAX_NESTING && in.peek(open).is("(")) {
+      open++;
+    }
+    Token first = in.peek(open);
+    if (open == 0
+        || !(first.is("select")
+            || first.is("with")
+            || (first.is("values") && in.peek(open + 1).is("(")))) {
+      return false;
+    }
+    for (int i = open, depth = open; depth > 1 && in.peek(i).kind() != Token.Kind.END; i++) {
+      depth += in.peek(i).is("(") ? 1 : in.peek(i).is(")") ? -1 : 0;
+      if (depth < open) {
+        open = depth;
+        if (!in.peek(i + 1).is(")") && !CONTINUATIONS.contains(in.peek(i + 1).text())) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  Query parenthesized() {
+    int outer = in.enter();
+    in.expect("(");
+    Query query = query();
+    in.expect(")");
+    in.leave(outer);
+    return query;
+  }
+
+  List<Query.CommonTable> with() {
+    if (!in.accept("with")) {
+      return List.of();
+    }
+    boolean recursive = in.accept("recursive");
+    return in.list(() -> commonTable(recursive));
+  }
+
+  private Query.CommonTable commonTable(boolean recursive) {
+    Name name = in.name();
+    List<Name> columns = in.optionalNames();
+    in.expect("as");
+    if (!in.accept("not", "materialized")) {
+      in.accept("materialized");
+    }
+    in.chain();
+    return new Query.CommonTable(name, columns, parenthesized(), recursive);
+  }
+
+  Query query() {
+    return query(with());
+  }
+
+  Query query(List<Query.CommonTable> with) {
+    Query.Body body = intersection();
+    while (in.at("union") || in.at("except")) {
+      body = setOperation(body, this::intersection);
+    }
+    List<Query.Order> order = orderBy();
+    Expr limit = limit();
+    Expr offset = clause("offset");
+    if (offset != null) {
+      in.acceptAny("row", "rows");
+      limit = limit == null ? limit() : limit;
+    }
+    return new Query(with, body, order, limit, offset, in.accept("for", "update"));
+  }
+
+  private @Nullable Expr limit() {
+    if (in.accept("fetch", "first") || in.accept("fetch", "next")) {
+      Expr count =
+          in.at("row") || in.at("rows") ? new Expr.Literal(1L, in.position()) : exprs.operand();
+      in.acceptAny("row", "rows");
+      in.expect("only");
+      return count;
+    }
+    return in.accept("limit", "all") ? null : clause("limit");
+  }
+
+  @Nullable Expr clause(String keyword) {
+    return in.accept(keyword) ? exprs.expression() : null;
+  }
+
+  private Query.Body intersection() {
+    Query.Body body = simple();
+    while (in.at("intersect")) {
+      body = setOperation(body, this::simple);
+    }
+    return body;
+  }
+
+  private Query.Body setOperation(Query.Body left, Supplier<Query.Body> right) {
+    Token operator = in.next();
+    boolean all = in.at("all");
+    in.acceptAny("all", "distinct");
+    in.chain();
+    return new Query.SetOperation(
+        SetKind.valueOf(operator.text().toUpperCase(Locale.ROOT)),
+        all,
+        left,
+        right.get(),
+        operator.start());
+  }
+
+  private Query.Body simple() {
+    int at = in.position();
+    if (in.at("(")) {
+      return new Query.Nested(parenthesized());
+    }
+    if (in.accept("values")) {
+      return new Query.ValueRows(in.list(() -> in.parenthesized(exprs::expression)), at);
+    }
+    in.expect("select");
+    List<Expr> distinctOn =
+        in.accept("distinct", "on") ? in.parenthesized(exprs::expression) : List.of();
+    boolean distinct = distinctOn.isEmpty() && !in.accept("all") && in.accept("distinct");
+    return new Query.Select(
+        distinct,
+        distinctOn,
+        in.list(this::item),
+        in.accept("from") ? from() : null,
+        clause("where"),
+        by("group", exprs::expression),
+        clause("having"),
+        windows(),
+        by("latest", exprs::expression));
+  }
+
+  private <T> List<T> by(String keyword, Supplier<T> element) {
+    if (!in.accept(keyword)) {
+      return List.of();
+    }
+    in.expect("by");
+    return in.list(element);
+  }
+
+  private Map<String, Expr.Window> windows() {
+    if (!in.accept("window")) {
+      return Map.of();
+    }
+    Map<String, Expr.Window> windows = new LinkedHashMap<>();
+    do {
+      if (windows.containsKey(in.peek().text())) {
+        throw in.expected("a new window name");
+      }
+      String name = in.name().text();
+      in.expect("as");
+      windows.put(name, exprs.calls.window());
+      in.chain();
+    } while (in.accept(","));
+    return windows;
+  }
+
+  List<Query.Order> orderBy() {
+    return by("order", this::order);
+  }
+
+  private Query.Order order() {
+    Expr expr = exprs.expression();
+    boolean descending = !in.accept("asc") && in.accept("desc");
+    return new Query.Order(
+        expr,
+        descending,
+        in.accept("nulls", "first") || (!in.accept("nulls", "last") && descending));
+  }
+
+  Query.Item item() {
+    int at = in.position();
+    if (in.accept("*")) {
+      return new Query.Item(new Expr.Star(null, at), null);
+    }
+    Expr expr = exprs.expression();
+    return new Query.Item(expr, in.accept("as") || in.atName() ? in.label().text() : null);
+  }
+
+  Query.From from() {
+    int outer = in.enter();
+    Query.From from = joined();
+    while (in.accept(",")) {
+      from = new Query.Join(JoinKind.INNER, from, joined(), null, List.of(), false, in.position());
+      in.chain();
+    }
+    in.leave(outer);
+    return from;
+  }
+
+  private Query.From joined() {
+    Query.From from = table();
+    while (Stream.of("join", "inner", "left", "right", "full", "cross", "natural", "asof")
+        .anyMatch(in::at)) {
+      from = join(from);
+      in.chain();
+    }
+    return from;
+  }
+
+  private Query.From join(Query.From left) {
+    int at = in.position();
+    if (in.accept("cross", "join")) {
+      return new Query.Join(JoinKind.INNER, left, table(), null, List.of(), false, at);
+    }
+    boolean natural = in.accept("natural");
+    if (in.at("asof")) {
+      throw in.unsupported("ASOF JOIN");
+    }
+    JoinKind kind =
+        in.accept("left")
+            ? JoinKind.LEFT
+            : in.accept("right")
+                ? JoinKind.RIGHT
+                : in.accept("full") ? JoinKind.FULL : JoinKind.INNER;
+    in.accept(kind == JoinKind.INNER ? "inner" : "outer");
+    in.expect("join");
+    if (natural) {
+      return new Query.Join(kind, left, table(), null, List.of(), true, at);
+    }
+    int outer = in.enter();
+    Query.From right = joined();
+    in.leave(outer);
+    if (in.accept("using")) {
+      return new Query.Join(kind, left, right, null, in.parenthesized(in::name), false, at);
+    }
+    in.expect("on");
+    return new Query.Join(kind, left, right, exprs.expression(), List.of(), false, at);
+  }
+
+  private Query.From table() {
+    int at = in.position();
+    boolean lateral = in.accept("lateral");
+    if (atSubquery()) {
+      return new Query.Derived(
+          parenthesized(), alias(new Name("", at)), in.optionalNames(), lateral);
+    }
+    if (in.accept("(")) {
+      Query.From nested = from();
+      in.expect(")");
+      return nested;
+    }
+    Name name = in.tableName();
+    if (in.at("(")) {
+      return new Query.TableCall(
+          new Expr.Call(name.text(), in.parenthesized(exprs::expression), at),
+          alias(name),
+          in.optionalNames());
+    }
+    return new Query.Named(name, alias(name), in.optionalNames());
+  }
+
+  /// Reads an optional alias; the default is the table's name without its schema.
+  Name alias(Name table) {
+    boolean keyword = in.at("set") || in.at("asof") || (in.at("latest") && in.peek(1).is("by"));
+    if (in.accept("as") || (in.atName() && !keyword)) {
+      return in.name();
+    }
+    String text = table.text();
+    boolean system = text.startsWith("information_schema.") || text.startsWith("pg_catalog.");
+    return system ? new Name(text.substring(text.indexOf('.') + 1), table.position()) : table;
+  }
+}

@@ -1,0 +1,22 @@
+package dev.varve.sql.syntax;
+
+/// A token. Words are in lower case; strings and quoted names have their escapes resolved.
+record Token(Kind kind, String text, int start, int end) {
+  enum Kind {
+    WORD,
+    QUOTED_NAME,
+    STRING,
+    HEX,
+    NUMBER,
+    PARAMETER,
+    SYMBOL,
+    /// A string, name or comment without its closing mark; the text says which.
+    UNTERMINATED,
+    END
+  }
+
+  /// Returns whether this is the given keyword or symbol.
+  boolean is(String expected) {
+    return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equals(expected);
+  }
+}

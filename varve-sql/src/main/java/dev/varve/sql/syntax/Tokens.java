@@ -1,0 +1,282 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// The parsers' shared position in a statement. It enforces the nesting limits.
+final class Tokens {
+  /// Words that are names only when quoted.
+  static final Set<String> RESERVED =
+      words(
+          """
+          all and any array as asc between both case cast check constraint create cross current_date
+          current_timestamp default desc distinct do else end except false fetch for foreign from full
+          group having ilike in inner intersect into is isnull join lateral leading left like limit
+          natural not notnull null offset on or order outer primary references returning right select
+          some table then trailing true union unique using when where window with\
+          """);
+
+  private final String sql;
+  private final Lexer lexer;
+  private final List<Token> ahead = new ArrayList<>();
+
+  /// The keywords tried at the current token, from which an error suggests the nearest.
+  private final List<String> tried = new ArrayList<>();
+
+  private Token current;
+  private Token previous = new Token(Kind.END, "", 0, 0);
+  private int consumed;
+  private int depth;
+  private int height;
+  private int parameterCount;
+
+  Tokens(String sql) {
+    if (sql.length() > Parser.MAX_LENGTH) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "the statement has "
+              + sql.length()
+              + " characters; the limit is "
+              + Parser.MAX_LENGTH
+              + ". Pass large values as parameters");
+    }
+    this.sql = sql;
+    lexer = new Lexer(sql);
+    current = lexer.next();
+  }
+
+  static Set<String> words(String text) {
+    return Set.of(text.split("\\s+", -1));
+  }
+
+  Token peek() {
+    return current;
+  }
+
+  Token peek(int distance) {
+    while (ahead.size() < consumed + distance) {
+      ahead.add(lexer.next());
+    }
+    return distance == 0 ? current : ahead.get(consumed + distance - 1);
+  }
+
+  Token next() {
+    previous = current;
+    current = ahead.isEmpty() ? lexer.next() : ahead.get(consumed++);
+    if (consumed == ahead.size()) {
+      ahead.clear();
+      consumed = 0;
+    }
+    tried.clear();
+    return previous;
+  }
+
+  int position() {
+    return current.start();
+  }
+
+  boolean at(String word) {
+    tried.add(word);
+    return current.is(word);
+  }
+
+  boolean accept(String word) {
+    if (!at(word)) {
+      return false;
+    }
+    next();
+    return true;
+  }
+
+  /// Consumes both words, or neither.
+  boolean accept(String first, String second) {
+    return at(first) && peek(1).is(second) && accept(first) && accept(second);
+  }
+
+  /// Consumes one of the words if it is next.
+  boolean acceptAny(String... words) {
+    for (String word : words) {
+      if (accept(word)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void expect(String... words) {
+    for (String word : words) {
+      if (!accept(word)) {
+        throw expected(word.length() == 1 ? '"' + word + '"' : word.toUpperCase(Locale.ROOT));
+      }
+    }
+  }
+
+  boolean atName() {
+    return current.kind() == Kind.QUOTED_NAME
+        || (current.kind() == Kind.WORD && !RESERVED.contains(current.text()));
+  }
+
+  Name name() {
+    if (!atName() && current.kind() == Kind.WORD) {
+      throw expected("a name (a reserved word needs double quotes)");
+    }
+    return label();
+  }
+
+  /// Reads a name where reserved words are allowed.
+  Name label() {
+    if ((current.kind() != Kind.WORD && current.kind() != Kind.QUOTED_NAME)
+        || current.text().isEmpty()) {
+      throw expected("a name");
+    }
+    if (current.text().length() > Parser.MAX_NAME_LENGTH) {
+      throw error(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a name may have at most " + Parser.MAX_NAME_LENGTH + " characters");
+    }
+    Token token = next();
+    return new Name(token.text(), token.start());
+  }
+
+  Name tableName() {
+    Name first = name();
+    if (!accept(".")) {
+      return first;
+    }
+    String schema = first.text().equals("public") ? "" : first.text() + ".";
+    return new Name(schema + label().text(), first.position());
+  }
+
+  List<Name> optionalNames() {
+    return at("(") ? parenthesized(this::name) : List.of();
+  }
+
+  long integer(long max) {
+    Token token = current;
+    if (token.kind() != Kind.NUMBER
+        || !token.text().matches("[0-9]{1,18}")
+        || Long.parseLong(token.text()) > max) {
+      throw expected("a whole number up to " + max);
+    }
+    return Long.parseLong(next().text());
+  }
+
+  /// Reads the value of an option.
+  String optionValue() {
+    String sign = accept("-") ? "-" : "";
+    return switch (current.kind()) {
+      case WORD, QUOTED_NAME, STRING, NUMBER -> sign + next().text();
+      default -> throw expected("a value");
+    };
+  }
+
+  <T> List<T> list(Supplier<T> element) {
+    List<T> list = new ArrayList<>(4);
+    do {
+      list.add(element.get());
+    } while (accept(","));
+    return list;
+  }
+
+  <T> List<T> parenthesized(Supplier<T> element) {
+    expect("(");
+    List<T> list = list(element);
+    expect(")");
+    return list;
+  }
+
+  /// Runs a parser and returns the text that it consumed.
+  Ddl.Source source(Runnable parser) {
+    int start = position();
+    parser.run();
+    if (parameterCount > 0) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "a schema definition cannot have parameters")
+          .at(start);
+    }
+    return new Ddl.Source(sql.substring(start, previous.end()), start);
+  }
+
+  Expr parameter() {
+    String digits = current.text();
+    int number =
+        digits.isEmpty() ? parameterCount + 1 : digits.length() > 6 ? 0 : Integer.parseInt(digits);
+    if (number < 1 || number > Parser.MAX_PARAMETERS) {
+      throw error(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "parameters are numbered from 1 to " + Parser.MAX_PARAMETERS);
+    }
+    parameterCount = Math.max(parameterCount, number);
+    return new Expr.Parameter(number - 1, next().start());
+  }
+
+  int parameterCount() {
+    return parameterCount;
+  }
+
+  /// Starts a nested construct; the result goes to [#leave].
+  int enter() {
+    if (++depth > Parser.MAX_NESTING) {
+      throw error(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "the statement is nested more than " + Parser.MAX_NESTING + " levels deep");
+    }
+    int outer = height;
+    height = depth;
+    return outer;
+  }
+
+  /// Records that the construct so far became the left operand of another operator.
+  void chain() {
+    if (++height > Parser.MAX_CHAIN) {
+      throw error(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "the statement chains more than " + Parser.MAX_CHAIN + " operators");
+    }
+  }
+
+  void leave(int outerHeight) {
+    depth--;
+    height = Math.max(height, outerHeight);
+  }
+
+  SqlException error(SqlState state, String message) {
+    return new SqlException(state, message).at(position());
+  }
+
+  SqlException unsupported(String feature) {
+    return error(SqlState.FEATURE_NOT_SUPPORTED, feature + " is not supported");
+  }
+
+  SqlException expected(String what) {
+    if (current.kind() == Kind.UNTERMINATED) {
+      return error(SqlState.SYNTAX_ERROR, "unterminated " + current.text());
+    }
+    String found =
+        current.kind() == Kind.END
+            ? "the end of the statement"
+            : '"' + sql.substring(position(), Math.min(current.end(), position() + 40)) + '"';
+    // A misspelled keyword is often read as an alias, so that the next token fails.
+    String hint = hint(current).isEmpty() ? hint(previous) : hint(current);
+    return error(SqlState.SYNTAX_ERROR, "syntax error at " + found + ": expected " + what + hint);
+  }
+
+  private String hint(Token token) {
+    String word = token.text();
+    if (token.kind() != Kind.WORD
+        || word.length() < 3
+        || word.length() > 20
+        || Parser.keywords().contains(word)) {
+      return "";
+    }
+    return Names.suggest(
+        word,
+        tried.stream().filter(w -> w.charAt(0) == word.charAt(0) && !w.equals(word)).toList());
+  }
+}
