@@ -1,0 +1,95 @@
+package dev.varve.server;
+
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.resp.RespListener;
+import dev.varve.server.session.Service;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.LocalCommitter;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A running server on an open store. The application can keep using the store.
+///
+/// @threads safe
+/// @lifetime until [#close] or a client's `SHUTDOWN`; close it before the store
+public final class VarveServer implements AutoCloseable {
+  /// Two servers on one store would overwrite each other's changes.
+  private static final Set<Store> SERVED = ConcurrentHashMap.newKeySet();
+
+  /// What to close, most recently opened first.
+  private final Deque<Runnable> closers;
+
+  private final Service service;
+  private final InetSocketAddress address;
+
+  private VarveServer(
+      Store store, ServerConfig config, Committer committer, Deque<Runnable> closers) {
+    this.closers = closers;
+    service = new Service(store, config, committer);
+    closers.push(service::close);
+    service.start();
+    RespListener resp = new RespListener(service);
+    closers.push(resp::close);
+    address = resp.address();
+  }
+
+  /// Starts a standalone server and returns once it accepts connections.
+  ///
+  /// @throws UsageException if the configuration is invalid or unsafe, or a port is in use
+  public static VarveServer start(Store store, ServerConfig config) {
+    return start(store, config, new LocalCommitter(store));
+  }
+
+  /// Starts a server whose writes go through `committer`.
+  public static VarveServer start(Store store, ServerConfig config, Committer committer) {
+    if (!config.storeOptions(store.options()).equals(store.options())) {
+      throw new UsageException(
+          "the 'store.' settings differ from the open store's; open it with"
+              + " ServerConfig.storeOptions");
+    }
+    if (!SERVED.add(store)) {
+      throw new UsageException("a server is already running on this store");
+    }
+    Deque<Runnable> closers = new ArrayDeque<>();
+    closers.push(() -> SERVED.remove(store));
+    try {
+      VarveServer server = new VarveServer(store, config, committer, closers);
+      var _ =
+          server
+              .service
+              .stopRequest()
+              .thenRun(() -> Thread.ofPlatform().name("varve-stop").start(server::close));
+      return server;
+    } catch (RuntimeException | Error e) {
+      closers.forEach(Runnable::run);
+      throw e;
+    }
+  }
+
+  /// Returns the port of the Redis protocol, which is useful after setting `port` to 0.
+  public int port() {
+    return address.getPort();
+  }
+
+  /// Returns false once the server has begun to stop.
+  public boolean isRunning() {
+    return !service.stopRequest().isDone();
+  }
+
+  Service service() {
+    return service;
+  }
+
+  /// Sends the replies to all evaluated commands and stops. The store stays open.
+  @Override
+  public synchronized void close() {
+    while (!closers.isEmpty()) {
+      closers.pop().run();
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package dev.varve.server.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import dev.varve.kv.UsageException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// A server setting. `docs/server.md` describes each one.
+public enum Setting {
+  BIND(Kind.TEXT, "127.0.0.1"),
+  PORT(Kind.PORT, "6379"),
+  PASSWORD(Kind.TEXT, ""),
+  PASSWORD_ITERATIONS(Kind.COUNT, "600000"),
+  RESET_DEFAULT_USER(Kind.BOOLEAN, "false"),
+  LOGIN_ATTEMPTS(Kind.COUNT, "10"),
+  LOGIN_TIMEOUT(Kind.DURATION, "10s"),
+  TLS_CERT(Kind.TEXT, ""),
+  TLS_KEY(Kind.TEXT, ""),
+  AUDIT_FILE(Kind.TEXT, ""),
+  AUDIT_FILE_SIZE(Kind.BYTES, "16MiB"),
+  AUDIT_FILES(Kind.COUNT, "5"),
+  MAX_CLIENTS(Kind.COUNT, Long.toString(Math.min(20_000, Runtime.getRuntime().maxMemory() >> 14))),
+  MAX_REQUEST(Kind.BYTES, heapShare(32)),
+  MAX_CLIENT_BUFFER(Kind.BYTES, heapShare(16)),
+  MAX_TOTAL_BUFFER(Kind.BYTES, heapShare(4)),
+  MAX_MULTI_COMMANDS(Kind.COUNT, "1000000"),
+  IDLE_TIMEOUT(Kind.DURATION, "0"),
+  SLOWLOG_LOG_SLOWER_THAN(Kind.INTEGER, "10000"),
+  SLOWLOG_MAX_LEN(Kind.LENGTH, "128"),
+  BACKUP_DIR(Kind.TEXT, ""),
+  BACKUP_INTERVAL(Kind.DURATION, "0"),
+  BACKUP_KEEP(Kind.COUNT, "7"),
+  VERIFY_INTERVAL(Kind.DURATION, "7d"),
+  VERIFY_RATE(Kind.BYTES, "16MiB");
+
+  /// The syntax and range of a value.
+  private enum Kind {
+    TEXT("text", 0, 0),
+    BOOLEAN("true or false", 0, 1),
+    PORT("a port from 0 to 65535", 0, 65_535),
+    COUNT("a positive integer", 1, Integer.MAX_VALUE),
+    LENGTH("an integer from 0 to 10000", 0, 10_000),
+    INTEGER("an integer of at least -1", -1, Integer.MAX_VALUE),
+    BYTES("a size of at least 1KiB, such as 64MiB", 1024, 1L << 50),
+    DURATION("a duration such as 30s, 15m, 12h or 7d", 0, TimeUnit.DAYS.toMillis(36_500));
+
+    private final String expected;
+    private final long min;
+    private final long max;
+
+    Kind(String expected, long min, long max) {
+      this.expected = expected;
+      this.min = min;
+      this.max = max;
+    }
+  }
+
+  private final Kind kind;
+  private final String defaultText;
+
+  Setting(Kind kind, String defaultText) {
+    this.kind = kind;
+    this.defaultText = defaultText;
+  }
+
+  private static String heapShare(int divisor) {
+    return Long.toString(Runtime.getRuntime().maxMemory() / divisor);
+  }
+
+  /// Returns the name used in files, flags and `CONFIG`.
+  public String key() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public static Optional<Setting> find(String key) {
+    return Arrays.stream(values()).filter(setting -> setting.key().equals(key)).findFirst();
+  }
+
+  /// Returns whether `CONFIG SET` may change it.
+  public boolean isDynamic() {
+    return switch (this) {
+      case MAX_CLIENTS,
+          MAX_MULTI_COMMANDS,
+          IDLE_TIMEOUT,
+          SLOWLOG_LOG_SLOWER_THAN,
+          SLOWLOG_MAX_LEN ->
+          true;
+      default -> false;
+    };
+  }
+
+  String defaultText() {
+    return defaultText;
+  }
+
+  /// Validates a value and returns its number: bytes, milliseconds, or 1 for true.
+  long parse(String text) {
+    try {
+      long value = number(text);
+      if (value < kind.min || value > kind.max) {
+        throw invalid(text);
+      }
+      return value;
+    } catch (ConfigException | NumberFormatException e) {
+      throw invalid(text);
+    }
+  }
+
+  private long number(String text) {
+    return switch (kind) {
+      case TEXT -> 0;
+      case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
+      case PORT, COUNT, LENGTH, INTEGER -> Long.parseLong(text);
+      case BYTES -> typed(text).getBytes(key());
+      case DURATION ->
+          typed(text.matches("[\\d.]+") ? text + "s" : text)
+              .getDuration(key(), TimeUnit.MILLISECONDS);
+    };
+  }
+
+  private Config typed(String text) {
+    return ConfigFactory.parseMap(Map.of(key(), text));
+  }
+
+  private UsageException invalid(String text) {
+    return new UsageException(key() + " must be " + kind.expected + ", not '" + text + "'");
+  }
+}

@@ -1,0 +1,202 @@
+package dev.varve.server.maintenance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.Varve;
+import dev.varve.kv.BackupOptions;
+import dev.varve.kv.BackupReport;
+import dev.varve.kv.BackupRetention;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.VerifyReport;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Runs backups and verifications one at a time on a background thread.
+///
+/// The end of each scheduled job is stored, so restarts do not postpone the next one.
+///
+/// @threads safe
+public final class Maintenance implements Executor, AutoCloseable {
+  /// The subdirectory of `backup-dir` that receives scheduled backups.
+  public static final String SCHEDULED = "scheduled";
+
+  private static final System.Logger LOG = System.getLogger(Maintenance.class.getName());
+  private static final Pattern BACKUP_NAME = Pattern.compile("\\w[\\w.-]{0,99}");
+  private static final long PAUSE_NANOS = 50_000_000;
+  private static final long LOG_GROWTH_MAX = 1L << 30;
+
+  /// The last run of a job since startup.
+  ///
+  /// @param succeededAt when it last succeeded, in seconds since 1970, or 0
+  /// @param problem why the last run failed, or null
+  public record Status(long succeededAt, @Nullable String problem) {
+    Status after(@Nullable String failure) {
+      return new Status(failure == null ? Instant.now().getEpochSecond() : succeededAt, failure);
+    }
+  }
+
+  private final Store store;
+  private final ServerConfig config;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-maintenance").factory());
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicReference<Status> backupStatus = new AtomicReference<>(new Status(0, null));
+  private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
+  private volatile boolean closed;
+
+  public Maintenance(Store store, ServerConfig config) {
+    this.store = store;
+    this.config = config;
+    if (config.number(Setting.BACKUP_INTERVAL) > 0 && config.path(Setting.BACKUP_DIR) == null) {
+      throw new UsageException("backup-interval needs backup-dir");
+    }
+  }
+
+  /// Starts the schedules.
+  public void start() {
+    schedule("backup", config.number(Setting.BACKUP_INTERVAL), this::backupAndPrune, backupStatus);
+    schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
+  }
+
+  private void schedule(String name, long interval, Runnable job, AtomicReference<Status> status) {
+    if (interval == 0) {
+      return;
+    }
+    long delay = Math.clamp(lastRun(name) + interval - System.currentTimeMillis(), 0, interval);
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> runScheduled(name, job, status), delay, interval, TimeUnit.MILLISECONDS);
+  }
+
+  private void runScheduled(String name, Runnable job, AtomicReference<Status> status) {
+    try {
+      job.run();
+      recordRun(name);
+    } catch (RuntimeException e) {
+      if (!closed) {
+        status.updateAndGet(last -> last.after(String.valueOf(e.getMessage())));
+        LOG.log(System.Logger.Level.ERROR, "The scheduled " + name + " failed: " + e.getMessage());
+      }
+    }
+  }
+
+  private long lastRun(String name) {
+    byte[] stored = runs().get(name.getBytes(UTF_8));
+    return stored == null ? recordRun(name) : ByteBuffer.wrap(stored).getLong();
+  }
+
+  private long recordRun(String name) {
+    long now = System.currentTimeMillis();
+    runs().put(name.getBytes(UTF_8), ByteBuffer.allocate(Long.BYTES).putLong(now).array());
+    return now;
+  }
+
+  private Keyspace runs() {
+    return store.layerKeyspace("server", "schedule-v1", KeyspaceOptions.of(EngineKind.ARRAY));
+  }
+
+  /// Queues a client's request. A scheduled verification speeds up while one is waiting.
+  @Override
+  public void execute(Runnable request) {
+    requests.incrementAndGet();
+    thread.execute(
+        () -> {
+          requests.decrementAndGet();
+          request.run();
+        });
+  }
+
+  /// Adds a backup to the subdirectory `name` of `backup-dir`.
+  public BackupReport backup(String name, BackupOptions options) {
+    return store.backup(backupDirectory(name), options, _ -> !closed);
+  }
+
+  private Path backupDirectory(String name) {
+    Path root = config.path(Setting.BACKUP_DIR);
+    if (root == null) {
+      throw new UsageException(
+          "the server has no backup directory; start it with --backup-dir DIR");
+    }
+    if (!BACKUP_NAME.matcher(name).matches()) {
+      throw new UsageException(
+          "give a name such as 'nightly', not a path: the server keeps backups in its backup-dir");
+    }
+    return root.resolve(name);
+  }
+
+  private void backupAndPrune() {
+    backup(SCHEDULED, BackupOptions.defaults());
+    Varve.backups(backupDirectory(SCHEDULED))
+        .prune(BackupRetention.ofLast((int) config.number(Setting.BACKUP_KEEP)));
+    backupStatus.updateAndGet(last -> last.after(null));
+  }
+
+  /// Verifies the store at full speed.
+  public VerifyReport verify(boolean deep) {
+    return noted(store.verify(deep, _ -> !closed));
+  }
+
+  private void pacedVerify() {
+    long began = System.nanoTime();
+    long logBytes = store.stats().log().bytes();
+    noted(
+        store.verify(
+            false,
+            progress -> {
+              long due = (long) (1e9 * progress.done() / config.number(Setting.VERIFY_RATE));
+              // The log cannot be truncated during a verification, so heavy writing lifts the
+              // limit.
+              while (System.nanoTime() - began < due
+                  && !closed
+                  && requests.get() == 0
+                  && store.stats().log().bytes() - logBytes < LOG_GROWTH_MAX) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+              }
+              return !closed;
+            }));
+  }
+
+  private VerifyReport noted(VerifyReport report) {
+    report
+        .problems()
+        .forEach(problem -> LOG.log(System.Logger.Level.ERROR, "Verification found: " + problem));
+    verifyStatus.updateAndGet(
+        last -> last.after(report.isSound() ? null : report.problems().getFirst()));
+    return report;
+  }
+
+  /// Returns the status of scheduled backups.
+  public Status backupStatus() {
+    return Objects.requireNonNull(backupStatus.get());
+  }
+
+  /// Returns the status of verifications, scheduled or requested.
+  public Status verifyStatus() {
+    return Objects.requireNonNull(verifyStatus.get());
+  }
+
+  /// Cancels the running job and waits for it.
+  @Override
+  public void close() {
+    closed = true;
+    thread.close();
+  }
+}

@@ -1,0 +1,216 @@
+package dev.varve.server.resp;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.config.Setting;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.session.Output;
+import dev.varve.server.session.ServerStats;
+import dev.varve.server.session.Service;
+import dev.varve.server.session.Session;
+import dev.varve.server.session.Transport;
+import dev.varve.server.wire.ReplyEncoder;
+import dev.varve.server.wire.RequestParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Moves requests from a socket to a [Session] and replies back.
+///
+/// @threads the channel's event loop, except for the methods of [Transport]
+final class Connection extends ChannelInboundHandlerAdapter implements Transport {
+  private static final System.Logger LOG = System.getLogger(Connection.class.getName());
+  private static final ThreadLocal<byte[]> SCRATCH =
+      ThreadLocal.withInitial(() -> new byte[16 << 10]);
+  private static final int LINGER_SECONDS = 1;
+
+  private final SocketChannel channel;
+  private final ServerStats stats;
+  private final RequestParser parser;
+  private final ReplyEncoder encoder = new ReplyEncoder(SCRATCH.get(), this::write);
+  private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
+  private final Queue<Output> outbox = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean flushScheduled = new AtomicBoolean();
+  private final Session session;
+  private ChannelFuture lastWrite;
+  private boolean endOfStream;
+  private boolean ignoresInput;
+
+  Connection(Service service, SocketChannel channel) {
+    this.channel = channel;
+    this.stats = service.stats();
+    this.parser = new RequestParser(service.config().number(Setting.MAX_REQUEST));
+    this.lastWrite = channel.newSucceededFuture();
+    this.session = service.open(this, channel.remoteAddress(), channel.localAddress());
+    channel
+        .closeFuture()
+        .addListener(
+            _ -> {
+              ignoreInput();
+              session.disconnected();
+            });
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    ByteBuf bytes = (ByteBuf) message;
+    stats.inputBytes.add(bytes.readableBytes());
+    unparsed.add(bytes);
+    parse();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      endOfStream = true;
+      parse();
+      if (channel.isOutputShutdown()) {
+        abort();
+      }
+    }
+  }
+
+  private void parse() {
+    if (ignoresInput) {
+      ignoreInput();
+      return;
+    }
+    try {
+      while (!unparsed.isEmpty() && parse(unparsed.element())) {
+        unparsed.remove().release();
+      }
+    } catch (CommandException malformed) {
+      ignoreInput();
+      session.endInput(List.of(malformed.reply()));
+      return;
+    }
+    session.buffered(
+        parser.bufferedBytes() + (unparsed.isEmpty() ? 0 : unparsed.element().capacity()));
+    channel.config().setAutoRead(unparsed.isEmpty());
+    if (endOfStream && unparsed.isEmpty()) {
+      session.endInput(List.of());
+    } else {
+      // Tasks run after all ready sockets have been read, so the shard wakes once for all of them.
+      onEventLoop(session::schedule);
+    }
+  }
+
+  /// Queues the requests in `bytes` and returns whether all of it was consumed.
+  private boolean parse(ByteBuf bytes) {
+    long now = System.nanoTime();
+    ByteBuffer input = bytes.nioBuffer();
+    while (input.hasRemaining() && session.acceptsInput()) {
+      Args request = parser.next(input, session.isLoggedIn());
+      if (request != null) {
+        session.buffered(0);
+        session.enqueue(request, now);
+      }
+    }
+    bytes.skipBytes(bytes.readableBytes() - input.remaining());
+    return !bytes.isReadable();
+  }
+
+  private void ignoreInput() {
+    ignoresInput = true;
+    unparsed.forEach(ByteBuf::release);
+    unparsed.clear();
+    channel.config().setAutoRead(channel.isActive());
+  }
+
+  @Override
+  public void send(Output output) {
+    outbox.add(output);
+    if (!flushScheduled.getAndSet(true)) {
+      onEventLoop(this::flush);
+    }
+  }
+
+  private void flush() {
+    flushScheduled.set(false);
+    try {
+      for (Output output = outbox.poll();
+          output != null && channel.isActive();
+          output = outbox.poll()) {
+        encode(output);
+      }
+      channel.flush();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      channel.pipeline().fireExceptionCaught(e);
+    }
+  }
+
+  private void encode(Output output) {
+    for (Reply reply : output.replies()) {
+      encoder.encode(reply, output.resp3());
+    }
+    encoder.flush();
+    output.replies().clear();
+    lastWrite.addListener(
+        _ -> {
+          session.written(output);
+          if (output.isLast()) {
+            linger();
+          }
+        });
+  }
+
+  private void write(byte[] bytes, int length) {
+    stats.outputBytes.add(length);
+    lastWrite = channel.write(channel.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
+  }
+
+  /// Closes after the client has. Closing with unread input would reset the connection, and the
+  /// client could lose the last replies.
+  private void linger() {
+    ignoreInput();
+    if (endOfStream) {
+      abort();
+    } else {
+      onEventLoop(
+          () -> {
+            var _ = channel.shutdownOutput();
+          });
+      var _ = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  @Override
+  public void resumeInput() {
+    onEventLoop(this::parse);
+  }
+
+  @Override
+  public void abort() {
+    onEventLoop(
+        () -> {
+          var _ = channel.close();
+        });
+  }
+
+  private void onEventLoop(Runnable task) {
+    if (channel.isOpen()) {
+      channel.eventLoop().execute(task);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    boolean network = cause instanceof IOException || cause.getCause() instanceof IOException;
+    LOG.log(
+        network ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+        "Closing a connection after an error",
+        cause);
+    var _ = channel.close();
+  }
+}

@@ -1,0 +1,110 @@
+package dev.varve.server.resp;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.varve.kv.UsageException;
+import dev.varve.server.auth.Tls;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.session.Service;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Accepts Redis connections.
+public final class RespListener implements AutoCloseable {
+  private static final int DRAIN_SECONDS = 5;
+
+  private final Service service;
+  private final EventLoopGroup loops;
+  private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+  private final Channel listener;
+
+  /// Binds the configured address, or throws [UsageException].
+  public RespListener(Service service) {
+    this.service = service;
+    ServerConfig config = service.config();
+    SslContext tls = Tls.serverContext(config);
+    int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+    loops =
+        new MultiThreadIoEventLoopGroup(
+            threads, new DefaultThreadFactory("varve-resp"), NioIoHandler.newFactory());
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loops)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel, tls);
+                  }
+                })
+            .bind(config.bindAddress(), (int) config.number(Setting.PORT))
+            .awaitUninterruptibly();
+    listener = bound.channel();
+    if (!bound.isSuccess()) {
+      stopLoops();
+      throw new UsageException(
+          "cannot listen on %s:%s: %s; choose another port or bind address"
+              .formatted(
+                  config.text(Setting.BIND),
+                  config.text(Setting.PORT),
+                  bound.cause().getMessage()));
+    }
+  }
+
+  private void accept(SocketChannel channel, @Nullable SslContext tls) {
+    connections.add(channel);
+    if (tls != null) {
+      channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+    }
+    try {
+      channel.pipeline().addLast(new Connection(service, channel));
+    } catch (CommandException full) {
+      if (tls == null) {
+        var _ =
+            channel.writeAndFlush(
+                Unpooled.copiedBuffer("-" + full.getMessage() + "\r\n", ISO_8859_1));
+      }
+      var _ = channel.close();
+    }
+  }
+
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  /// Stops accepting, gives clients a few seconds to read their replies, and disconnects them.
+  @Override
+  public void close() {
+    listener.close().awaitUninterruptibly();
+    service.drain();
+    connections.newCloseFuture().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+    connections.close().awaitUninterruptibly();
+    stopLoops();
+  }
+
+  private void stopLoops() {
+    loops.shutdownGracefully(0, DRAIN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

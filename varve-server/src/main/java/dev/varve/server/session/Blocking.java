@@ -1,0 +1,131 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.reply.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/// Sessions that wait in a blocking command. After each command, those whose keys changed run their
+/// command again, longest waiting first.
+final class Blocking {
+  /// What a handler asked to wait for; see [dev.varve.server.command.Context#block].
+  record Request(List<byte[]> keys, long timeoutMillis, Args retry) {}
+
+  /// @param deadline in milliseconds since this object was created
+  record Wait(Call call, long deadline) {}
+
+  private final Service service;
+  private final long createdAt = System.nanoTime();
+  private final SessionIndex<DatabaseKey> waiters = new SessionIndex<>(DatabaseKey::heapBytes);
+  private final NavigableSet<Wait> byDeadline =
+      new TreeSet<>(
+          Comparator.comparingLong(Wait::deadline).thenComparingLong(wait -> wait.call.session.id));
+  private final LinkedHashSet<DatabaseKey> ready = new LinkedHashSet<>();
+
+  Blocking(Service service) {
+    this.service = service;
+  }
+
+  void suspend(Call first, Request request) {
+    Session session = first.session;
+    Call call = new Call(session, first.entry, request.retry);
+    call.retry = true;
+    long timeout = request.timeoutMillis == 0 ? Long.MAX_VALUE : request.timeoutMillis;
+    session.blocked = new Wait(call, now() + Math.min(timeout, Long.MAX_VALUE / 2));
+    byDeadline.add(session.blocked);
+    service.stats().blockedClients.incrementAndGet();
+    request.keys.forEach(key -> waiters.add(new DatabaseKey(session.database, key), session));
+  }
+
+  void cancel(Session session) {
+    if (session.blocked != null) {
+      byDeadline.remove(session.blocked);
+      session.blocked = null;
+      service.stats().blockedClients.decrementAndGet();
+      waiters.removeAll(session);
+    }
+  }
+
+  void unblock(Session session, Reply reply) {
+    cancel(session);
+    session.resume(reply, Output.OnFailure.REPLACE);
+  }
+
+  void expire() {
+    while (!byDeadline.isEmpty() && byDeadline.first().deadline < now()) {
+      unblock(byDeadline.first().call.session, Reply.NULL_ARRAY);
+    }
+  }
+
+  private long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - createdAt);
+  }
+
+  void changed(int database, byte[] name) {
+    if (!byDeadline.isEmpty()) {
+      DatabaseKey key = new DatabaseKey(database, name);
+      if (waiters.keys().contains(key)) {
+        ready.add(key);
+      }
+    }
+  }
+
+  void replaced(int database) {
+    waiters.keys().stream().filter(key -> key.database() == database).forEach(ready::add);
+  }
+
+  /// Retries the waiters of all changed keys. Call it between commands.
+  void serveReady() {
+    while (!ready.isEmpty()) {
+      serve(ready.removeFirst());
+    }
+  }
+
+  /// Stops once the key is consumed, so that a push costs the same however many clients wait.
+  private void serve(DatabaseKey key) {
+    boolean existed = exists(key);
+    List<Session> served = new ArrayList<>();
+    try {
+      for (Session session : waiters.sessionsOf(key)) {
+        if (session.isOpen() && retry(Objects.requireNonNull(session.blocked).call)) {
+          served.add(session);
+          service.shard.endCommand();
+          if (existed && !exists(key)) {
+            ready.remove(key);
+            break;
+          }
+        }
+      }
+    } finally {
+      served.forEach(this::cancel);
+    }
+  }
+
+  private boolean exists(DatabaseKey key) {
+    service.databases.begin(System.currentTimeMillis());
+    return key.existsIn(service.databases);
+  }
+
+  /// Runs a blocked command again and returns whether it replied.
+  private boolean retry(Call call) {
+    int readyBefore = ready.size();
+    call.blockOn = null;
+    Reply reply = service.dispatcher.runAlone(call);
+    if (call.blockOn == null) {
+      call.session.resume(reply, Output.OnFailure.REPLACE);
+      return true;
+    }
+    // Bookkeeping by a command that still waits wakes nobody, or retries would never end.
+    while (ready.size() > readyBefore) {
+      ready.removeLast();
+    }
+    service.shard.endCommand();
+    return false;
+  }
+}

@@ -1,0 +1,92 @@
+package dev.varve.server.session;
+
+import dev.varve.server.config.Setting;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// Counts the memory that clients hold, and evicts a client that exceeds its limit, or the largest
+/// one when the total does.
+///
+/// @threads safe
+final class Buffers {
+  private final long clientMax;
+  private final long totalMax;
+  private final AtomicLong total = new AtomicLong();
+  private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
+
+  Buffers(long clientMax, long totalMax) {
+    this.clientMax = clientMax;
+    this.totalMax = totalMax;
+  }
+
+  long total() {
+    return total.get();
+  }
+
+  /// @param onEviction receives the setting whose limit was exceeded
+  Account open(Consumer<Setting> onEviction) {
+    Account account = new Account(onEviction);
+    accounts.add(account);
+    return account;
+  }
+
+  private synchronized void evictLargest() {
+    if (total.get() > totalMax) {
+      accounts.stream()
+          .max(Comparator.comparingLong(Account::bytes))
+          .ifPresent(largest -> largest.evict(Setting.MAX_TOTAL_BUFFER));
+    }
+  }
+
+  /// The memory of one client.
+  final class Account {
+    /// So far below zero that later additions leave it negative.
+    private static final long CLOSED = Long.MIN_VALUE / 2;
+
+    private final AtomicLong bytes = new AtomicLong();
+    private final Consumer<Setting> onEviction;
+
+    private Account(Consumer<Setting> onEviction) {
+      this.onEviction = onEviction;
+    }
+
+    void add(long delta) {
+      long own = bytes.addAndGet(delta);
+      if (own < CLOSED / 2) {
+        return;
+      }
+      long all = total.addAndGet(delta);
+      if (own > clientMax) {
+        evict(Setting.MAX_CLIENT_BUFFER);
+      } else if (all > totalMax) {
+        evictLargest();
+      }
+    }
+
+    long bytes() {
+      return Math.max(0, bytes.get());
+    }
+
+    boolean isClosed() {
+      return bytes.get() < CLOSED / 2;
+    }
+
+    private void evict(Setting limit) {
+      if (close()) {
+        onEviction.accept(limit);
+      }
+    }
+
+    /// Releases everything and returns whether the account was open.
+    boolean close() {
+      boolean wasOpen = accounts.remove(this);
+      if (wasOpen) {
+        total.addAndGet(-bytes.getAndSet(CLOSED));
+      }
+      return wasOpen;
+    }
+  }
+}

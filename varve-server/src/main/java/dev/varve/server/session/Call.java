@@ -1,0 +1,100 @@
+package dev.varve.server.session;
+
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.reply.Reply;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One execution of a command.
+final class Call implements Context {
+  final Session session;
+  final Service service;
+  final CommandTable.Entry entry;
+  final Args args;
+
+  /// Whether the command is part of an `EXEC`.
+  boolean inTransaction;
+
+  boolean retry;
+
+  /// Set if the handler asked to block.
+  Blocking.@Nullable Request blockOn;
+
+  Call(Session session, CommandTable.Entry entry, Args args) {
+    this.session = session;
+    this.service = session.service;
+    this.entry = entry;
+    this.args = args;
+  }
+
+  @Override
+  public Databases databases() {
+    return service.databases;
+  }
+
+  @Override
+  public int selected() {
+    return session.database;
+  }
+
+  @Override
+  public boolean resp3() {
+    return session.resp3;
+  }
+
+  @Override
+  public boolean mayReadAllKeys() {
+    User user = service.users.find(session.user);
+    return user != null && user.readsAllKeys(entry.command(), args);
+  }
+
+  @Override
+  public void block(List<byte[]> keys, long timeoutMillis, Args again) {
+    if (!inTransaction) {
+      blockOn = new Blocking.Request(keys, timeoutMillis, again);
+    }
+  }
+
+  @Override
+  public boolean isRetry() {
+    return retry;
+  }
+
+  /// Suspends the session, runs `work` on a worker after the open batch has committed, and then
+  /// `finish` on the shard's thread. Returns a placeholder for the handler to return.
+  <T> Reply offload(Executor workers, Supplier<T> work, Function<T, Reply> finish) {
+    if (inTransaction) {
+      throw Transactions.notAllowed();
+    }
+    session.offloaded = true;
+    CompletableFuture<T> result =
+        service
+            .shard
+            .call(() -> true)
+            .handleAsync(
+                (_, _) -> {
+                  if (session.account.isClosed()) {
+                    throw new CancellationException("the client disconnected");
+                  }
+                  return work.get();
+                },
+                workers);
+    var _ =
+        result.whenCompleteAsync(
+            (_, _) -> service.dispatcher.resume(this, () -> finish.apply(result.join())),
+            service.shard);
+    return Reply.OK;
+  }
+
+  Reply offload(Executor workers, Supplier<Reply> work) {
+    return offload(workers, work, reply -> reply);
+  }
+}

@@ -1,0 +1,148 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Command;
+import dev.varve.server.command.Handler;
+import dev.varve.server.command.Keys;
+import dev.varve.server.command.data.DataCommands;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// All commands by name. Subcommands are named like `client|list`.
+public final class CommandTable {
+  private static final int QUOTED_MAX = 128;
+
+  /// Evaluates a command that may use the session and the whole server.
+  @FunctionalInterface
+  interface Action {
+    Reply run(Call call, Args args);
+  }
+
+  /// A command with its statistics.
+  record Entry(Command<?> command, Action action, Output.OnFailure onFailure, CommandStats stats) {
+    String name() {
+      return command.name();
+    }
+  }
+
+  private final Map<String, Entry> entries = new HashMap<>();
+  private final Map<String, List<Entry>> containers = new HashMap<>();
+
+  /// Creates the table of all built-in commands.
+  public CommandTable() {
+    for (Command<Handler> command : DataCommands.all()) {
+      register(command, command.handler()::run, Output.OnFailure.REPLACE);
+    }
+    ConnectionCommands.addTo(this);
+    ClientCommands.addTo(this);
+    Transactions.addTo(this);
+    PubSub.addTo(this);
+    AclCommands.addTo(this);
+    ServerCommands.addTo(this);
+    Introspection.addTo(this);
+    PlainCommands.addTo(this);
+    StoreCommands.addTo(this);
+    for (String container : List.copyOf(containers.keySet())) {
+      add(container + "|help", 2, "", "Lists the subcommands.", (_, _) -> help(container));
+    }
+  }
+
+  /// Adds a command whose reply is valid even if its batch fails. See [Command#of].
+  void add(String usage, int arity, String traits, String summary, Action action) {
+    register(
+        Command.of(usage, arity, traits, Keys.NONE, summary, action),
+        action,
+        Output.OnFailure.KEEP);
+  }
+
+  /// Adds a command that reads or writes stored data.
+  void addStored(String usage, int arity, String traits, Keys keys, String summary, Action action) {
+    register(
+        Command.of(usage, arity, traits, keys, summary, action), action, Output.OnFailure.REPLACE);
+  }
+
+  private void register(Command<?> command, Action action, Output.OnFailure onFailure) {
+    Entry entry = new Entry(command, action, onFailure, new CommandStats(command.name()));
+    if (entries.put(command.name(), entry) != null) {
+      throw new IllegalArgumentException("duplicate command " + command.name());
+    }
+    if (command.name().contains("|")) {
+      containers.computeIfAbsent(container(command.name()), _ -> new ArrayList<>()).add(entry);
+    }
+  }
+
+  static String container(String name) {
+    return name.split("\\|", 2)[0];
+  }
+
+  /// Returns all commands and subcommands, sorted by name.
+  public List<Command<?>> commands() {
+    return entries().stream().<Command<?>>map(Entry::command).toList();
+  }
+
+  List<Entry> entries() {
+    return List.copyOf(new TreeMap<>(entries).values());
+  }
+
+  @Nullable Entry named(String name) {
+    return entries.get(name);
+  }
+
+  List<Entry> subcommands(String name) {
+    return containers.getOrDefault(name, List.of());
+  }
+
+  boolean contains(String name) {
+    return entries.containsKey(name) || containers.containsKey(name);
+  }
+
+  @Nullable Entry find(Args args) {
+    String name = args.word(0);
+    if (args.size() > 1 && containers.containsKey(name)) {
+      return entries.get(name + "|" + args.word(1));
+    }
+    return name.indexOf('|') < 0 ? entries.get(name) : null;
+  }
+
+  /// Explains why [#find] returned null.
+  CommandException unknown(Args args) {
+    String name = args.word(0);
+    if (containers.containsKey(name)) {
+      return args.size() == 1
+          ? CommandException.arity(name)
+          : CommandException.error(
+              "unknown subcommand '%s'. Try %s HELP."
+                  .formatted(
+                      Texts.truncate(args.text(1), QUOTED_MAX), name.toUpperCase(Locale.ROOT)));
+    }
+    StringBuilder quoted = new StringBuilder();
+    for (int i = 1; i < args.size() && quoted.length() < QUOTED_MAX; i++) {
+      String shown = Texts.truncate(args.text(i), QUOTED_MAX - quoted.length());
+      quoted.append('\'').append(shown).append("' ");
+    }
+    return CommandException.error(
+        "unknown command '%s', with args beginning with: %s"
+            .formatted(Texts.truncate(args.text(0), QUOTED_MAX), quoted));
+  }
+
+  private Reply help(String container) {
+    List<Reply> lines = new ArrayList<>();
+    lines.add(
+        new Reply.Simple(
+            container.toUpperCase(Locale.ROOT)
+                + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"));
+    for (Entry entry : subcommands(container)) {
+      String name = entry.name().substring(container.length() + 1).toUpperCase(Locale.ROOT);
+      lines.add(new Reply.Simple((name + " " + entry.command.syntax()).strip()));
+      lines.add(new Reply.Simple("    " + entry.command.summary()));
+    }
+    return Reply.array(lines);
+  }
+}

@@ -1,0 +1,277 @@
+package dev.varve.server.session;
+
+import dev.varve.server.auth.Denial;
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Command;
+import dev.varve.server.command.Flag;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a request, runs its command atomically, and records it in statistics and logs.
+final class Dispatcher {
+  /// A larger request gets its own batch, so that its rejection fails no other command.
+  static final int SHARED_BATCH_BYTES = 256 << 10;
+
+  private static final Reply QUEUED = new Reply.Simple("QUEUED");
+  private static final Set<String> NEVER_QUEUED =
+      Set.of("exec", "discard", "multi", "watch", "quit", "reset");
+  private static final Set<String> WHILE_SUBSCRIBED =
+      Set.of(
+          "subscribe",
+          "psubscribe",
+          "ssubscribe",
+          "unsubscribe",
+          "punsubscribe",
+          "sunsubscribe",
+          "ping",
+          "quit",
+          "reset");
+
+  /// Administrative actions, and how many of their leading words are certain to hold no secret.
+  private static final Map<String, Integer> AUDITED =
+      Map.ofEntries(
+          Map.entry("acl|setuser", 3),
+          Map.entry("acl|deluser", 32),
+          Map.entry("config|set", 3),
+          Map.entry("config|resetstat", 2),
+          Map.entry("client|kill", 16),
+          Map.entry("client|pause", 4),
+          Map.entry("client|unpause", 2),
+          Map.entry("client|unblock", 4),
+          Map.entry("slowlog|reset", 2),
+          Map.entry("flushall", 1),
+          Map.entry("flushdb", 1),
+          Map.entry("swapdb", 3),
+          Map.entry("shutdown", 1),
+          Map.entry("save", 1),
+          Map.entry("bgsave", 1),
+          Map.entry("kv.create", 2),
+          Map.entry("varve|backup", 5),
+          Map.entry("varve|verify", 3),
+          Map.entry("varve|changes", 16));
+
+  private final Service service;
+  private long pausedUntil;
+  private boolean pausesReads;
+
+  Dispatcher(Service service) {
+    this.service = service;
+  }
+
+  void dispatch(Session session, Args args, long bytes) {
+    if (bytes > SHARED_BATCH_BYTES) {
+      service.shard.submit();
+    }
+    Call call = admit(session, args);
+    if (call != null) {
+      if (session.multi != null && !NEVER_QUEUED.contains(call.entry.name())) {
+        session.multi.add(call, bytes);
+        session.reply(QUEUED, Output.OnFailure.KEEP);
+      } else {
+        evaluate(call);
+      }
+    }
+    service.pubSub.deliverPublished();
+    service.shard.endCommand();
+    service.blocking.serveReady();
+    if (bytes > SHARED_BATCH_BYTES) {
+      service.shard.submit();
+    }
+  }
+
+  /// Returns the call, or null after replying why it may not run.
+  private @Nullable Call admit(Session session, Args args) {
+    CommandTable.Entry entry = service.commands.find(args);
+    try {
+      if (entry == null) {
+        if (args.is(0, "post") || args.is(0, "host:")) {
+          // A web page can make a browser send commands in the body of an HTTP request.
+          session.end();
+        }
+        throw service.commands.unknown(args);
+      }
+      session.lastCommand = entry.name();
+      Call call = new Call(session, entry, args);
+      check(call);
+      return call;
+    } catch (CommandException e) {
+      reject(session, entry, e);
+      return null;
+    }
+  }
+
+  private void check(Call call) {
+    Session session = call.session;
+    Command<?> command = call.entry.command();
+    if (!command.accepts(call.args.size())) {
+      throw CommandException.arity(command.name());
+    }
+    authorize(call);
+    if (session.multi != null && !NEVER_QUEUED.contains(command.name())) {
+      session.multi.checkAccepts(call);
+    }
+    if (session.subscriptions > 0 && !session.resp3 && !WHILE_SUBSCRIBED.contains(command.name())) {
+      throw CommandException.error(
+          "Can't execute '"
+              + command.name()
+              + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in"
+              + " this context");
+    }
+  }
+
+  private void authorize(Call call) {
+    User user = call.session.loggedIn ? service.users.find(call.session.user) : null;
+    if (user == null) {
+      if (!call.entry.command().has(Flag.NO_AUTH)) {
+        throw new CommandException("NOAUTH Authentication required.");
+      }
+      return;
+    }
+    Denial denial = user.check(call.entry.command(), call.args);
+    if (denial != null) {
+      service.denials.denied(call, denial);
+      throw new CommandException("NOPERM " + denial.message(user.name()));
+    }
+  }
+
+  private void reject(Session session, CommandTable.@Nullable Entry entry, CommandException error) {
+    Reply reply = error.reply();
+    if (session.multi != null) {
+      session.multi.broken = true;
+    }
+    if (entry != null) {
+      entry.stats().recordRejection();
+      if (entry.name().equals("exec")) {
+        service.transactions.discard(session);
+        reply = Transactions.aborted(reply);
+      }
+    }
+    session.reply(reply, Output.OnFailure.KEEP);
+  }
+
+  private void evaluate(Call call) {
+    Reply reply = runAlone(call);
+    if (call.blockOn != null) {
+      service.blocking.suspend(call, call.blockOn);
+    } else if (!call.session.offloaded) {
+      call.session.reply(reply, call.entry.onFailure());
+    }
+  }
+
+  /// Runs a command outside a transaction. Any failure undoes it and becomes its reply.
+  Reply runAlone(Call call) {
+    try {
+      return run(call, System.currentTimeMillis());
+    } catch (RuntimeException | Error e) {
+      call.blockOn = null;
+      call.entry.stats().record(0, true);
+      return undo(e);
+    }
+  }
+
+  private Reply undo(Throwable failure) {
+    service.shard.view().rollback(0);
+    return Errors.reply(failure);
+  }
+
+  /// Runs a command. Errors of the command become its reply; errors of the store are thrown.
+  Reply run(Call call, long nowMillis) {
+    int savepoint = service.shard.view().savepoint();
+    long began = System.nanoTime();
+    Reply reply;
+    try {
+      if (call.inTransaction || call.retry) {
+        authorize(call); // The rules may have changed while it waited.
+      }
+      service.databases.begin(nowMillis);
+      reply = call.entry.action().run(call, call.args);
+    } catch (CommandException e) {
+      service.shard.view().rollback(savepoint);
+      reply = e.reply();
+    }
+    call.session.activeAt = System.nanoTime();
+    if (call.blockOn == null) {
+      long nanos = call.session.activeAt - began;
+      call.entry.stats().record(nanos, reply instanceof Reply.Failure);
+      service.slowLog.offer(call, nanos);
+    }
+    if (!call.session.offloaded) {
+      audit(call, reply);
+    }
+    return reply;
+  }
+
+  /// Finishes an offloaded command.
+  void resume(Call call, Supplier<Reply> finish) {
+    call.session.offloaded = false;
+    Reply reply;
+    try {
+      reply = finish.get();
+    } catch (RuntimeException | Error e) {
+      reply = undo(e);
+    }
+    audit(call, reply);
+    call.session.resume(reply, call.entry.onFailure());
+  }
+
+  private void audit(Call call, Reply reply) {
+    Integer words = AUDITED.get(call.entry.name());
+    if (words == null) {
+      return;
+    }
+    String user = call.session.user;
+    boolean failed = reply instanceof Reply.Failure;
+    // The words of a malformed command may be anything, a password included.
+    String detail =
+        failed
+            ? call.entry.name()
+            : String.join(" ", Texts.from(call.args, 0).stream().limit(words).toList());
+    service.shard.afterCommit(
+        failure ->
+            service.audit.record(
+                "admin",
+                user,
+                Texts.address(call.session.remote),
+                detail,
+                failed || (failure != null && call.entry.onFailure() != Output.OnFailure.KEEP)
+                    ? "error"
+                    : "ok"));
+  }
+
+  /// Holds back writes, or all commands, as `CLIENT PAUSE` does.
+  void pause(long millis, boolean reads) {
+    pausedUntil =
+        Math.max(pausedUntil, System.currentTimeMillis() + Math.min(millis, Integer.MAX_VALUE));
+    pausesReads |= reads;
+  }
+
+  void unpause() {
+    pausedUntil = 0;
+    pausesReads = false;
+    service.sessions.values().forEach(Session::schedule);
+  }
+
+  /// Ends a pause whose time is up, and returns whether one is still in effect.
+  boolean checkPause() {
+    if (pausedUntil != 0 && System.currentTimeMillis() >= pausedUntil) {
+      unpause();
+    }
+    return pausedUntil != 0;
+  }
+
+  boolean isPaused(Session session, Args args) {
+    CommandTable.Entry entry = pausedUntil == 0 ? null : service.commands.find(args);
+    if (entry == null || entry.name().equals("client|unpause")) {
+      return false;
+    }
+    return pausesReads
+        || entry.command().has(Flag.WRITE)
+        || entry.name().endsWith("publish")
+        || (entry.name().equals("exec") && session.multi != null && session.multi.writes());
+  }
+}

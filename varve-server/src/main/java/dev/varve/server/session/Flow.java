@@ -1,0 +1,84 @@
+package dev.varve.server.session;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/// Flow control between a connection and the shard.
+///
+/// Reading pauses while the shard is behind. Evaluation pauses while the client's unread output
+/// exceeds its queued input; reading then continues, because many clients send a whole pipeline
+/// before they read and would otherwise deadlock.
+///
+/// @threads safe
+final class Flow {
+  private static final int INPUT_WINDOW = 128 << 10;
+  private static final int OUTPUT_WINDOW = 256 << 10;
+
+  private final Buffers.Account account;
+  private final AtomicLong input = new AtomicLong();
+  private final AtomicLong output = new AtomicLong();
+  private volatile boolean inputPaused;
+  private volatile boolean outputStalled;
+  private volatile boolean waiting;
+
+  Flow(Buffers.Account account) {
+    this.account = account;
+  }
+
+  long inputBytes() {
+    return input.get();
+  }
+
+  long outputBytes() {
+    return output.get();
+  }
+
+  void addInput(long bytes) {
+    input.addAndGet(bytes);
+    account.add(bytes);
+  }
+
+  void addOutput(long bytes) {
+    output.addAndGet(bytes);
+    account.add(bytes);
+  }
+
+  /// Returns whether to keep reading. If not, a later [#shouldResumeInput] returns true.
+  boolean acceptsInput(BooleanSupplier loggedIn) {
+    if (wantsInput(loggedIn.getAsBoolean())) {
+      return true;
+    }
+    inputPaused = true;
+    return wantsInput(loggedIn.getAsBoolean());
+  }
+
+  /// @param blocked whether the client waits in a command; it is read to notice a disconnect
+  boolean shouldResumeInput(boolean loggedIn, boolean blocked) {
+    waiting = blocked;
+    if (inputPaused && wantsInput(loggedIn)) {
+      inputPaused = false;
+      return true;
+    }
+    return false;
+  }
+
+  /// Before a login, each request may lift the limits on the next, so they are read one by one.
+  private boolean wantsInput(boolean loggedIn) {
+    return loggedIn ? input.get() < INPUT_WINDOW || outputStalled || waiting : input.get() == 0;
+  }
+
+  /// Returns whether to keep evaluating. If not, [#isStalled] is true after the next write.
+  boolean acceptsOutput() {
+    if (output.get() > OUTPUT_WINDOW + input.get()) {
+      outputStalled = true;
+    }
+    if (outputStalled && output.get() <= OUTPUT_WINDOW + input.get()) {
+      outputStalled = false;
+    }
+    return !outputStalled;
+  }
+
+  boolean isStalled() {
+    return outputStalled;
+  }
+}

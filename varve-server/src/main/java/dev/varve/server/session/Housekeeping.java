@@ -1,0 +1,130 @@
+package dev.varve.server.session;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.MemoryReservation;
+import dev.varve.server.config.Setting;
+import dev.varve.server.shard.Table;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Periodic work on the shard's thread: timeouts, expiry, cleanup and memory accounting.
+final class Housekeeping implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
+  private static final int TICKS_PER_SECOND = 10;
+  private static final long PAGER_IDLE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+  private static final byte[] PROBE = {1};
+
+  private final Service service;
+  private final MemoryReservation reservation;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("varve-timer").factory());
+  private @Nullable Table probe;
+  private long ticks;
+  private boolean cleaning;
+  private boolean cleanupFailed;
+
+  Housekeeping(Service service, MemoryReservation reservation) {
+    this.service = service;
+    this.reservation = reservation;
+  }
+
+  /// Call before the shard starts.
+  void start() {
+    probe = service.shard.view().table("probe", KeyspaceOptions.of(EngineKind.ARRAY));
+    reservation.reserve(service.shard.view().cacheBytes());
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> {
+              service.shard.execute(this::tick);
+              chargeBuffers();
+            },
+            0,
+            1000 / TICKS_PER_SECOND,
+            TimeUnit.MILLISECONDS);
+  }
+
+  /// Lets the store shrink its caches by what the clients hold.
+  private void chargeBuffers() {
+    long growth =
+        service.shard.view().cacheBytes()
+            + Math.max(0, service.buffers.total())
+            - reservation.bytes();
+    if (growth < 0) {
+      reservation.release(-growth);
+    } else if (growth > 0) {
+      var _ = reservation.tryReserve(growth);
+    }
+  }
+
+  private void tick() {
+    service.blocking.expire();
+    if (++ticks % TICKS_PER_SECOND == 0) {
+      service.stats().sample();
+      long now = System.nanoTime();
+      service.sessions.values().forEach(session -> checkTimeouts(session, now));
+      if (probe != null && service.shard.lastRejection() != null) {
+        // A server that is not ready gets no traffic, so it must notice free space by itself.
+        probe.put(PROBE, PROBE);
+      }
+    }
+    service.shard.endCommand();
+    if (!cleaning) {
+      clean();
+    }
+  }
+
+  private void checkTimeouts(Session session, long now) {
+    long idle = session.isIdle() ? TimeUnit.NANOSECONDS.toMillis(now - session.activeAt) : 0;
+    if (idle > PAGER_IDLE_MILLIS) {
+      session.closePager();
+    }
+    boolean late =
+        session.loggedIn
+            ? session.subscriptions == 0 && exceeds(idle, Setting.IDLE_TIMEOUT)
+            : exceeds(
+                TimeUnit.NANOSECONDS.toMillis(now - session.anonymousSince), Setting.LOGIN_TIMEOUT);
+    if (late && !session.offloaded) {
+      session.kill(null);
+    }
+  }
+
+  private boolean exceeds(long millis, Setting timeout) {
+    long limit = service.config().number(timeout);
+    return limit > 0 && millis > limit;
+  }
+
+  /// Runs one step, and queues the next after the waiting clients.
+  private void clean() {
+    cleaning = false;
+    if (service.dispatcher.checkPause() || timer.isShutdown()) {
+      return;
+    }
+    try {
+      cleaning = service.databases.maintain(System.currentTimeMillis());
+      cleanupFailed = false;
+    } catch (RuntimeException e) {
+      service.shard.view().rollback(0);
+      LOG.log(
+          cleanupFailed ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
+          "Cannot remove expired or deleted data",
+          e);
+      cleanupFailed = true;
+    }
+    if (cleaning) {
+      // Waiting for the commit keeps a backlog from delaying the replies in the same batch.
+      service.shard.afterCommit(
+          failure -> service.shard.execute(failure == null ? this::clean : () -> cleaning = false));
+    }
+    service.shard.endCommand();
+    service.blocking.serveReady();
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    reservation.close();
+  }
+}

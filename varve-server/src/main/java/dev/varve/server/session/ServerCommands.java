@@ -1,0 +1,278 @@
+package dev.varve.server.session;
+
+import dev.varve.kv.UsageException;
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Keys;
+import dev.varve.server.command.Numbers;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// `CONFIG`, `SLOWLOG`, `INFO` and other commands about the server as a whole.
+final class ServerCommands {
+  /// The names that Redis uses for our settings.
+  private static final Map<String, String> ALIASES =
+      Map.of(
+          "maxclients",
+          "max-clients",
+          "timeout",
+          "idle-timeout",
+          "proto-max-bulk-len",
+          "max-request");
+
+  private ServerCommands() {}
+
+  static void addTo(CommandTable table) {
+    table.add(
+        "info [section ...]",
+        -1,
+        "@dangerous",
+        "Returns statistics.",
+        (call, args) -> call.service.info.render(call.session, Texts.from(args, 1)));
+    table.add(
+        "config|get pattern [pattern ...]",
+        -3,
+        "admin",
+        "Returns settings.",
+        ServerCommands::configGet);
+    table.addStored(
+        "config|set name value [name value ...]",
+        -4,
+        "admin skip_slowlog",
+        Keys.NONE,
+        "Changes settings until the next restart.",
+        ServerCommands::configSet);
+    table.add(
+        "config|resetstat",
+        2,
+        "admin",
+        "Resets the counters of INFO.",
+        (call, _) -> ok(call.service.stats()::reset));
+    table.add(
+        "slowlog|get [count]",
+        -2,
+        "admin",
+        "Returns the most recent slow commands.",
+        ServerCommands::slowLog);
+    table.add(
+        "slowlog|len",
+        2,
+        "admin",
+        "Counts the slow log's entries.",
+        (call, _) -> Reply.of(call.service.slowLog.entries.size()));
+    table.add(
+        "slowlog|reset",
+        2,
+        "admin",
+        "Empties the slow log.",
+        (call, _) -> ok(call.service.slowLog.entries::clear));
+    table.add("time", 1, "fast", "Returns the server's time.", (_, _) -> time());
+    table.add(
+        "role",
+        1,
+        "fast @admin @dangerous",
+        "Returns the replication role.",
+        (_, _) -> Reply.array(Texts.items("master", 0, Reply.EMPTY)));
+    table.addStored(
+        "wait replicas timeout",
+        3,
+        "@connection",
+        Keys.NONE,
+        "Returns 0 at once: a standalone server has no replicas.",
+        (_, args) -> {
+          var _ = args.integer(1);
+          var _ = timeoutMillis(args, 2);
+          return Reply.ZERO;
+        });
+    table.add(
+        "save",
+        1,
+        "admin no_multi",
+        "Syncs the log, whatever the durability setting.",
+        (call, _) -> save(call, Reply.OK));
+    table.add(
+        "bgsave [SCHEDULE]",
+        -1,
+        "admin no_multi",
+        "Does the same as SAVE.",
+        (call, _) -> save(call, new Reply.Simple("Background saving started")));
+    table.add(
+        "lastsave",
+        1,
+        "fast @admin @dangerous",
+        "Returns the time up to which all writes are synced.",
+        (call, _) ->
+            Reply.of(
+                Instant.now()
+                    .minusNanos(call.service.store().stats().log().unsyncedAgeNanos())
+                    .getEpochSecond()));
+    table.add(
+        "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
+        -1,
+        "admin no_multi",
+        "Stops the server. Writes are kept with every option.",
+        ServerCommands::shutdown);
+    addUnsupported(table);
+  }
+
+  private static void addUnsupported(CommandTable table) {
+    for (String name : List.of("script", "function")) {
+      table.add(
+          name + "|flush [ASYNC|SYNC]",
+          -2,
+          "@scripting",
+          "Succeeds; there is nothing to flush.",
+          (_, args) -> {
+            if (args.size() > 3
+                || (args.size() == 3 && !args.is(2, "sync") && !args.is(2, "async"))) {
+              throw CommandException.syntax();
+            }
+            return Reply.OK;
+          });
+    }
+    reject(
+        table,
+        "@scripting",
+        "Varve does not support scripting; use MULTI and WATCH",
+        "eval eval_ro evalsha evalsha_ro fcall fcall_ro script|load script|exists script|kill"
+            + " function|load function|list function|delete function|dump function|restore"
+            + " function|stats function|kill");
+    reject(
+        table,
+        "@connection",
+        "Varve does not support client-side caching",
+        "client|tracking client|caching");
+    reject(
+        table,
+        "",
+        "This instance has cluster support disabled",
+        "cluster readonly readwrite asking");
+  }
+
+  private static void reject(CommandTable table, String traits, String reason, String names) {
+    for (String name : names.split(" ", -1)) {
+      table.add(
+          name,
+          -1,
+          traits,
+          "Returns an error: " + reason + ".",
+          (_, _) -> Reply.error("ERR " + reason));
+    }
+  }
+
+  private static Reply ok(Runnable action) {
+    action.run();
+    return Reply.OK;
+  }
+
+  static long timeoutMillis(Args args, int index) {
+    long millis = Numbers.parseLong(args.get(index), "timeout is not an integer or out of range");
+    if (millis < 0) {
+      throw CommandException.error("timeout is negative");
+    }
+    return millis;
+  }
+
+  private static Reply time() {
+    Instant now = Instant.now();
+    return Texts.bulks(
+        Stream.of(Long.toString(now.getEpochSecond()), Integer.toString(now.getNano() / 1000)));
+  }
+
+  private static Reply save(Call call, Reply reply) {
+    return call.offload(call.service.readWorkers, () -> ok(call.service.store()::sync), _ -> reply);
+  }
+
+  private static Reply shutdown(Call call, Args args) {
+    if (!Texts.from(args, 1).stream().allMatch(word -> word.matches("(?i)nosave|save|now|force"))) {
+      throw CommandException.syntax();
+    }
+    call.session.end();
+    return ok(call.service::drain);
+  }
+
+  private static Reply slowLog(Call call, Args args) {
+    long count =
+        args.size() == 2 ? 10 : args.atLeast(2, -1, "count should be greater than or equal to -1");
+    return Reply.array(
+        call.service.slowLog.entries.stream().limit(count < 0 ? Long.MAX_VALUE : count).toList());
+  }
+
+  private static Reply configGet(Call call, Args args) {
+    Fields found = new Fields();
+    settings(call.service)
+        .forEach(
+            (name, value) -> {
+              if (IntStream.range(2, args.size())
+                  .anyMatch(i -> Texts.matches(args.word(i), name))) {
+                found.put(name, Texts.wire(value));
+              }
+            });
+    return found.toMap();
+  }
+
+  /// Returns our settings, and the Redis settings that tools ask for as they apply to Varve.
+  private static Map<String, String> settings(Service service) {
+    ServerConfig config = service.config();
+    Map<String, String> values = new TreeMap<>();
+    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD))) {
+      values.put(setting.key(), config.text(setting));
+    }
+    values.put("maxclients", config.text(Setting.MAX_CLIENTS));
+    values.put("timeout", Long.toString(config.number(Setting.IDLE_TIMEOUT) / 1000));
+    values.put("proto-max-bulk-len", Long.toString(config.number(Setting.MAX_REQUEST)));
+    values.put("databases", Integer.toString(Databases.COUNT));
+    values.put("maxmemory", "0");
+    values.put("maxmemory-policy", "noeviction");
+    values.put("notify-keyspace-events", "");
+    values.put("save", "");
+    values.put("appendonly", "yes");
+    values.put(
+        "appendfsync",
+        switch (service.store().options().durability()) {
+          case SYNC, GROUP -> "always";
+          case PERIODIC -> "everysec";
+          case NONE -> "no";
+        });
+    return values;
+  }
+
+  private static Reply configSet(Call call, Args args) {
+    if (args.size() == 4 && args.is(2, "requirepass")) {
+      return AclCommands.setUser(
+          call,
+          User.DEFAULT,
+          List.of("resetpass", args.get(3).length == 0 ? "nopass" : ">" + args.text(3)));
+    }
+    ServerConfig config = call.service.config();
+    for (int i = 2; i < args.size(); i += 2) {
+      String key = ALIASES.getOrDefault(args.word(i), args.word(i));
+      String failed = "CONFIG SET failed (possibly related to argument '" + args.word(i) + "') - ";
+      String present = settings(call.service).get(key);
+      if (present == null) {
+        throw CommandException.error(
+            "Unknown option or number of arguments for CONFIG SET - '" + args.word(i) + "'");
+      } else if (Setting.find(key).filter(Setting::isDynamic).isPresent()) {
+        try {
+          config = config.with(key, args.text(i + 1));
+        } catch (UsageException e) {
+          throw CommandException.error(failed + e.getMessage());
+        }
+      } else if (!present.equals(args.text(i + 1))) {
+        throw CommandException.error(failed + "can't set immutable config");
+      }
+    }
+    call.service.reconfigure(config);
+    return Reply.OK;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.varve.server.session;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Counters since startup or `CONFIG RESETSTAT`, and current gauges.
+///
+/// @threads safe
+public final class ServerStats {
+  public final AtomicInteger connectedClients = new AtomicInteger();
+  public final AtomicInteger blockedClients = new AtomicInteger();
+  public final LongAdder acceptedConnections = new LongAdder();
+  public final LongAdder rejectedConnections = new LongAdder();
+  public final LongAdder evictedClients = new LongAdder();
+  public final LongAdder inputBytes = new LongAdder();
+  public final LongAdder outputBytes = new LongAdder();
+  public final LongAdder errorReplies = new LongAdder();
+  public final LongAdder failedLogins = new LongAdder();
+  public final LongAdder deniedCommands = new LongAdder();
+
+  private final LatencyHistogram latency = new LatencyHistogram();
+  private final List<CommandStats> commands;
+  private long sampledCalls;
+  private long sampledAt = System.nanoTime();
+  private volatile long callsPerSecond;
+
+  ServerStats(List<CommandStats> commands) {
+    this.commands = commands;
+  }
+
+  /// Returns the time from receiving a request to releasing its reply, including the commit.
+  public LatencyHistogram latency() {
+    return latency;
+  }
+
+  public List<CommandStats> commands() {
+    return commands;
+  }
+
+  public long calls() {
+    return commands.stream().mapToLong(CommandStats::calls).sum();
+  }
+
+  public long callsPerSecond() {
+    return callsPerSecond;
+  }
+
+  void sample() {
+    long calls = calls();
+    long now = System.nanoTime();
+    callsPerSecond = Math.max(0, Math.round(1e9 * (calls - sampledCalls) / (now - sampledAt)));
+    sampledCalls = calls;
+    sampledAt = now;
+  }
+
+  void reset() {
+    commands.forEach(CommandStats::reset);
+    List.of(
+            acceptedConnections,
+            rejectedConnections,
+            evictedClients,
+            inputBytes,
+            outputBytes,
+            errorReplies,
+            failedLogins,
+            deniedCommands)
+        .forEach(LongAdder::reset);
+  }
+}

@@ -1,0 +1,200 @@
+package dev.varve.server.session;
+
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.server.auth.AuditLog;
+import dev.varve.server.auth.Logins;
+import dev.varve.server.auth.Users;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.maintenance.Maintenance;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.Shard;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Everything that sessions share. Listeners open sessions here.
+///
+/// @threads the public methods are safe
+public final class Service implements AutoCloseable {
+  private static final long CACHE_BYTES_MAX = 256 << 20;
+
+  final Shard shard;
+  final Databases databases;
+  final Users users;
+  final Logins logins;
+  final AuditLog audit;
+  final Buffers buffers;
+  final CommandTable commands = new CommandTable();
+  final Dispatcher dispatcher = new Dispatcher(this);
+  final Transactions transactions = new Transactions();
+  final Blocking blocking = new Blocking(this);
+  final PubSub pubSub = new PubSub();
+  final SlowLog slowLog = new SlowLog();
+  final DenialLog denials = new DenialLog();
+  final Info info = new Info(this);
+  final Map<Long, Session> sessions = new LinkedHashMap<>();
+  final ExecutorService passwordWorker =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("varve-login").factory());
+  final ExecutorService readWorkers =
+      Executors.newFixedThreadPool(4, Thread.ofPlatform().name("varve-reader-", 0).factory());
+
+  private final Store store;
+  private final Maintenance maintenance;
+  private final Housekeeping housekeeping;
+  private final ServerStats stats =
+      new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
+  private final AtomicLong sessionIds = new AtomicLong();
+  private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
+  private volatile ServerConfig config;
+
+  /// Opens the server's tables in `store`. No thread runs until [#start].
+  public Service(Store store, ServerConfig config, Committer committer) {
+    this.store = store;
+    this.config = config;
+    long clientBytes = config.number(Setting.MAX_CLIENT_BUFFER);
+    if (config.number(Setting.MAX_REQUEST) > clientBytes
+        || clientBytes > config.number(Setting.MAX_TOTAL_BUFFER)) {
+      throw new UsageException(
+          "max-request (%s) must not exceed max-client-buffer (%s), nor that max-total-buffer (%s)"
+              .formatted(
+                  config.text(Setting.MAX_REQUEST),
+                  config.text(Setting.MAX_CLIENT_BUFFER),
+                  config.text(Setting.MAX_TOTAL_BUFFER)));
+    }
+    maintenance = new Maintenance(store, config);
+    audit = new AuditLog(config);
+    buffers = new Buffers(clientBytes, config.number(Setting.MAX_TOTAL_BUFFER));
+    shard =
+        new Shard(
+            store,
+            committer,
+            Math.min(CACHE_BYTES_MAX, store.options().memory().bytes() / 12),
+            clientBytes);
+    users = new Users(shard.view(), config);
+    logins = new Logins(config, System::nanoTime);
+    databases = new Databases(shard.view(), new Changes(), clientBytes / 4 * 3);
+    housekeeping = new Housekeeping(this, store.memoryReservation());
+  }
+
+  /// Passes changes of keys on to watching and blocked sessions.
+  private final class Changes implements KeyListener {
+    @Override
+    public void changed(int database, byte[] key) {
+      transactions.changed(database, key);
+      blocking.changed(database, key);
+    }
+
+    @Override
+    public void replaced(int database) {
+      transactions.replaced(database);
+      blocking.replaced(database);
+    }
+  }
+
+  public void start() {
+    housekeeping.start();
+    shard.start();
+    maintenance.start();
+  }
+
+  /// Opens a session.
+  ///
+  /// @throws CommandException if there are `max-clients` already
+  public Session open(Transport transport, InetSocketAddress remote, InetSocketAddress local) {
+    if (stats.connectedClients.incrementAndGet() > config.number(Setting.MAX_CLIENTS)) {
+      stats.connectedClients.decrementAndGet();
+      stats.rejectedConnections.increment();
+      throw CommandException.error("max number of clients reached");
+    }
+    stats.acceptedConnections.increment();
+    Session session = new Session(this, sessionIds.incrementAndGet(), transport, remote, local);
+    shard.execute(session::opened);
+    return session;
+  }
+
+  /// Opens a session for a client of another protocol, as [#open] does.
+  public LocalSession openLocal(InetSocketAddress remote) {
+    return new LocalSession(this, remote);
+  }
+
+  public Store store() {
+    return store;
+  }
+
+  public ServerConfig config() {
+    return config;
+  }
+
+  void reconfigure(ServerConfig changed) {
+    config = changed;
+  }
+
+  public ServerStats stats() {
+    return stats;
+  }
+
+  public Maintenance maintenance() {
+    return maintenance;
+  }
+
+  /// Returns the memory that all clients hold in requests, replies and subscriptions.
+  public long bufferBytes() {
+    return buffers.total();
+  }
+
+  /// Runs `reader` on the shard's thread.
+  public <T> CompletableFuture<T> readDatabases(Function<Databases, T> reader) {
+    return shard.call(
+        () -> {
+          databases.begin(System.currentTimeMillis());
+          return reader.apply(databases);
+        });
+  }
+
+  /// Returns why the server cannot take writes; empty if it can. May wait for the store.
+  public List<String> notReadyReasons() {
+    if (stopRequest.isDone()) {
+      return List.of("the server is stopping");
+    }
+    if (store.stats().failed()) {
+      return List.of("the store has failed; restart the server");
+    }
+    Throwable rejection = shard.lastRejection();
+    return rejection instanceof DiskFullException ? List.of("the disk is full") : List.of();
+  }
+
+  /// Returns a future that completes on `SHUTDOWN` or [#drain].
+  public CompletableFuture<Boolean> stopRequest() {
+    return stopRequest;
+  }
+
+  /// Stops evaluating requests. Each session closes after the replies to those already evaluated.
+  public void drain() {
+    stopRequest.complete(true);
+    shard.execute(() -> List.copyOf(sessions.values()).forEach(Session::end));
+  }
+
+  /// Stops all threads, after the listeners have closed. The store stays open.
+  @Override
+  public void close() {
+    drain();
+    maintenance.close();
+    passwordWorker.close();
+    readWorkers.close();
+    housekeeping.close();
+    shard.close();
+    audit.close();
+  }
+}

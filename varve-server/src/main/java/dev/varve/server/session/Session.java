@@ -1,0 +1,318 @@
+package dev.varve.server.session;
+
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.CommitFailure;
+import dev.varve.server.wire.ReplyEncoder;
+import dev.varve.server.wire.RequestParser;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one client and its queue of requests.
+///
+/// @threads the public methods are for the transport's thread; the rest is for the shard's
+public final class Session {
+  /// The most commands that run before other clients get a turn.
+  private static final int TURN_COMMANDS = 256;
+
+  private static final long TURN_NANOS = 2_000_000;
+
+  /// Stands in for a request until the shard has registered the session.
+  private static final int OPENING = 1;
+
+  private record Request(Args args, long bytes, long receivedAt) {}
+
+  final Service service;
+  final long id;
+  final InetSocketAddress remote;
+  final InetSocketAddress local;
+  final Buffers.Account account;
+  final Flow flow;
+  final long createdAt = System.nanoTime();
+
+  String user = User.DEFAULT;
+  volatile boolean loggedIn;
+  long anonymousSince = createdAt;
+  long activeAt = createdAt;
+  String name = "";
+  String libraryName = "";
+  String libraryVersion = "";
+  String lastCommand = "NULL";
+  int database;
+  boolean resp3;
+
+  /// How many of the coming replies `CLIENT REPLY` suppresses.
+  long repliesToSkip;
+
+  Transactions.@Nullable Multi multi;
+  Blocking.@Nullable Wait blocked;
+  @Nullable Pager pager;
+  int subscriptions;
+
+  /// Whether the current command continues on a worker thread.
+  boolean offloaded;
+
+  /// Whether to close after the current command's reply.
+  boolean quitting;
+
+  private final Transport transport;
+  private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final Runnable turn = this::runTurn;
+  private volatile @Nullable List<Reply> farewell;
+  private @Nullable Request current;
+  private @Nullable Output output;
+  private long partialBytes;
+  private boolean ended;
+
+  Session(
+      Service service,
+      long id,
+      Transport transport,
+      InetSocketAddress remote,
+      InetSocketAddress local) {
+    this.service = service;
+    this.id = id;
+    this.transport = transport;
+    this.remote = remote;
+    this.local = local;
+    this.account =
+        service.buffers.open(
+            limit -> {
+              service.stats().evictedClients.increment();
+              service.audit.record(
+                  "limit", user, Texts.address(remote), limit.key(), "disconnected");
+              transport.abort();
+            });
+    this.flow = new Flow(account);
+    flow.addInput(OPENING);
+  }
+
+  public boolean isLoggedIn() {
+    return loggedIn;
+  }
+
+  /// Returns whether to parse another request. If not, wait for [Transport#resumeInput].
+  public boolean acceptsInput() {
+    return !account.isClosed() && flow.acceptsInput(this::isLoggedIn);
+  }
+
+  /// Queues a request until [#schedule].
+  ///
+  /// @param receivedAt the value of [System#nanoTime] when it arrived
+  public void enqueue(Args args, long receivedAt) {
+    long bytes = RequestParser.size(args);
+    flow.addInput(bytes);
+    requests.add(new Request(args, bytes, receivedAt));
+  }
+
+  /// Reports how much received input is not queued yet.
+  public void buffered(long bytes) {
+    if (bytes != partialBytes) {
+      account.add(bytes - partialBytes);
+      partialBytes = bytes;
+    }
+  }
+
+  /// Has the shard evaluate the queued requests.
+  public void schedule() {
+    if (!scheduled.getAndSet(true)) {
+      service.shard.execute(turn);
+    }
+  }
+
+  /// Answers the queued requests, sends `lastReplies` and closes. A blocking command is abandoned.
+  public void endInput(List<Reply> lastReplies) {
+    farewell = lastReplies;
+    schedule();
+  }
+
+  /// Reports that an output has left the process.
+  public void written(Output sent) {
+    flow.addOutput(-sent.bytes);
+    if (flow.isStalled()) {
+      schedule();
+    }
+  }
+
+  /// Reports, exactly once, that the connection is closed.
+  public void disconnected() {
+    account.close();
+    service.stats().connectedClients.decrementAndGet();
+    service.shard.execute(
+        () -> {
+          release();
+          service.sessions.remove(id);
+        });
+  }
+
+  void opened() {
+    service.sessions.put(id, this);
+    logOut();
+    flow.addInput(-OPENING);
+    schedule();
+  }
+
+  /// Returns to the default user, who needs a login if there is a password.
+  void logOut() {
+    User initial = service.users.find(User.DEFAULT);
+    if (loggedIn) {
+      anonymousSince = System.nanoTime();
+    }
+    user = User.DEFAULT;
+    loggedIn = initial != null && initial.isOpen();
+    closePager();
+  }
+
+  private void runTurn() {
+    scheduled.set(false);
+    List<Reply> lastReplies = farewell;
+    long began = System.nanoTime();
+    for (int count = 0; canEvaluate(); count++) {
+      if (count == TURN_COMMANDS || activeAt - began > TURN_NANOS) {
+        schedule();
+        break;
+      }
+      Request request = requests.remove();
+      current = request;
+      service.dispatcher.dispatch(this, request.args, request.bytes);
+    }
+    if (lastReplies != null && (blocked != null || (requests.isEmpty() && current == null))) {
+      lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
+      end();
+    } else if (flow.shouldResumeInput(loggedIn, blocked != null)) {
+      transport.resumeInput();
+    }
+  }
+
+  private boolean canEvaluate() {
+    Request next = requests.peek();
+    return flow.acceptsOutput()
+        && next != null
+        && current == null
+        && isOpen()
+        && !service.dispatcher.isPaused(this, next.args);
+  }
+
+  boolean isOpen() {
+    return !ended && !account.isClosed();
+  }
+
+  boolean isIdle() {
+    return current == null && requests.isEmpty();
+  }
+
+  /// Completes the current request.
+  void reply(Reply reply, Output.OnFailure onFailure) {
+    if (reply instanceof Reply.Failure) {
+      service.stats().errorReplies.increment();
+    }
+    flow.addInput(-Objects.requireNonNull(current).bytes);
+    if (repliesToSkip > 0) {
+      repliesToSkip--;
+    } else {
+      send(reply, onFailure);
+    }
+    current = null;
+    if (quitting) {
+      end();
+    }
+  }
+
+  /// Completes a request that was blocked or offloaded. Its wait does not count as latency.
+  void resume(Reply reply, Output.OnFailure onFailure) {
+    Request request = Objects.requireNonNull(current);
+    activeAt = System.nanoTime();
+    current = new Request(request.args, request.bytes, activeAt);
+    offloaded = false;
+    reply(reply, onFailure);
+    if (ended) {
+      closePager();
+    }
+    schedule();
+  }
+
+  /// Sends a reply or message once the open batch is durable.
+  void send(Reply reply, Output.OnFailure onFailure) {
+    if (isOpen()) {
+      long bytes = ReplyEncoder.size(reply);
+      Output open = output(onFailure);
+      open.replies().add(reply);
+      open.bytes += bytes;
+      flow.addOutput(bytes);
+    }
+  }
+
+  private Output output(Output.OnFailure onFailure) {
+    long batch = service.shard.batchNumber();
+    if (output == null
+        || output.batch != batch
+        || output.onFailure != onFailure
+        || output.resp3() != resp3) {
+      Output created = new Output(batch, onFailure, resp3);
+      long since = current == null ? System.nanoTime() : current.receivedAt;
+      service.shard.afterCommit(failure -> deliver(created, since, failure));
+      output = created;
+    }
+    return output;
+  }
+
+  private void deliver(Output ready, long since, @Nullable CommitFailure failure) {
+    if (failure != null) {
+      ready.fail(failure);
+      service
+          .stats()
+          .errorReplies
+          .add(ready.onFailure == Output.OnFailure.REPLACE ? ready.replies().size() : 0);
+    }
+    if (ready.onFailure != Output.OnFailure.DROP) {
+      service.stats().latency().record(System.nanoTime() - since, ready.replies().size());
+    }
+    transport.send(ready);
+  }
+
+  /// Closes the connection after the replies so far.
+  void end() {
+    if (!ended) {
+      output(Output.OnFailure.KEEP).last = true;
+      release();
+    }
+  }
+
+  /// Closes the connection: at once, or after the reply if `by` is this session.
+  void kill(@Nullable Session by) {
+    if (by == this) {
+      quitting = true;
+    } else {
+      release();
+      transport.abort();
+    }
+  }
+
+  private void release() {
+    ended = true;
+    requests.clear();
+    service.transactions.discard(this);
+    service.blocking.cancel(this);
+    service.pubSub.unsubscribeAll(this);
+    closePager();
+  }
+
+  /// Closes the open scan or feed, unless a worker is using it.
+  void closePager() {
+    if (pager != null && !offloaded) {
+      pager.close();
+      pager = null;
+    }
+  }
+
+  void audit(String event, String detail, String outcome) {
+    service.audit.record(event, user, Texts.address(remote), detail, outcome);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.varve.server.session;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Glob;
+import dev.varve.server.reply.Reply;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Builds replies from text.
+final class Texts {
+  private Texts() {}
+
+  /// Returns the UTF-8 bytes of `text`, one per character, as replies hold them.
+  static String wire(String text) {
+    return new String(text.getBytes(UTF_8), ISO_8859_1);
+  }
+
+  static String truncate(String text, int length) {
+    return text.substring(0, Math.min(text.length(), length));
+  }
+
+  static String lower(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  static String address(InetSocketAddress address) {
+    String host = address.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  static List<String> from(Args args, int start) {
+    return IntStream.range(start, args.size()).mapToObj(args::text).toList();
+  }
+
+  static Reply bulks(Stream<String> texts) {
+    return Reply.array(texts.map(Reply::bulk).toList());
+  }
+
+  /// Converts strings to bulk strings and numbers to integers; replies stay as they are.
+  static List<Reply> items(Object... values) {
+    return Arrays.stream(values)
+        .map(
+            value ->
+                switch (value) {
+                  case Reply reply -> reply;
+                  case Number number -> Reply.of(number.longValue());
+                  default -> Reply.bulk(value.toString());
+                })
+        .toList();
+  }
+
+  static Reply json(Object value) {
+    return Reply.bulk(JsonMapper.shared().writeValueAsBytes(value));
+  }
+
+  static boolean matches(String pattern, String text) {
+    return Glob.matches(pattern.getBytes(ISO_8859_1), text.getBytes(ISO_8859_1));
+  }
+}

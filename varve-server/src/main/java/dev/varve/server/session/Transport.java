@@ -1,0 +1,15 @@
+package dev.varve.server.session;
+
+/// The connection behind a [Session].
+///
+/// @threads called on any thread; must not block
+public interface Transport {
+  /// Sends replies in call order, then calls [Session#written].
+  void send(Output output);
+
+  /// Continues reading after [Session#acceptsInput] returned false.
+  void resumeInput();
+
+  /// Closes the connection, dropping unsent output.
+  void abort();
+}

@@ -1,0 +1,32 @@
+package dev.varve.server.shard;
+
+import dev.varve.kv.WriteBatch;
+import java.util.concurrent.CompletableFuture;
+
+/// Makes a shard's batches durable and confirms its reads. This is all that differs between a
+/// standalone server and a replicated one.
+///
+/// @threads called on the shard's thread; the futures may complete on any thread
+public interface Committer {
+  /// Returns a number that changes whenever the server's tables may have changed other than through
+  /// [#commit], as after an election. The shard then drops its pending writes and cached reads.
+  long term();
+
+  /// Starts committing a batch that was evaluated in `term`. Batches take effect in call order.
+  ///
+  /// The future completes when the batch is durable and visible in the store. If it fails, the
+  /// outcome is unknown, and no later batch of that term may take effect without this one.
+  ///
+  /// @throws RuntimeException if the batch was rejected and certainly has no effect
+  CompletableFuture<?> commit(long term, WriteBatch batch);
+
+  /// Returns a future that completes when the reads just evaluated in `term` may be revealed: they
+  /// are current, and no crash can undo what they saw. Called for batches without writes.
+  ///
+  /// @param plainKeyspaces whether the reads include keyspaces that the application also writes
+  CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces);
+
+  /// Returns whether a batch is visible in the store as soon as [#commit] returns. Otherwise the
+  /// shard keeps reading its own copy until the future completes.
+  boolean appliesImmediately();
+}

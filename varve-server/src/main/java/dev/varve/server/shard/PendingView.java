@@ -1,0 +1,176 @@
+package dev.varve.server.shard;
+
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.Limits;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The [View] of a [Shard], with savepoints for undoing a command.
+///
+/// @threads the shard's thread only
+public final class PendingView implements View {
+  private static final String LAYER = "redis";
+
+  /// Heap bytes of a pending write besides its key and value.
+  private static final int WRITE_OVERHEAD = 112;
+
+  /// Every read checks each pending range deletion, so they count as large to keep them few.
+  private static final int RANGE_DELETION_BYTES = 4096;
+
+  /// Reverses a write, or the overlay's last range deletion if `key` is null.
+  private record Undo(
+      Overlay overlay, byte @Nullable [] key, byte @Nullable [] previous, long bytesBefore) {}
+
+  private final Store store;
+  private final ReadCache cache;
+  private final long bytesMax;
+  private final Map<Integer, PendingTable> tables = new HashMap<>();
+  private final List<PendingTable> written = new ArrayList<>();
+  private final List<Undo> undoLog = new ArrayList<>();
+  private long bytes;
+  private long epoch;
+  private long discards;
+  private boolean usedPlainKeyspace;
+
+  PendingView(Store store, long cacheBytes, long bytesMax) {
+    this.store = store;
+    this.cache = new ReadCache(cacheBytes);
+    this.bytesMax = Math.min(bytesMax, Limits.VALUE_BYTES_MAX);
+  }
+
+  @Override
+  public Table table(String name, KeyspaceOptions options) {
+    Keyspace keyspace = store.layerKeyspace(LAYER, name, options);
+    return tables.computeIfAbsent(keyspace.id(), _ -> new PendingTable(this, keyspace, cache));
+  }
+
+  /// Returns the table of one of the application's keyspaces, for the current command.
+  public Table plain(Keyspace keyspace) {
+    notePlainRead();
+    return tables.computeIfAbsent(keyspace.id(), _ -> new PendingTable(this, keyspace, null));
+  }
+
+  /// Makes the open batch wait until the application's own commits are durable too.
+  public void notePlainRead() {
+    usedPlainKeyspace = true;
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  /// Like [#epoch], but unchanged by [#rollback].
+  public long discards() {
+    return discards;
+  }
+
+  /// Returns the heap bytes of the read cache.
+  public long cacheBytes() {
+    return cache.bytes();
+  }
+
+  /// Returns a savepoint, valid until [Shard#endCommand].
+  public int savepoint() {
+    return undoLog.size();
+  }
+
+  /// Undoes the writes since a savepoint.
+  public void rollback(int savepoint) {
+    epoch++;
+    while (undoLog.size() > savepoint) {
+      Undo undo = undoLog.removeLast();
+      bytes = undo.bytesBefore;
+      if (undo.key == null) {
+        undo.overlay.deletedRanges.removeLast();
+      } else if (undo.previous == null) {
+        undo.overlay.entries.remove(undo.key);
+      } else {
+        undo.overlay.entries.put(undo.key, undo.previous);
+      }
+    }
+  }
+
+  void releaseSavepoints() {
+    undoLog.clear();
+  }
+
+  void recordTable(PendingTable table) {
+    written.add(table);
+  }
+
+  void recordWrite(
+      Overlay overlay, byte[] key, byte @Nullable [] previous, byte @Nullable [] value) {
+    undoLog.add(new Undo(overlay, key, previous, bytes));
+    grow(size(key, value) - size(key, previous));
+  }
+
+  void recordRangeDeletion(Overlay overlay) {
+    undoLog.add(new Undo(overlay, null, null, bytes));
+    grow(RANGE_DELETION_BYTES);
+  }
+
+  private static long size(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) WRITE_OVERHEAD + key.length + value.length;
+  }
+
+  private void grow(long delta) {
+    bytes += delta;
+    if (bytes > bytesMax) {
+      throw new LimitException(
+          "the writes of one command or transaction are limited to "
+              + ByteSize.ofBytes(bytesMax).rounded()
+              + "; split it or raise max-client-buffer");
+    }
+  }
+
+  /// Returns the heap bytes of the open batch; 0 if it has no writes.
+  long bytes() {
+    return bytes;
+  }
+
+  boolean usedPlainKeyspace() {
+    return usedPlainKeyspace;
+  }
+
+  WriteBatch toBatch() {
+    WriteBatch batch = new WriteBatch();
+    written.forEach(table -> table.addTo(batch));
+    return batch;
+  }
+
+  /// Starts a new batch and returns the tables to retire once the store has applied the old one.
+  List<PendingTable> submit() {
+    List<PendingTable> submitted = List.copyOf(written);
+    submitted.forEach(PendingTable::submit);
+    startBatch();
+    return submitted;
+  }
+
+  void discardOpen() {
+    written.forEach(PendingTable::discardOpen);
+    startBatch();
+    epoch++;
+    discards++;
+  }
+
+  void discardAll() {
+    tables.values().forEach(PendingTable::discardAll);
+    discardOpen();
+  }
+
+  private void startBatch() {
+    written.clear();
+    undoLog.clear();
+    bytes = 0;
+    usedPlainKeyspace = false;
+  }
+}

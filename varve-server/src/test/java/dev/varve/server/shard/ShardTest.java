@@ -1,0 +1,208 @@
+package dev.varve.server.shard;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Tests the write path with a committer that applies batches late, as a replicated log does.
+@Timeout(120)
+final class ShardTest {
+  private static final byte[] KEY = {1};
+
+  private final Store store = Varve.inMemory();
+  private final DelayedCommitter committer = new DelayedCommitter();
+  private final Shard shard = new Shard(store, committer, 0, 1 << 20);
+  private final Table table = shard.view().table("test", KeyspaceOptions.of(EngineKind.RBTREE));
+
+  private record Proposal(WriteBatch batch, CompletableFuture<Boolean> done) {}
+
+  private static final class DelayedCommitter implements Committer {
+    final BlockingQueue<Proposal> proposals = new LinkedBlockingQueue<>();
+    volatile boolean rejects;
+    volatile long term;
+
+    @Override
+    public long term() {
+      return term;
+    }
+
+    @Override
+    public CompletableFuture<?> commit(long evaluatedIn, WriteBatch batch) {
+      if (rejects) {
+        throw new LimitException("rejected");
+      }
+      Proposal proposal = new Proposal(batch, new CompletableFuture<>());
+      proposals.add(proposal);
+      return proposal.done;
+    }
+
+    @Override
+    public CompletableFuture<?> readBarrier(long evaluatedIn, boolean plainKeyspaces) {
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public boolean appliesImmediately() {
+      return false;
+    }
+  }
+
+  private void apply(Proposal proposal) {
+    store.write(proposal.batch);
+    proposal.done.complete(true);
+  }
+
+  @AfterEach
+  void close() {
+    shard.close();
+    store.close();
+  }
+
+  @Test
+  void view_matches_a_sorted_map_across_rollbacks_rejections_and_late_applies() {
+    Random random = new Random(1);
+    TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+    for (int batch = 0; batch < 1500; batch++) {
+      TreeMap<byte[], byte[]> beforeBatch = new TreeMap<>(model);
+      for (int command = 0; command < 4; command++) {
+        TreeMap<byte[], byte[]> beforeCommand = new TreeMap<>(model);
+        int savepoint = shard.view().savepoint();
+        for (int i = 0; i < 8; i++) {
+          step(random, model);
+        }
+        if (random.nextInt(5) == 0) {
+          shard.view().rollback(savepoint);
+          model = beforeCommand;
+        }
+      }
+      committer.rejects = random.nextInt(10) == 0;
+      shard.submit();
+      model = committer.rejects ? beforeBatch : model;
+      while (committer.proposals.size() > random.nextInt(3)) {
+        apply(committer.proposals.remove());
+      }
+    }
+  }
+
+  private void step(Random random, Map<byte[], byte[]> model) {
+    byte[] key = {(byte) (100 + random.nextInt(60))};
+    byte[] other = {(byte) (100 + random.nextInt(60))};
+    KeyRange range =
+        List.of(KeyRange.of(key, other), KeyRange.atLeast(key), KeyRange.atMost(key))
+            .get(random.nextInt(3));
+    int choice = random.nextInt(150);
+    if (choice == 0) {
+      table.deleteRange(range);
+      model.keySet().removeIf(range::contains);
+    } else if (choice < 45) {
+      byte[] value = new byte[random.nextInt(4) * random.nextInt(900)];
+      Arrays.fill(value, (byte) random.nextInt());
+      table.put(key, value);
+      model.put(key, value);
+    } else if (choice < 60) {
+      table.delete(key);
+      model.remove(key);
+    } else if (choice < 130) {
+      assertArrayEquals(model.get(key), table.get(key));
+    } else {
+      compareScan(random, model, range);
+    }
+  }
+
+  private void compareScan(Random random, Map<byte[], byte[]> model, KeyRange range) {
+    boolean reverse = random.nextBoolean();
+    List<byte[]> keys = model.keySet().stream().filter(range::contains).toList();
+    try (Scan scan = table.scan(range, reverse)) {
+      for (byte[] key : reverse ? keys.reversed() : keys) {
+        assertTrue(scan.next());
+        assertArrayEquals(key, scan.key());
+        assertArrayEquals(model.get(key), scan.value());
+        if (random.nextInt(30) == 0) {
+          table.delete(key);
+          model.remove(key);
+        }
+      }
+      assertFalse(scan.next());
+    }
+  }
+
+  @Test
+  void read_of_a_pending_write_is_withheld_until_the_write_commits() throws Exception {
+    shard.start();
+    CompletableFuture<Boolean> write = write();
+    Proposal proposal = committer.proposals.take();
+    CompletableFuture<Boolean> read = submittedRead();
+    boolean early = write.isDone() || read.isDone();
+    apply(proposal);
+    assertFalse(early);
+    assertTrue(read.get());
+  }
+
+  @Test
+  void failed_commit_fails_dependent_reads_and_drops_its_writes() throws Exception {
+    shard.start();
+    CompletableFuture<Boolean> write = write();
+    Proposal proposal = committer.proposals.take();
+    CompletableFuture<Boolean> read = submittedRead();
+    proposal.done.completeExceptionally(new IllegalStateException("stepped down"));
+    assertThrows(ExecutionException.class, write::get);
+    assertThrows(ExecutionException.class, read::get);
+    assertFalse(submittedRead().get());
+  }
+
+  @Test
+  void new_term_drops_cached_reads() throws Exception {
+    shard.start();
+    assertFalse(submittedRead().get());
+    store.layerKeyspace("redis", "test", KeyspaceOptions.of(EngineKind.RBTREE)).put(KEY, KEY);
+    committer.term = 1;
+    assertTrue(submittedRead().get());
+  }
+
+  @Test
+  void writes_of_one_key_in_a_batch_are_coalesced() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      var _ = write();
+    }
+    shard.start();
+    Proposal proposal = committer.proposals.take();
+    apply(proposal);
+    assertEquals(1, proposal.batch.size());
+  }
+
+  private CompletableFuture<Boolean> write() {
+    return shard.call(
+        () -> {
+          table.put(KEY, KEY);
+          return true;
+        });
+  }
+
+  private CompletableFuture<Boolean> submittedRead() {
+    CompletableFuture<Boolean> read = shard.call(() -> table.get(KEY) != null);
+    CompletableFuture.runAsync(shard::submit, shard).join();
+    return read;
+  }
+}
