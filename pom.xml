@@ -292,6 +292,8 @@
             <useModulePath>false</useModulePath>
             <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.testArgs}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Statistics that tests print go to target/surefire-reports. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <failIfNoTests>false</failIfNoTests>
             <groups>${varve.tags}</groups>
             <systemPropertyVariables>

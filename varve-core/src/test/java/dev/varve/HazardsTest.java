@@ -14,15 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/// Every test that `docs/HAZARDS.md` names exists, every class that it trusts does too, and none of
-/// the defects and traps is left out.
+/// Every test that `docs/internals/hazards.md` names exists, every class that it trusts does too,
+/// and none of the defects and traps is left out.
 final class HazardsTest {
-  private static final Path PAGE = Path.of("..", "docs", "HAZARDS.md");
+  private static final Path PAGE = Path.of("..", "docs", "internals/hazards.md");
   private static final Pattern TEST = Pattern.compile("`(\\w+)#(\\w+)`");
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)`");
 
@@ -83,13 +82,16 @@ final class HazardsTest {
   }
 
   @Test
-  void no_defect_and_no_trap_is_left_out() throws IOException {
+  void no_defect_and_no_trap_is_left_out() throws Exception {
     String page = Files.readString(PAGE);
-    Stream<String> defects = IntStream.rangeClosed(1, 10).mapToObj(i -> "D" + i);
-    Stream<String> more = IntStream.rangeClosed(26, 32).mapToObj(i -> "C" + i);
-    Stream<String> traps = IntStream.rangeClosed(1, 14).mapToObj(i -> "T" + i);
-    for (String id : Stream.of(defects, more, traps).flatMap(ids -> ids).toList()) {
-      assertTrue(Pattern.compile("\\b" + id + "\\b").matcher(page).find(), id);
+    Map<String, String> classes = classes(HazardsTest.class);
+    for (String name : List.of("SeedLogDefectsTest", "SeedStoreDefectsTest")) {
+      for (var method : Class.forName(classes.get(name)).getDeclaredMethods()) {
+        if (method.isAnnotationPresent(Test.class)
+            || method.isAnnotationPresent(ParameterizedTest.class)) {
+          assertTrue(page.contains(name + "#" + method.getName()), method.getName());
+        }
+      }
     }
   }
 }

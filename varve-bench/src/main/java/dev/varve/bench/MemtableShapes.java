@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Measures the memtable beside other shapes: inserts and gets of random keys, in turns in one
-/// process, medians. `docs/decisions/0006-memtable.md` has figures and the command.
+/// process, medians. `docs/internals/lsm.md` describes the choice.
 public final class MemtableShapes {
   private static final int KEY_BYTES = 16;
   private static final int VALUE_BYTES = 100;

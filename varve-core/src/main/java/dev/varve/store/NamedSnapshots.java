@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 final class NamedSnapshots {
   /* A snapshot has an image of each keyspace: a keyspace of the store's own, engine LSM, that is
-   * loaded once with the entries as of the snapshot's moment (docs/decisions/0017-named-snapshots.md).
+   * loaded once with the entries as of the snapshot's moment (docs/internals/maintenance.md).
    * It is there once its record is, which names the images; it is gone once that is deleted. Images
    * that no record names were left by a crash, or by a failure, and go before the next one is made.
    *

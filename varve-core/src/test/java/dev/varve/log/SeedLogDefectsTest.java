@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What went wrong in the logs that Varve learnt from, and does not here. The tag is the number
-/// that the defect has in the list of them; `docs/HAZARDS.md` tells what each did.
+/// that the defect has in the list of them; `docs/internals/hazards.md` tells what each did.
 final class SeedLogDefectsTest {
   /** Where the first record behind the begin lies in a lane's first segment. */
   private static final int FIRST = 128 + 56;

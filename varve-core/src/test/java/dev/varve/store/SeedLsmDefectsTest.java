@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What went wrong in the LSM trees that Varve learnt from, and does not here. The tag is the
-/// number that the defect has in the list of them; `docs/HAZARDS.md` tells what each did.
+/// number that the defect has in the list of them; `docs/internals/hazards.md` tells what each did.
 @ExtendWith(StoreGuard.class)
 final class SeedLsmDefectsTest {
   private static final KeyspaceOptions LSM =

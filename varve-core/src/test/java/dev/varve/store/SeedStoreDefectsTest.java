@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What went wrong in the stores that Varve learnt from, and does not here. The tag is the number
-/// that the defect has in the list of them; `docs/HAZARDS.md` tells what each did.
+/// that the defect has in the list of them; `docs/internals/hazards.md` tells what each did.
 @ExtendWith(StoreGuard.class)
 final class SeedStoreDefectsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

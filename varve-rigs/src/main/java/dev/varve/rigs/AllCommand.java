@@ -47,7 +47,9 @@ final class AllCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "the first one (${DEFAULT-VALUE})")
   private long seed = 1;
 
-  @Option(names = "--write", description = "the file that the evidence goes to: docs/EVIDENCE.md")
+  @Option(
+      names = "--write",
+      description = "the file that the evidence goes to: docs/internals/evidence.md")
   private @Nullable Path evidence;
 
   @Override

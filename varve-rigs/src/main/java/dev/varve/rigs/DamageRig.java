@@ -312,7 +312,7 @@ final class DamageRig implements AutoCloseable {
           && last < corpus.least(false)
           && store.difference(corpus.state(last)) == null
           && corpus.isNewestReplaced(files)) {
-        // Nothing else tells what the last process wrote there: see docs/RIGS.md.
+        // Nothing else tells what the last process wrote there: see docs/durability.md.
         findings.count("known gap: newest segment replaced by an older copy of itself", 1);
         return null;
       }

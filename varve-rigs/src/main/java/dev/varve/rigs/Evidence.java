@@ -9,7 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// What `docs/EVIDENCE.md` says: which rig shows which promise, and what the rigs counted last.
+/// What `docs/internals/evidence.md` says: which rig shows which promise, and what the rigs counted
+/// last.
 ///
 /// @threads stateless
 final class Evidence {
@@ -73,104 +74,54 @@ final class Evidence {
           new Rig("storm", "interrupts, closing", List.of("storms", "interrupts", "calls")),
           new Rig("soak", "a large LSM under kills", List.of("kills", "batches acknowledged")));
 
-  /** How far a promise is shown. */
-  private enum State {
-    SHOWN("shown"),
-    PARTLY("in part"),
-    NOT_YET("not yet kept");
-
-    private final String text;
-
-    State(String text) {
-      this.text = text;
-    }
-  }
-
   /** A promise, the rigs or tests that show it, and what of it is not shown. */
-  private record Promise(String what, State state, String shownBy, String lacks) {}
+  private record Promise(String what, String shownBy, String lacks) {}
 
   private static final List<Promise> PROMISES =
       List.of(
           new Promise(
-              "Acknowledged at `SYNC` or `GROUP` means durable, names of files included",
-              State.SHOWN,
+              "A write acknowledged at `SYNC` or `GROUP` is durable",
               "crash, error, power, kill, syscall",
               ""),
           new Promise(
-              "`PERIODIC` loses no more than its interval; `NONE` goes back to an earlier state",
-              State.PARTLY,
+              "`PERIODIC` loses at most its interval; `NONE` recovers an earlier state",
               "crash, power",
-              "what is known as durable is kept; that writers slow down when a sync is late is not"
-                  + " shown"),
+              "throttling when a sync is late"),
           new Promise(
-              "No holes: what is recovered is the state after some commit, each commit whole",
-              State.SHOWN,
+              "Recovery yields a prefix of complete commits",
               "crash, metamorphic, kill, power, exhaust",
               ""),
-          new Promise("A failed write or sync is final", State.SHOWN, "error, syscall", ""),
+          new Promise("A failed write or sync is final", "error, syscall", ""),
           new Promise(
-              "A full disk is ordinary: writes are refused, reads and deletes go on",
-              State.PARTLY,
+              "A full disk rejects writes; reads and deletes work",
               "error, syscall",
-              "how soon writes resume is not measured"),
-          new Promise("Bad bytes give no wrong answer", State.SHOWN, "damage, fuzz", ""),
+              "the time until writes resume"),
           new Promise(
-              "After a clean close each flipped bit is noticed; after a crash all but the last"
-                  + " commits",
-              State.PARTLY,
-              "damage",
-              "[what is not noticed](RIGS.md#what-damage-is-not-noticed)"),
-          new Promise(
-              "Entries are checked from the call to the file",
-              State.PARTLY,
-              "damage, metamorphic",
-              "merges compare counts and contents; entries in memory have no checksum, and nothing"
-                  + " scrubs by itself"),
-          new Promise(
-              "Isolation is what its level says",
-              State.SHOWN,
-              "transactions; `mvn test -pl varve-bom,varve-core"
-                  + " -Dtest='ScheduleTest,RandomTransactionsTest'`",
-              ""),
-          new Promise(
-              "Honest outcomes, retries applied once", State.NOT_YET, "", "no request ids yet"),
-          new Promise("A cluster forgets nothing", State.NOT_YET, "", "there is no cluster"),
-          new Promise("Transactions across shards", State.NOT_YET, "", "there are no shards"),
-          new Promise("A server keeps within its memory", State.NOT_YET, "", "there is no server"),
-          new Promise(
-              "No bytes crash, hang or exhaust the process",
-              State.PARTLY,
-              "fuzz, damage",
-              "files and exports; there is no network yet"),
-          new Promise(
-              "A crash during recovery is harmless, and recovery is quick",
-              State.PARTLY,
-              "crash",
-              "one image in 20 is cut again at every operation; the time for each GiB is not"
-                  + " measured here"),
-          new Promise(
-              "Stalls are bounded",
-              State.PARTLY,
-              "[varve-bench](BENCHMARKS.md)",
-              "no bound is held by a rig"),
-          new Promise(
-              "Interrupts, exhaustion and closing harm nobody else",
-              State.PARTLY,
-              "storm, exhaust",
-              "nothing is lost; but a store may fail, and must be opened again, when descriptors"
-                  + " run out or an error strikes within a commit"),
-          new Promise(
-              "An unknown version is refused with no byte changed",
-              State.SHOWN,
+              "Corruption never gives a wrong result",
               "damage, fuzz",
-              ""),
+              "[undetected corruption](../durability.md#undetected-corruption)"),
           new Promise(
-              "A backup is one moment, and a restore is whole or refused",
-              State.SHOWN,
-              "crash, error;"
-                  + " `mvn test -pl varve-bom,varve-core -Dtest='Backup*Test,CheckpointTest'`",
+              "Each isolation level prevents its anomalies",
+              "transactions, `ScheduleTest`, `RandomTransactionsTest`",
               ""),
-          new Promise("Encryption, access", State.NOT_YET, "", "there is none yet"));
+          new Promise("No file crashes, hangs or exhausts the process", "fuzz, damage", ""),
+          new Promise(
+              "A crash during recovery is harmless",
+              "crash",
+              "only one recovery in 20 is crashed again"),
+          new Promise(
+              "Write stalls are bounded",
+              "[benchmarks](../BENCHMARKS.md)",
+              "no harness enforces a bound"),
+          new Promise(
+              "Interrupts, exhaustion and closing lose no data",
+              "storm, exhaust",
+              "a JVM error within a commit fails the store"),
+          new Promise("An unknown format is rejected with no byte changed", "damage, fuzz", ""),
+          new Promise(
+              "A backup is consistent, and a restore is complete or rejected",
+              "crash, error, `BackupTest`, `CheckpointTest`",
+              ""));
 
   /// The page.
   ///
@@ -178,16 +129,15 @@ final class Evidence {
   static String text(Map<String, Figures> figures) {
     StringBuilder text = new StringBuilder();
     text.append("# Evidence\n\n")
-        .append(
-            "Written by `varve-rigs all --write docs/EVIDENCE.md`; [RIGS](RIGS.md) says what each")
-        .append(" rig does.\nLast run: ")
+        .append("Written by `varve-rigs all --write docs/internals/evidence.md`; see the")
+        .append(" [harnesses](harnesses.md).\nLast run: ")
         .append(LocalDate.now(ZoneOffset.UTC))
         .append(", Java ")
         .append(Runtime.version().feature())
         .append(", ")
         .append(Runtime.getRuntime().availableProcessors())
-        .append(" cores.\n\n## What was tried\n\n")
-        .append("| rig | tries | seeds | seconds | figures | violations |\n")
+        .append(" cores.\n\n## Results\n\n")
+        .append("| harness | injects | seeds | seconds | counts | violations |\n")
         .append("|---|---|---|---|---|---|\n");
     for (Rig rig : RIGS) {
       Figures own = figures.getOrDefault(rig.name, new Figures());
@@ -210,19 +160,10 @@ final class Evidence {
               ran ? "" + own.of("violations") : ""));
     }
     text.append("\n`varve-rigs RIG --seed N` repeats one; a violation prints the whole command.\n")
-        .append("\n## What is promised\n\n")
-        .append("| | promise | | shown by | what lacks |\n|---|---|---|---|---|\n");
-    for (int i = 0; i < PROMISES.size(); i++) {
-      Promise promise = PROMISES.get(i);
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "| P%d | %s | %s | %s | %s |%n",
-              i + 1,
-              promise.what,
-              promise.state.text,
-              promise.shownBy,
-              promise.lacks));
+        .append("\n## Guarantees of the core\n\n")
+        .append("| guarantee | tested by | gaps |\n|---|---|---|\n");
+    for (Promise promise : PROMISES) {
+      text.append("| " + promise.what + " | " + promise.shownBy + " | " + promise.lacks + " |\n");
     }
     return text.toString();
   }

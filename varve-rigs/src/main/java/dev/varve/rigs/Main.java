@@ -18,8 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The command `varve-rigs`; `docs/RIGS.md` has its manual. Exit code 0: no violation, 1: some, 2:
-/// usage.
+/// The command `varve-rigs`; `docs/internals/harnesses.md` has its manual. Exit code 0: no
+/// violation, 1: some, 2: usage.
 @Command(
     name = "varve-rigs",
     description = "Tries to break the promises of a Varve store.",

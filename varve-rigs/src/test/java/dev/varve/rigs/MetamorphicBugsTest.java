@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,6 @@ final class MetamorphicBugsTest {
     assertTrue(!same && first != null, () -> "nobody found " + bug);
     assertNotNull(first);
     assertTrue(first.toString().contains("repeat with: varve-rigs metamorphic"), "" + first);
-    System.out.println("found " + bug + ": " + first.what());
     return onlyList();
   }
 
@@ -73,6 +73,7 @@ final class MetamorphicBugsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void a_bug_of_an_engine_in_memory(EngineBug bug) throws IOException {
     OperationList reduced = found(EngineKind.RBTREE, bug, "durability=none");
     requireRepeatable(reduced, EngineKind.RBTREE, bug);
@@ -80,6 +81,7 @@ final class MetamorphicBugsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNT_OFF_AFTER_POP")
+  @Tag("soak")
   void a_bug_of_an_engine_with_files(EngineBug bug) throws IOException {
     OperationList reduced = found(EngineKind.LSM, bug, "durability=none");
     requireRepeatable(reduced, EngineKind.LSM, bug);
@@ -93,6 +95,7 @@ final class MetamorphicBugsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNT_OFF_AFTER_POP")
+  @Tag("soak")
   void a_bug_of_an_engine_with_leaves(EngineBug bug) throws IOException {
     OperationList reduced = found(EngineKind.BTREE, bug, "durability=none");
     requireRepeatable(reduced, EngineKind.BTREE, bug);
@@ -100,6 +103,7 @@ final class MetamorphicBugsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SNAPSHOTS_FORGOTTEN", "RANGE_DELETE_FORGETS_LEAVES"})
+  @Tag("soak")
   void revisions_or_leaves_are_forgotten(FilesBug bug) throws IOException {
     OperationList reduced = found(EngineKind.BTREE, bug, "durability=none");
     requireRepeatable(reduced, EngineKind.BTREE, bug);
@@ -108,6 +112,7 @@ final class MetamorphicBugsTest {
   /// Of power cuts.
   @ParameterizedTest
   @EnumSource(names = {"SEGMENT_SYNC_SKIPPED", "SNAPSHOT_SYNC_SKIPPED", "CATALOG_SYNC_SKIPPED"})
+  @Tag("soak")
   void a_lie_of_the_file_system(Lie lie) throws IOException {
     PlantedBug bug = new PlantedBug.LyingFiles(lie);
     OperationList reduced = found(EngineKind.RBTREE, bug, "durability=sync");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,6 @@ final class PlantedBugsTest {
     assertTrue(first != null, () -> "nobody found " + bug + ": " + findings);
     assertNotNull(first);
     assertTrue(first.toString().contains("repeat with: varve-rigs "), first.toString());
-    System.out.println("found " + bug + ": " + first.what());
   }
 
   /// For the crash rig.
@@ -49,6 +49,7 @@ final class PlantedBugsTest {
         "RENAME_NOT_ATOMIC",
         "STALE_CATALOG_READ"
       })
+  @Tag("soak")
   void the_crash_rig_finds_a_lie(Lie lie) {
     Findings findings = new Findings();
     CrashRig.Sample sample = new CrashRig.Sample(7, 1000, -1);
@@ -87,6 +88,7 @@ final class PlantedBugsTest {
   /// For the crash rig, of files that only an LSM has.
   @ParameterizedTest
   @EnumSource(names = {"SSTABLE_SYNC_SKIPPED", "SSTABLE_NAME_NOT_SYNCED", "EDIT_SYNC_SKIPPED"})
+  @Tag("soak")
   void the_crash_rig_finds_a_lie_about_sstables_and_manifests(Lie lie) {
     Findings findings = new Findings();
     CrashRig.explore(
@@ -100,6 +102,7 @@ final class PlantedBugsTest {
   /// For the crash rig, in the engine.
   @ParameterizedTest
   @EnumSource(names = {"LOG_NOT_SYNCED_BEFORE_FLUSH", "SNAPSHOTS_FORGOTTEN"})
+  @Tag("soak")
   void the_crash_rig_finds_a_bug_of_the_lsm(FilesBug bug) {
     searchCuts(EngineKind.LSM, Durability.NONE, bug);
   }
@@ -108,6 +111,7 @@ final class PlantedBugsTest {
   /// too early.
   @ParameterizedTest
   @EnumSource(names = {"HEAP_SYNC_SKIPPED", "HEAP_MAP_SYNC_SKIPPED"})
+  @Tag("soak")
   void the_crash_rig_finds_a_lie_about_heaps_and_their_maps(Lie lie) {
     Findings findings = new Findings();
     CrashRig.explore(
@@ -121,6 +125,7 @@ final class PlantedBugsTest {
   /// For the crash rig, in the engine.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DAMAGE_TAKEN_FOR_THE_END")
+  @Tag("soak")
   void the_crash_rig_finds_a_bug_of_the_btree(FilesBug bug) {
     searchCuts(EngineKind.BTREE, Durability.NONE, bug);
   }
@@ -128,12 +133,14 @@ final class PlantedBugsTest {
   /// For the crash rig, in what only scripts do.
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void the_crash_rig_finds_a_bug_of_what_scripts_do(ScriptBug bug) {
     searchCuts(EngineKind.RBTREE, Durability.SYNC, bug);
   }
 
   /// For the crash rig, of what only backups have.
   @Test
+  @Tag("soak")
   void the_crash_rig_finds_a_lie_about_backups() {
     Findings findings = new Findings();
     CrashRig.explore(
@@ -192,6 +199,7 @@ final class PlantedBugsTest {
         "FULL_DISK_REPORTED_AS_BROKEN",
         "READ_ERROR_GIVES_ZEROS"
       })
+  @Tag("soak")
   void the_error_rig_finds_a_lie(Lie lie) {
     Findings findings = new Findings();
     for (int stride : new int[] {11, 1}) {
@@ -282,6 +290,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void the_damage_rig_finds_a_bad_reader(BadReader bug) {
     Findings findings = new Findings();
     long timeoutMillis = bug == BadReader.HANGS ? 50 : 60_000;
@@ -296,6 +305,7 @@ final class PlantedBugsTest {
   /// The others only the damage rig can see, which knows the right answer.
   @ParameterizedTest
   @EnumSource(names = {"THROWS_UNTYPED", "NAMES_NO_PLACE", "HANGS", "ALLOCATES"})
+  @Tag("soak")
   void the_fuzz_rig_finds_a_bad_reader(BadReader bug) {
     Findings findings = new Findings();
     long timeoutMillis = bug == BadReader.HANGS ? 50 : 60_000;
@@ -311,6 +321,7 @@ final class PlantedBugsTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "NEVER_SYNCS", "SWALLOWS_WRITE_ERRORS"})
+  @Tag("soak")
   void the_kill_rig_finds_a_bad_writer(KillWriter.Bug bug, @TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -320,6 +331,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ACKNOWLEDGES_FIRST", "SPLITS", "FORGETS", "GARBLES"})
+  @Tag("soak")
   void the_exhaustion_rig_finds_a_bad_writer(KillWriter.Bug bug, @TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -329,6 +341,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("soak")
   void the_storm_rig_finds_a_bad_store(StormRig.Bug bug, @TempDir Path directory) {
     Findings findings = new Findings();
     new StormRig(directory, SEED, 4, bug, findings).run(9);
@@ -337,6 +350,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NEVER_SYNCS", "ACKNOWLEDGES_FIRST", "SPLITS", "GARBLES"})
+  @Tag("soak")
   void the_power_rig_finds_a_bad_writer(KillWriter.Bug bug, @TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -349,6 +363,7 @@ final class PlantedBugsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SWALLOWS_WRITE_ERRORS", "ACKNOWLEDGES_FIRST", "FORGETS", "GARBLES"})
+  @Tag("soak")
   void the_syscall_rig_finds_a_bad_writer(KillWriter.Bug bug, @TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -363,12 +378,14 @@ final class PlantedBugsTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "STALE_MOMENT"})
+  @Tag("soak")
   void the_transaction_rig_finds_a_bad_commit(ListAppend.Bug bug, @TempDir Path directory)
       throws Exception {
     findTransactions(new TransactionWriter.Planted(bug, false), directory);
   }
 
   @Test
+  @Tag("soak")
   void the_transaction_rig_finds_acknowledgments_before_the_commit(@TempDir Path directory)
       throws Exception {
     findTransactions(new TransactionWriter.Planted(ListAppend.Bug.NONE, true), directory);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +32,7 @@ final class RigsTest {
   private static final int METAMORPHIC_STEPS = 900;
   private static final int METAMORPHIC_STRIDE = 5;
 
-  private static Findings sweep(
-      String rig, List<RigCase> cases, BiConsumer<RigCase, Findings> explore) {
+  private static Findings sweep(List<RigCase> cases, BiConsumer<RigCase, Findings> explore) {
     Findings findings = new Findings();
     cases.parallelStream()
         .forEach(
@@ -46,7 +46,6 @@ final class RigsTest {
                 requireReachedOfTree(own);
               }
             });
-    System.out.println("rig " + rig + ", seed " + SEED + ": " + findings);
     requireNone(findings);
     return findings;
   }
@@ -91,7 +90,6 @@ final class RigsTest {
     CrashRig.Sample sample = new CrashRig.Sample(CRASH_STRIDE, 20, -1);
     Findings findings =
         sweep(
-            "crash",
             RigCase.all(SEED, 300),
             (one, found) -> {
               CrashRig.explore(one, CrashRig.Planted.NOTHING, sample, found);
@@ -120,7 +118,6 @@ final class RigsTest {
     ErrorRig.Sample sample = new ErrorRig.Sample(ERROR_STRIDE, -1);
     Findings findings =
         sweep(
-            "error",
             RigCase.all(SEED, 120),
             (one, found) -> ErrorRig.explore(one, CrashRig.Planted.NOTHING, sample, found));
     atLeast(100, findings, "runs");
@@ -135,7 +132,6 @@ final class RigsTest {
         RigCase.all(SEED, 60).stream().filter(one -> one.level() == Durability.SYNC).toList();
     Findings findings =
         sweep(
-            "damage",
             cases,
             (one, found) -> {
               try (DamageRig rig =
@@ -163,7 +159,6 @@ final class RigsTest {
             });
     DecoderFuzz.targets()
         .forEach(target -> DecoderFuzz.run(target, SEED, 50L * FUZZ_ATTEMPTS, findings));
-    System.out.println("rig fuzz, seed " + SEED + ": " + findings);
     requireNone(findings);
     // Else the checksums were not right, and nothing behind them was read.
     atLeast(FUZZ_ATTEMPTS, findings, "read whole");
@@ -178,7 +173,6 @@ final class RigsTest {
     Findings findings = new Findings();
     MetamorphicRig rig = new MetamorphicRig(Path.of("target", "metamorphic"), findings);
     Stream.of(true, false).forEach(ordered -> metamorphic(rig, ordered));
-    System.out.println("rig metamorphic, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(160L / METAMORPHIC_STRIDE * METAMORPHIC_STEPS, findings, "operations");
     requireReached(findings);
@@ -229,7 +223,6 @@ final class RigsTest {
   void a_killed_process_loses_nothing(@TempDir Path directory) throws Exception {
     Findings findings = new Findings();
     new KillRig(directory, SEED, KillWriter.Bug.NONE, findings).run(EngineKind.values().length);
-    System.out.println("rig kill, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(EngineKind.values().length, findings, "kills");
   }
@@ -242,12 +235,12 @@ final class RigsTest {
     new TransactionRig(
             directory.resolve("store"), SEED, level, TransactionWriter.Planted.NOTHING, findings)
         .run(1000, 4);
-    System.out.println("rig transactions, " + level + ", seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(300, findings, "committed");
   }
 
   @Test
+  @Tag("soak")
   void a_process_that_runs_out_of_something_loses_nothing(@TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -255,7 +248,6 @@ final class RigsTest {
       Path own = directory.resolve(hardship.name());
       new KillRig(own, SEED, KillWriter.Bug.NONE, hardship, Ending.KILL, findings).run(2);
     }
-    System.out.println("rig exhaust, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(1, findings, "calls that failed");
   }
@@ -264,12 +256,12 @@ final class RigsTest {
   void interrupts_and_closing_disturb_nobody_else(@TempDir Path directory) {
     Findings findings = new Findings();
     new StormRig(directory, SEED, 6, StormRig.Bug.NONE, findings).run(EngineKind.values().length);
-    System.out.println("rig storm, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(100, findings, "interrupts");
   }
 
   @Test
+  @Tag("soak")
   void a_power_cut_of_a_real_file_system_loses_nothing_durable(@TempDir Path directory)
       throws Exception {
     Findings findings = new Findings();
@@ -277,19 +269,18 @@ final class RigsTest {
       assumeTrue(cut != null);
       new KillRig(cut.directory(), SEED, KillWriter.Bug.NONE, Hardship.NONE, cut, findings).run(5);
     }
-    System.out.println("rig power, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(5, findings, "kills");
   }
 
   @Test
+  @Tag("soak")
   void a_call_of_the_system_that_fails_loses_nothing(@TempDir Path directory) throws Exception {
     Findings findings = new Findings();
     Path stores = Files.createDirectory(directory.resolve("stores"));
     SystemFaults faults = SystemFaults.in(directory, stores);
     assumeTrue(faults != null);
     new KillRig(stores, SEED, KillWriter.Bug.NONE, Hardship.NONE, faults, findings).run(10);
-    System.out.println("rig syscall, seed " + SEED + ": " + findings);
     requireNone(findings);
     atLeast(10, findings, "kills");
   }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dvarve.testArgs="-Dvarve.lincheck.iterations=1000"` has it look longer.
 @Tag("threads")
+@Tag("soak")
 final class LinearizabilityTest {
   private static final int FIRST_VALUE = 100;
   private static final int RANGE = 3;

@@ -2,7 +2,7 @@
 ///
 /// [Memtable] is the door. Behind it: [RecordArena] holds the records, [KeyTree] finds them by key
 /// ([Leaf], [Inner], [TreePath] are its parts), [RangeTombstones] are the deleted ranges and
-/// [MemtableCursor] walks. `docs/decisions/0006-memtable.md` says what else was tried.
+/// [MemtableCursor] walks. `docs/internals/lsm.md` says what else was tried.
 @NullMarked
 package dev.varve.engine.lsm.memtable;
 

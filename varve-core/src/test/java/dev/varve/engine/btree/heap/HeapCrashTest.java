@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The power goes, or the process, before any operation on a file.
@@ -132,6 +133,7 @@ final class HeapCrashTest {
   }
 
   @Test
+  @Tag("soak")
   void every_cut_leaves_a_batch_that_was_with_everything_committed() throws IOException {
     long first = Long.getLong("varve.seed", 1);
     for (long seed = first; seed < first + RUNS; seed++) {

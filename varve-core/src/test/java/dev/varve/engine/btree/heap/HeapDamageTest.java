@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever becomes of their bytes, a heap's files give the right answers or an error that names
@@ -176,6 +177,7 @@ final class HeapDamageTest {
   }
 
   @Test
+  @Tag("soak")
   void every_flipped_bit_that_means_something_is_noticed() throws IOException {
     assertEquals(Outcome.SOUND, look("nothing"));
     for (int at = 0; at < mapBytes.length; at++) {
