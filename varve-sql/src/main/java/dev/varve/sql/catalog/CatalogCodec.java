@@ -1,0 +1,189 @@
+package dev.varve.sql.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The stored form of tables and views, described in `docs/format/sql.md`.
+public final class CatalogCodec {
+  private CatalogCodec() {}
+
+  /// Encodes a table.
+  public static byte[] encode(Table table) {
+    Out out = new Out().number(table.id()).text(table.name()).space(table.space());
+    out.list(
+        table.columns(),
+        c ->
+            out.text(c.name())
+                .type(c.type())
+                .flag(c.notNull())
+                .optional(c.defaultSql())
+                .flag(c.autoIncrement())
+                .number(c.slot())
+                .optional(c.missing()));
+    out.number(table.slots()).list(table.indexes(), index -> write(out, index));
+    out.list(table.checks(), check -> out.text(check.name()).text(check.sql()));
+    out.list(
+        table.foreignKeys(),
+        k ->
+            out.text(k.name())
+                .list(k.columns(), out::number)
+                .number(k.parentId())
+                .number(k.parentIndexId())
+                .text(k.onDelete().name())
+                .text(k.onUpdate().name()));
+    return out.bytes.toByteArray();
+  }
+
+  /// Encodes a view.
+  public static byte[] encode(View view) {
+    Out out = new Out().text(view.name());
+    out.list(view.columns(), out::text).list(view.types(), out::type);
+    return out.text(view.sql()).list(view.dependencies(), out::text).bytes.toByteArray();
+  }
+
+  private static void write(Out out, Index index) {
+    out.number(index.id()).text(index.name()).space(index.space()).text(index.kind());
+    out.text(index.role().name())
+        .list(index.columns(), out::number)
+        .list(index.descending(), out::flag);
+    out.list(
+        new TreeMap<>(index.options()).entrySet(), e -> out.text(e.getKey()).text(e.getValue()));
+    out.flag(index.ready());
+  }
+
+  /// Decodes a table.
+  public static Table table(byte[] bytes) {
+    In in = new In(ByteBuffer.wrap(bytes));
+    return new Table(
+        in.number(),
+        in.text(),
+        in.space(),
+        in.list(in::column),
+        in.number(),
+        in.list(in::index),
+        in.list(() -> new Check(in.text(), in.text())),
+        in.list(in::foreignKey));
+  }
+
+  /// Decodes a view.
+  public static View view(byte[] bytes) {
+    In in = new In(ByteBuffer.wrap(bytes));
+    return new View(in.text(), in.list(in::text), in.list(in::type), in.text(), in.list(in::text));
+  }
+
+  private static final class Out {
+    final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    Out number(int value) {
+      bytes.writeBytes(ByteBuffer.allocate(4).putInt(value).array());
+      return this;
+    }
+
+    Out flag(boolean value) {
+      bytes.write(value ? 1 : 0);
+      return this;
+    }
+
+    Out text(String value) {
+      byte[] utf8 = ValueCodec.toBytes(value);
+      number(utf8.length).bytes.writeBytes(utf8);
+      return this;
+    }
+
+    Out optional(@Nullable String value) {
+      return value == null ? flag(false) : flag(true).text(value);
+    }
+
+    Out type(SqlType type) {
+      return text(type.kind().name()).number(type.precision()).number(type.scale());
+    }
+
+    Out space(Space space) {
+      return number(space.id()).number(space.engine().code());
+    }
+
+    <T> Out list(Collection<T> items, Consumer<T> writer) {
+      number(items.size());
+      items.forEach(writer);
+      return this;
+    }
+  }
+
+  private record In(ByteBuffer bytes) {
+    int number() {
+      return bytes.getInt();
+    }
+
+    boolean flag() {
+      return bytes.get() != 0;
+    }
+
+    String text() {
+      byte[] utf8 = new byte[number()];
+      bytes.get(utf8);
+      return new String(utf8, UTF_8);
+    }
+
+    @Nullable String optional() {
+      return flag() ? text() : null;
+    }
+
+    SqlType type() {
+      return new SqlType(SqlType.Kind.valueOf(text()), number(), number());
+    }
+
+    Space space() {
+      return new Space(number(), EngineKind.ofCode(number()));
+    }
+
+    Column column() {
+      return new Column(text(), type(), flag(), optional(), flag(), number(), optional());
+    }
+
+    Index index() {
+      return new Index(
+          number(),
+          text(),
+          space(),
+          text(),
+          Index.Role.valueOf(text()),
+          list(this::number),
+          list(this::flag),
+          options(),
+          flag());
+    }
+
+    Map<String, String> options() {
+      return list(() -> Map.entry(text(), text())).stream()
+          .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    ForeignKey foreignKey() {
+      return new ForeignKey(
+          text(),
+          list(this::number),
+          number(),
+          number(),
+          ForeignKey.Action.valueOf(text()),
+          ForeignKey.Action.valueOf(text()));
+    }
+
+    <T> List<T> list(Supplier<T> reader) {
+      return List.copyOf(IntStream.range(0, number()).mapToObj(_ -> reader.get()).toList());
+    }
+  }
+}

@@ -1,0 +1,4 @@
+package dev.varve.sql.catalog;
+
+/// A `CHECK` constraint.
+public record Check(String name, String sql) {}

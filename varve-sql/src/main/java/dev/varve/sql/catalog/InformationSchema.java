@@ -1,0 +1,222 @@
+package dev.varve.sql.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The read-only tables that describe the schema.
+public final class InformationSchema {
+  /// The start of each table's name.
+  public static final String PREFIX = "information_schema.";
+
+  /// The name of the only catalog.
+  public static final String CATALOG = "varve";
+
+  /// The name of the schema that holds all user tables.
+  public static final String SCHEMA = "public";
+
+  private static final String TABLE = "table_catalog table_schema table_name ";
+  private static final String CONSTRAINT = "constraint_catalog constraint_schema constraint_name ";
+
+  private record Definition(Table table, Consumer<InformationSchema> fill) {}
+
+  private static final Map<String, Definition> DEFINITIONS = new TreeMap<>();
+
+  static {
+    define("schemata", "catalog_name schema_name", rows -> rows.add());
+    define("tables", TABLE + "table_type engine", InformationSchema::tables);
+    define(
+        "views",
+        TABLE + "view_definition",
+        rows -> rows.schema.views().forEach(v -> rows.add(v.name(), v.sql())));
+    define(
+        "columns",
+        TABLE
+            + "column_name #ordinal_position column_default is_nullable data_type"
+            + " #character_maximum_length #numeric_precision #numeric_scale is_identity"
+            + " column_type",
+        InformationSchema::columns);
+    define(
+        "indexes",
+        TABLE + "index_name index_kind column_names is_unique is_primary is_ready",
+        InformationSchema::indexes);
+    define(
+        "table_constraints",
+        CONSTRAINT + TABLE + "constraint_type",
+        InformationSchema::constraints);
+    define(
+        "key_column_usage",
+        CONSTRAINT + TABLE + "column_name #ordinal_position #position_in_unique_constraint",
+        InformationSchema::keyColumns);
+    define(
+        "referential_constraints",
+        CONSTRAINT
+            + "unique_constraint_catalog unique_constraint_schema unique_constraint_name"
+            + " update_rule delete_rule",
+        InformationSchema::references);
+    define(
+        "check_constraints",
+        CONSTRAINT + "check_clause",
+        rows -> rows.tables.forEach(t -> t.checks().forEach(c -> rows.add(c.name(), c.sql()))));
+  }
+
+  private final Schema schema;
+  private final List<Table> tables;
+  private final List<Object[]> rows = new ArrayList<>();
+
+  private InformationSchema(Schema schema) {
+    this.schema = schema;
+    tables = schema.tables().stream().sorted(Comparator.comparing(Table::name)).toList();
+  }
+
+  /// Columns are text, or integers if marked with `#`.
+  private static void define(String name, String header, Consumer<InformationSchema> fill) {
+    List<Column> columns = new ArrayList<>();
+    for (String column : header.split(" ", -1)) {
+      columns.add(
+          new Column(
+              column.replace("#", ""),
+              column.startsWith("#") ? SqlType.INTEGER : SqlType.TEXT,
+              columns.size()));
+    }
+    Table table =
+        new Table(
+            0,
+            PREFIX + name,
+            new Space(0, EngineKind.RBTREE),
+            columns,
+            columns.size(),
+            List.of(),
+            List.of(),
+            List.of());
+    DEFINITIONS.put(table.name(), new Definition(table, fill));
+  }
+
+  static Set<String> names() {
+    return DEFINITIONS.keySet();
+  }
+
+  static @Nullable Table find(String name) {
+    Definition definition = DEFINITIONS.get(name);
+    return definition == null ? null : definition.table();
+  }
+
+  /// Computes the rows of a virtual table.
+  public static List<Object[]> rows(Schema schema, Table table) {
+    InformationSchema result = new InformationSchema(schema);
+    requireNonNull(DEFINITIONS.get(table.name())).fill().accept(result);
+    return result.rows;
+  }
+
+  private void add(@Nullable Object... values) {
+    rows.add(
+        Stream.concat(Stream.of(CATALOG, SCHEMA), Arrays.stream(values)).map(Values::of).toArray());
+  }
+
+  private static String yes(boolean value) {
+    return value ? "YES" : "NO";
+  }
+
+  private void tables() {
+    tables.forEach(
+        t -> add(t.name(), "BASE TABLE", t.space().engine().name().toLowerCase(Locale.ROOT)));
+    schema.views().forEach(v -> add(v.name(), "VIEW", null));
+  }
+
+  private void columns() {
+    tables.forEach(t -> columnsOf(t.name(), t.columns()));
+    schema.views().forEach(v -> columnsOf(v.name(), v.asColumns()));
+  }
+
+  private void columnsOf(String table, List<Column> columns) {
+    int position = 0;
+    for (Column c : columns) {
+      SqlType type = c.type();
+      boolean text = type.precision() > 0 && type.kind() == SqlType.Kind.TEXT;
+      boolean decimal = type.precision() > 0 && type.isNumeric();
+      add(
+          table,
+          c.name(),
+          ++position,
+          c.defaultSql(),
+          yes(!c.notNull()),
+          text ? "character varying" : type.name(),
+          text ? type.precision() : null,
+          decimal ? type.precision() : null,
+          decimal ? type.scale() : null,
+          yes(c.autoIncrement()),
+          type.toString());
+    }
+  }
+
+  private void indexes() {
+    for (Table t : tables) {
+      for (Index i : t.indexes()) {
+        add(
+            t.name(),
+            i.name(),
+            i.kind(),
+            String.join(", ", t.columnNames(i.columns())),
+            yes(i.unique()),
+            yes(i.primary()),
+            yes(i.ready()));
+      }
+    }
+  }
+
+  private void constraints() {
+    for (Table t : tables) {
+      t.readableIndexes().stream()
+          .filter(Index::unique)
+          .forEach(
+              i ->
+                  add(i.name(), CATALOG, SCHEMA, t.name(), i.primary() ? "PRIMARY KEY" : "UNIQUE"));
+      t.foreignKeys().forEach(k -> add(k.name(), CATALOG, SCHEMA, t.name(), "FOREIGN KEY"));
+      t.checks().forEach(c -> add(c.name(), CATALOG, SCHEMA, t.name(), "CHECK"));
+    }
+  }
+
+  private void keyColumns() {
+    for (Table t : tables) {
+      t.readableIndexes().stream()
+          .filter(Index::unique)
+          .forEach(i -> key(t, i.name(), i.columns(), false));
+      t.foreignKeys().forEach(k -> key(t, k.name(), k.columns(), true));
+    }
+  }
+
+  private void key(Table table, String name, List<Integer> columns, boolean foreign) {
+    int position = 0;
+    for (String column : table.columnNames(columns)) {
+      position++;
+      add(name, CATALOG, SCHEMA, table.name(), column, position, foreign ? position : null);
+    }
+  }
+
+  private void references() {
+    for (Table t : tables) {
+      for (ForeignKey k : t.foreignKeys()) {
+        add(
+            k.name(),
+            CATALOG,
+            SCHEMA,
+            schema.table(k.parentId()).index(k.parentIndexId()).name(),
+            k.onUpdate().sql(),
+            k.onDelete().sql());
+      }
+    }
+  }
+}

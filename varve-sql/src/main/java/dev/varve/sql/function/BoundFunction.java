@@ -1,0 +1,64 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A function resolved for the argument types of one call site.
+public final class BoundFunction {
+  private final ScalarFunction function;
+  private final SqlType type;
+  private final List<SqlType> parameterTypes;
+  private final boolean strict;
+  private final boolean[] converts;
+
+  BoundFunction(
+      ScalarFunction function,
+      SqlType type,
+      List<SqlType> parameterTypes,
+      List<SqlType> argumentTypes) {
+    this.function = function;
+    this.type = type;
+    this.parameterTypes = List.copyOf(parameterTypes);
+    strict = !function.traits().contains(ScalarFunction.Trait.ACCEPTS_NULL);
+    converts = new boolean[parameterTypes.size()];
+    for (int i = 0; i < converts.length; i++) {
+      converts[i] = !parameterTypes.get(i).equals(argumentTypes.get(i));
+    }
+  }
+
+  /// Returns the result type.
+  public SqlType type() {
+    return type;
+  }
+
+  /// Returns the type to which each argument is converted.
+  public List<SqlType> parameterTypes() {
+    return parameterTypes;
+  }
+
+  /// Returns whether equal arguments always give the same result.
+  public boolean deterministic() {
+    return !function.traits().contains(ScalarFunction.Trait.VOLATILE)
+        && !function.traits().contains(ScalarFunction.Trait.STABLE);
+  }
+
+  /// Returns whether equal arguments give the same result within one statement, as `now()` does.
+  public boolean stable() {
+    return !function.traits().contains(ScalarFunction.Trait.VOLATILE);
+  }
+
+  /// Calls the function. The arguments are converted in place.
+  public @Nullable Object call(FunctionContext context, @Nullable Object[] arguments) {
+    for (int i = 0; i < converts.length; i++) {
+      if (strict && arguments[i] == null) {
+        return null;
+      }
+      if (converts[i]) {
+        arguments[i] = Casts.assign(arguments[i], parameterTypes.get(i));
+      }
+    }
+    return function.body().apply(new Arguments(context, type, arguments));
+  }
+}

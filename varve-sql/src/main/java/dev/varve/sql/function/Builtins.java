@@ -1,0 +1,100 @@
+package dev.varve.sql.function;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
+import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
+import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
+
+import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The table of built-in functions, loaded when a statement first calls one.
+final class Builtins {
+  static final Map<String, List<ScalarFunction>> ALL = new Builtins().load();
+
+  private final Map<String, List<ScalarFunction>> table = new HashMap<>();
+
+  private Map<String, List<ScalarFunction>> load() {
+    TextFunctions.addTo(this);
+    NumberFunctions.addTo(this);
+    TimeFunctions.addTo(this);
+    GeometryFunctions.addTo(this);
+    JsonFunctions.addTo(this);
+    add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
+    add(
+        "greatest(any) any",
+        a -> present(a).max(Values::compare).orElse(null),
+        VARIADIC,
+        ACCEPTS_NULL);
+    add(
+        "least(any) any",
+        a -> present(a).min(Values::compare).orElse(null),
+        VARIADIC,
+        ACCEPTS_NULL);
+    add("last_insert_id lastval() bigint", a -> a.context().lastInsertId(), STABLE);
+    add("gen_random_uuid() uuid", _ -> UUID.randomUUID(), VOLATILE);
+    add("current_schema() text", _ -> InformationSchema.SCHEMA);
+    add("current_database() text", _ -> InformationSchema.CATALOG);
+    return table;
+  }
+
+  /// Adds a function declared as `name alias(type, optional?) result`.
+  void add(String declaration, ScalarFunction.Body body, ScalarFunction.Trait... traits) {
+    int open = declaration.indexOf('(');
+    int close = declaration.indexOf(')');
+    List<SqlType> parameters = new ArrayList<>();
+    int required = 0;
+    for (String parameter : declaration.substring(open + 1, close).split(",", -1)) {
+      if (!parameter.isEmpty()) {
+        parameters.add(type(parameter.replace("?", "").strip()));
+        required += parameter.endsWith("?") ? 0 : 1;
+      }
+    }
+    ScalarFunction function =
+        new ScalarFunction(
+            type(declaration.substring(close + 2)), parameters, required, Set.of(traits), body);
+    for (String name : declaration.substring(0, open).split(" ", -1)) {
+      table.computeIfAbsent(name, _ -> new ArrayList<>()).add(function);
+    }
+  }
+
+  private static SqlType type(String name) {
+    return name.equals("any") ? SqlType.NULL : SqlType.named(name, List.of());
+  }
+
+  static Stream<Object> present(Arguments a) {
+    return Arrays.stream(a.values()).filter(Objects::nonNull);
+  }
+
+  static SqlException invalid(String message) {
+    return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+  }
+
+  /// Rejects a result that would exceed the size limit, before it is built.
+  static void checkSize(long size) {
+    if (size > SqlType.VALUE_BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "the result would exceed the limit of 64 MiB for one value");
+    }
+  }
+
+  private static @Nullable Object nullIf(Arguments a) {
+    return a.values()[0] != null && a.values()[1] != null && Values.compare(a.get(0), a.get(1)) == 0
+        ? null
+        : a.values()[0];
+  }
+}

@@ -1,0 +1,49 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One overload of a function.
+///
+/// A parameter of type [SqlType#NULL] accepts any value. If the result has that type too, those
+/// arguments and the result take the arguments' common type.
+///
+/// @param required the least number of arguments
+public record ScalarFunction(
+    SqlType result, List<SqlType> parameters, int required, Set<Trait> traits, Body body) {
+  /// The ways in which a function can differ from the default.
+  public enum Trait {
+    /// The last parameter may repeat.
+    VARIADIC,
+    /// The body is called with null arguments. By default they make the result null.
+    ACCEPTS_NULL,
+    /// The result can differ between statements, but not within one.
+    STABLE,
+    /// The result can differ between calls with the same arguments.
+    VOLATILE
+  }
+
+  /// Computes the result. It must be thread-safe and must not change its arguments.
+  @FunctionalInterface
+  public interface Body {
+    /// Returns the value for these arguments.
+    @Nullable Object apply(Arguments arguments);
+  }
+
+  /// Creates a deterministic function whose parameters are all required.
+  public static ScalarFunction of(
+      SqlType result, List<SqlType> parameters, Body body, Trait... traits) {
+    return new ScalarFunction(
+        result, List.copyOf(parameters), parameters.size(), Set.of(traits), body);
+  }
+
+  SqlType parameter(int index) {
+    return parameters.get(Math.min(index, parameters.size() - 1));
+  }
+
+  boolean accepts(int count) {
+    return count >= required && (count <= parameters.size() || traits.contains(Trait.VARIADIC));
+  }
+}

@@ -1,0 +1,195 @@
+package dev.varve.sql.function;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.ValueCodec;
+import dev.varve.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+
+/// Functions on text and bytes. Positions count code points from 1.
+final class TextFunctions {
+  private TextFunctions() {}
+
+  static void addTo(Builtins f) {
+    f.add("lower lcase(text) text", a -> a.text(0).toLowerCase(Locale.ROOT));
+    f.add("upper ucase(text) text", a -> a.text(0).toUpperCase(Locale.ROOT));
+    f.add("length len char_length character_length(text) int", a -> length(a.text(0)));
+    f.add("octet_length(text) int", a -> (long) a.text(0).getBytes(UTF_8).length);
+    f.add("||(any, any) text", a -> join("", a, 0));
+    f.add("concat(any) text", a -> join("", a, 0), VARIADIC, ACCEPTS_NULL);
+    f.add(
+        "concat_ws(text, any) text",
+        a -> a.values()[0] == null ? null : join(a.text(0), a, 1),
+        VARIADIC,
+        ACCEPTS_NULL);
+    f.add("substr substring(text, int, int?) text", TextFunctions::substring);
+    f.add("trim btrim(text, text?) text", a -> trim(a, true, true));
+    f.add("ltrim(text, text?) text", a -> trim(a, true, false));
+    f.add("rtrim(text, text?) text", a -> trim(a, false, true));
+    f.add("replace(text, text, text) text", a -> replace(a.text(0), a.text(1), a.text(2)));
+    f.add("reverse(text) text", a -> new StringBuilder(a.text(0)).reverse().toString());
+    f.add("left leftstr str_left(text, int) text", a -> slice(a.text(0), 0, kept(a)));
+    f.add(
+        "right rightstr str_right(text, int) text",
+        a -> slice(a.text(0), length(a.text(0)) - kept(a), Long.MAX_VALUE));
+    f.add("repeat(text, int) text", a -> repeat(a.text(0), a.integer(1)));
+    f.add("lpad(text, int, text?) text", a -> padding(a) + slice(a.text(0), 0, a.integer(1)));
+    f.add("rpad(text, int, text?) text", a -> slice(a.text(0), 0, a.integer(1)) + padding(a));
+    f.add(
+        "strpos instr(text, text) int",
+        a ->
+            (long)
+                (a.text(1).isEmpty()
+                    ? 1
+                    : a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)) + 1)));
+    f.add("starts_with(text, text) bool", a -> a.text(0).startsWith(a.text(1)));
+    f.add("split_part(text, text, int) text", TextFunctions::splitPart);
+    f.add("ascii(text) int", a -> a.text(0).isEmpty() ? 0L : a.text(0).codePointAt(0));
+    f.add("chr(int) text", a -> character((int) a.integer(0)));
+    f.add("md5(text) text", a -> HexFormat.of().formatHex(digest("MD5", a)));
+    RegexFunctions.addTo(f);
+    f.add("length len octet_length(bytea) int", a -> (long) ((byte[]) a.get(0)).length);
+    f.add("||(bytea, bytea) bytea", a -> concat((byte[]) a.get(0), (byte[]) a.get(1)));
+    f.add("sha256(bytea) bytea", a -> digest("SHA-256", a));
+    f.add(
+        "encode(bytea, text) text",
+        a ->
+            isHex(a)
+                ? HexFormat.of().formatHex((byte[]) a.get(0))
+                : Base64.getEncoder().encodeToString((byte[]) a.get(0)));
+    f.add("decode(text, text) bytea", TextFunctions::decode);
+  }
+
+  private static long length(String text) {
+    return text.codePointCount(0, text.length());
+  }
+
+  private static long kept(Arguments a) {
+    return a.integer(1) < 0 ? length(a.text(0)) + a.integer(1) : a.integer(1);
+  }
+
+  private static String slice(String text, long from, long to) {
+    int length = (int) length(text);
+    int start = Math.clamp(from, 0, length);
+    int end = Math.clamp(to, start, length);
+    return length == text.length()
+        ? text.substring(start, end)
+        : text.substring(text.offsetByCodePoints(0, start), text.offsetByCodePoints(0, end));
+  }
+
+  private static String substring(Arguments a) {
+    long count = a.count() > 2 ? a.integer(2) : 1L << 40;
+    if (count < 0) {
+      throw new SqlException(SqlState.SUBSTRING_ERROR, "a substring's length cannot be negative");
+    }
+    return slice(a.text(0), a.integer(1) - 1, a.integer(1) - 1 + count);
+  }
+
+  private static String join(String separator, Arguments a, int first) {
+    StringJoiner result = new StringJoiner(separator);
+    for (int i = first; i < a.count(); i++) {
+      if (a.values()[i] != null) {
+        Builtins.checkSize(result.add(Values.toText(a.get(i))).length());
+      }
+    }
+    return result.toString();
+  }
+
+  private static String trim(Arguments a, boolean leading, boolean trailing) {
+    String text = a.text(0);
+    String unwanted = a.text(1, " ");
+    int start = 0;
+    int end = text.length();
+    while (leading && start < end && unwanted.indexOf(text.codePointAt(start)) >= 0) {
+      start = text.offsetByCodePoints(start, 1);
+    }
+    while (trailing && start < end && unwanted.indexOf(text.codePointBefore(end)) >= 0) {
+      end = text.offsetByCodePoints(end, -1);
+    }
+    return text.substring(start, end);
+  }
+
+  private static String replace(String text, String from, String to) {
+    if (from.isEmpty()) {
+      return text;
+    }
+    long size = text.length();
+    for (int at = text.indexOf(from); at >= 0; at = text.indexOf(from, at + from.length())) {
+      size += to.length() - from.length();
+    }
+    Builtins.checkSize(size);
+    return text.replace(from, to);
+  }
+
+  private static String repeat(String text, long count) {
+    Builtins.checkSize(text.length() * count);
+    return text.repeat((int) Math.max(0, count));
+  }
+
+  private static String padding(Arguments a) {
+    String fill = a.text(2, " ");
+    long missing = a.integer(1) - length(a.text(0));
+    return fill.isEmpty()
+        ? ""
+        : slice(repeat(fill, Math.ceilDiv(missing, length(fill))), 0, missing);
+  }
+
+  private static String splitPart(Arguments a) {
+    if (a.integer(2) == 0) {
+      throw Builtins.invalid("the field position must not be zero");
+    }
+    String[] parts =
+        a.text(1).isEmpty()
+            ? new String[] {a.text(0)}
+            : a.text(0).split(Pattern.quote(a.text(1)), -1);
+    long index = a.integer(2) + (a.integer(2) > 0 ? -1 : parts.length);
+    return index >= 0 && index < parts.length ? parts[(int) index] : "";
+  }
+
+  private static String character(int code) {
+    if (!Character.isValidCodePoint(code) || Character.getType(code) == Character.SURROGATE) {
+      throw Builtins.invalid(code + " is not a Unicode character");
+    }
+    return Character.toString(code);
+  }
+
+  private static byte[] concat(byte[] a, byte[] b) {
+    Builtins.checkSize((long) a.length + b.length);
+    return ByteBuffer.allocate(a.length + b.length).put(a).put(b).array();
+  }
+
+  private static byte[] digest(String algorithm, Arguments a) {
+    try {
+      return MessageDigest.getInstance(algorithm).digest(ValueCodec.toBytes(a.get(0)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "this JVM does not provide " + algorithm, e);
+    }
+  }
+
+  private static boolean isHex(Arguments a) {
+    if (!a.text(1).equals("hex") && !a.text(1).equals("base64")) {
+      throw Builtins.invalid("the encoding must be 'hex' or 'base64'");
+    }
+    return a.text(1).equals("hex");
+  }
+
+  private static byte[] decode(Arguments a) {
+    try {
+      return isHex(a) ? HexFormat.of().parseHex(a.text(0)) : Base64.getDecoder().decode(a.text(0));
+    } catch (IllegalArgumentException _) {
+      throw Builtins.invalid("invalid " + a.text(1) + " data: " + Values.describe(a.text(0)));
+    }
+  }
+}
