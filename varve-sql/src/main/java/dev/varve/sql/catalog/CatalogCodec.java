@@ -52,7 +52,11 @@ public final class CatalogCodec {
   public static byte[] encode(View view) {
     Out out = new Out().text(view.name());
     out.list(view.columns(), out::text).list(view.types(), out::type);
-    return out.text(view.sql()).list(view.dependencies(), out::text).bytes.toByteArray();
+    return out.text(view.sql())
+        .list(view.dependencies(), out::text)
+        .list(view.sources(), out::text)
+        .bytes
+        .toByteArray();
   }
 
   private static void write(Out out, Index index) {
@@ -82,7 +86,13 @@ public final class CatalogCodec {
   /// Decodes a view.
   public static View view(byte[] bytes) {
     In in = new In(ByteBuffer.wrap(bytes));
-    return new View(in.text(), in.list(in::text), in.list(in::type), in.text(), in.list(in::text));
+    return new View(
+        in.text(),
+        in.list(in::text),
+        in.list(in::type),
+        in.text(),
+        in.list(in::text),
+        in.list(in::text));
   }
 
   private static final class Out {

@@ -67,6 +67,12 @@ public final class FunctionRegistry {
     return names;
   }
 
+  /// Returns whether a function of this name can return a different value on every call.
+  public boolean isVolatile(String name) {
+    return overloads(name).stream()
+        .anyMatch(f -> f.traits().contains(ScalarFunction.Trait.VOLATILE));
+  }
+
   private List<ScalarFunction> overloads(String name) {
     return added.getOrDefault(name, Builtins.ALL.getOrDefault(name, List.of()));
   }

@@ -72,7 +72,7 @@ final class TimeFunctions {
         "make_date(int, int, int) date",
         a ->
             Casts.convert(
-                String.format(Locale.ROOT, "%04d-%d-%d", a.get(0), a.get(1), a.get(2)),
+                String.format(Locale.ROOT, "%04d-%d-%d", a.integer(0), a.integer(1), a.integer(2)),
                 SqlType.DATE));
     Map.of(
             "year",

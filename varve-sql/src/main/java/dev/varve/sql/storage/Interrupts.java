@@ -1,0 +1,77 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.concurrent.TimeUnit;
+
+/// One session's timeouts, and the execution to which they currently apply.
+///
+/// @threads [#cancel] from any thread, the rest from the session's
+public final class Interrupts {
+  private volatile Cancellation current = new Cancellation(0);
+  private long statementTimeoutMillis;
+  private long lockTimeoutMillis = 10_000;
+  private long limit;
+  private long start;
+
+  /// Creates the state of an idle session.
+  public Interrupts() {}
+
+  /// Starts or resumes an execution's clock.
+  public void enter(Cancellation execution) {
+    if (current != execution) {
+      current = execution;
+    }
+    limit =
+        execution.timeoutNanos() != 0
+            ? execution.timeoutNanos()
+            : TimeUnit.MILLISECONDS.toNanos(statementTimeoutMillis);
+    start = limit == 0 ? 0 : System.nanoTime() - execution.spentNanos;
+  }
+
+  /// Stops the clock.
+  public void exit() {
+    if (limit != 0) {
+      current.spentNanos = System.nanoTime() - start;
+      limit = 0;
+    }
+  }
+
+  /// Cancels the execution that ran last.
+  public void cancel() {
+    current.cancel();
+  }
+
+  /// Returns the default timeout; 0 means no limit.
+  public long statementTimeoutMillis() {
+    return statementTimeoutMillis;
+  }
+
+  /// Sets the default timeout.
+  public void statementTimeoutMillis(long millis) {
+    statementTimeoutMillis = millis;
+  }
+
+  /// Returns the longest wait for one lock; 0 means no limit.
+  public long lockTimeoutMillis() {
+    return lockTimeoutMillis;
+  }
+
+  /// Sets the longest wait for one lock.
+  public void lockTimeoutMillis(long millis) {
+    lockTimeoutMillis = millis;
+  }
+
+  /// Throws if the execution was cancelled or has timed out.
+  public void check() {
+    if (current.isCancelled()) {
+      throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
+    }
+    if (limit != 0 && System.nanoTime() - start >= limit) {
+      throw new SqlException(
+          SqlState.QUERY_CANCELED,
+          "the statement exceeded its timeout of " + limit / 1_000_000 + " ms",
+          new java.util.concurrent.TimeoutException());
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyWriter;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.Point;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes row keys, index keys and their ranges.
+final class Keys {
+  /// The maximum size of a row key, an index key or a term.
+  static final int BYTES_MAX = 8192;
+
+  private static final int LONG_ID = 254;
+  private static final int PRESENT = 1;
+  private static final int NULL = 2;
+
+  private Keys() {}
+
+  static KeyWriter start(Space space) {
+    KeyWriter key = new KeyWriter();
+    return space.id() < LONG_ID
+        ? key.writeByte(space.id())
+        : key.writeByte(LONG_ID).writeInt(space.id());
+  }
+
+  static KeyRange all(Space space) {
+    return KeyRange.prefix(start(space).toByteArray());
+  }
+
+  /// Encodes the index's columns, taking their values from these positions of `row`.
+  static byte[] of(Table table, Index index, @Nullable Object[] row, List<Integer> positions) {
+    KeyWriter key = start(index.space());
+    for (int i = 0; i < positions.size(); i++) {
+      field(key, table, index, i, row[positions.get(i)]);
+    }
+    return checked(key.toByteArray(), index);
+  }
+
+  /// Returns a row's key in an ordered secondary index. The row key is appended unless the columns
+  /// alone must be unique.
+  static byte[] entry(Table table, Index index, @Nullable Object[] row, byte[] rowKey) {
+    byte[] key = of(table, index, row, index.columns());
+    return index.unique() && !hasNull(row, index.columns()) ? key : concat(key, rowKey);
+  }
+
+  static byte[] term(Index index, byte[] term) {
+    return checked(start(index.space()).writeBytes(term).toByteArray(), index);
+  }
+
+  static KeyRange terms(Index index, KeyRange terms) {
+    KeyRange keys = all(index.space());
+    if (terms.from() != null) {
+      keys = keys.intersect(KeyRange.atLeast(term(index, terms.from())));
+    }
+    return terms.to() == null ? keys : keys.intersect(KeyRange.lessThan(term(index, terms.to())));
+  }
+
+  static boolean hasNull(@Nullable Object[] row, List<Integer> positions) {
+    for (int i = 0; i < positions.size(); i++) {
+      if (row[positions.get(i)] == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  static Object[] pick(@Nullable Object[] row, List<Integer> positions) {
+    Object[] values = new Object[positions.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = row[positions.get(i)];
+    }
+    return values;
+  }
+
+  static byte[] concat(byte[] a, byte[] b) {
+    byte[] both = Arrays.copyOf(a, a.length + b.length);
+    System.arraycopy(b, 0, both, a.length, b.length);
+    return both;
+  }
+
+  private static byte[] checked(byte[] key, Index index) {
+    if (key.length > BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a key of "
+              + key.length
+              + " bytes exceeds the limit of "
+              + BYTES_MAX
+              + " for index "
+              + Names.quote(index.name()));
+    }
+    return key;
+  }
+
+  /// Encodes search values for the leading columns; returns null if no row can equal them.
+  static byte @Nullable [] prefix(Table table, Index index, @Nullable Object[] values) {
+    KeyWriter key = start(index.space());
+    for (int i = 0; i < values.length; i++) {
+      Object value = values[i];
+      SqlType type = type(table, index, i);
+      if (value == null && index.primary()) {
+        return null;
+      }
+      if (value != null && !(value instanceof Long && type.isInteger())) {
+        Object near = nearest(value, type);
+        if (rounding(near, value) != 0) {
+          return null;
+        }
+        value = near;
+      }
+      field(key, table, index, i, value);
+    }
+    byte[] bytes = key.toByteArray();
+    return bytes.length > BYTES_MAX ? null : bytes;
+  }
+
+  /// Returns the keys of a range, or null if it is empty.
+  static @Nullable KeyRange range(Table table, Index index, IndexRange range) {
+    byte[] prefix = prefix(table, index, range.equal());
+    if (prefix == null) {
+      return null;
+    }
+    if (range.low() == null && range.high() == null) {
+      return KeyRange.prefix(prefix);
+    }
+    KeyRange low = bound(table, index, prefix, range, true);
+    KeyRange high = bound(table, index, prefix, range, false);
+    KeyRange both = low.intersect(high).intersect(KeyRange.prefix(prefix));
+    return both.isEmpty() ? null : both;
+  }
+
+  private static KeyRange bound(
+      Table table, Index index, byte[] prefix, IndexRange range, boolean low) {
+    int column = range.equal().length;
+    Object value = low ? range.low() : range.high();
+    if (value == null && (low || index.primary())) {
+      return KeyRange.all();
+    }
+    boolean inclusive = false;
+    if (value != null) {
+      Object near = nearest(value, type(table, index, column));
+      int moved = rounding(near, value);
+      inclusive =
+          moved != 0 ? (moved > 0) == low : low ? range.lowInclusive() : range.highInclusive();
+      value = near;
+    }
+    byte[] key = concat(prefix, field(new KeyWriter(), table, index, column, value).toByteArray());
+    if (key.length > 3 * BYTES_MAX) {
+      key = Arrays.copyOf(key, 3 * BYTES_MAX);
+    }
+    boolean first = low != index.descending().get(column);
+    byte[] edge = inclusive == first ? key : requireNonNull(KeyRange.prefix(key).to());
+    return first ? KeyRange.atLeast(edge) : KeyRange.lessThan(edge);
+  }
+
+  /// Returns a value that the key encoding can hold, with no other such value in between.
+  private static Object nearest(Object value, SqlType type) {
+    if (type.isInteger() && value instanceof Number number) {
+      return Values.compare(value, Long.MAX_VALUE) >= 0
+          ? Long.MAX_VALUE
+          : Values.compare(value, Long.MIN_VALUE) <= 0 ? Long.MIN_VALUE : number.longValue();
+    }
+    if (type.isFloat() && value instanceof Number number) {
+      return number.doubleValue();
+    }
+    if (value instanceof Double d && !Double.isFinite(d)) {
+      return BigDecimal.valueOf(d < 0 ? -1 : 1, -SqlType.DIGITS_MAX);
+    }
+    return Casts.convert(value, SqlType.of(type.kind()));
+  }
+
+  private static int rounding(Object near, Object value) {
+    return value instanceof String ? 0 : Values.compare(near, value);
+  }
+
+  private static SqlType type(Table table, Index index, int column) {
+    return table.columns().get(index.columns().get(column)).type();
+  }
+
+  private static KeyWriter field(
+      KeyWriter key, Table table, Index index, int column, @Nullable Object value) {
+    key.descending(index.descending().get(column));
+    if (!index.primary()) {
+      key.writeByte(value == null ? NULL : PRESENT);
+    }
+    if (value instanceof Long number) {
+      return key.writeLong(number);
+    }
+    return switch (value) {
+      case null -> key;
+      case String _, byte[] _, Json _ -> key.writeBytes(ValueCodec.toBytes(value));
+      case Double d -> key.writeDouble(d + 0.0);
+      case BigDecimal d -> key.writeDecimal(d);
+      case Boolean flag -> key.writeBoolean(flag);
+      case UUID id -> key.writeUuid(id);
+      case Interval i -> key.writeLong(i.wholeDays()).writeLong(i.microsOfDay());
+      case Point p -> key.writeDouble(p.x()).writeDouble(p.y()).writeDouble(p.z());
+      default -> key.writeLong(type(table, index, column).toLong(value));
+    };
+  }
+
+  /// Formats key columns for an error message.
+  static String describe(Table table, List<Integer> columns, @Nullable Object[] row) {
+    return "("
+        + String.join(", ", table.columnNames(columns))
+        + ")="
+        + columns.stream()
+            .map(i -> Values.describe(row[i]))
+            .collect(Collectors.joining(", ", "(", ")"));
+  }
+}

@@ -1,0 +1,175 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The stored form of a row: a version byte, then a header and a payload for each slot.
+///
+/// A header is 0 for null, the payload's length plus one, or 255 followed by a four-byte length. An
+/// instance holds the buffer for encoding.
+final class RowCodec {
+  static final int LONG_FIELD = 255;
+  private static final byte VERSION = 1;
+  private static final int ROW_BYTES_MAX = 256 << 20;
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private byte[] buffer = new byte[128];
+  private int size;
+
+  byte[] encode(Table table, @Nullable Object[] row) {
+    buffer[0] = VERSION;
+    size = 1;
+    int slot = 0;
+    for (int i = 0; i < row.length; i++) {
+      Column column = table.columns().get(i);
+      reserve(column.slot() - slot + 1 + Long.BYTES);
+      while (slot++ < column.slot()) {
+        buffer[size++] = 0;
+      }
+      Object value = row[i];
+      if (value == null) {
+        buffer[size++] = 0;
+      } else if (value instanceof Double d) {
+        putBits(Double.doubleToLongBits(d), Long.BYTES);
+      } else if (column.type().layout() == SqlType.Layout.LONG) {
+        long number = column.type().toLong(value);
+        putBits(number, (72 - Long.numberOfLeadingZeros(number ^ (number >> 63))) >> 3);
+      } else {
+        putBytes(ValueCodec.toBytes(value), column);
+      }
+    }
+    return Arrays.copyOf(buffer, size);
+  }
+
+  private void putBits(long bits, int length) {
+    buffer[size] = (byte) (length + 1);
+    LONG.set(buffer, size + 1, bits);
+    size += length + 1;
+  }
+
+  private void putBytes(byte[] bytes, Column column) {
+    if (bytes.length > SqlType.VALUE_BYTES_MAX || size + bytes.length > ROW_BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "column "
+              + Names.quote(column.name())
+              + " exceeds the limit of 64 MiB per value or 256 MiB per row");
+    }
+    reserve(bytes.length + 5);
+    buffer[size++] = (byte) Math.min(bytes.length + 1, LONG_FIELD);
+    if (bytes.length + 1 >= LONG_FIELD) {
+      INT.set(buffer, size, bytes.length);
+      size += 4;
+    }
+    System.arraycopy(bytes, 0, buffer, size, bytes.length);
+    size += bytes.length;
+  }
+
+  private void reserve(int bytes) {
+    if (size + bytes > buffer.length) {
+      buffer = Arrays.copyOf(buffer, size + bytes + Math.min(size + 64, 1 << 16));
+    }
+  }
+
+  /// Checks the version and returns the offset of the first field.
+  static int firstField(byte[] bytes, int offset) {
+    if (bytes[offset] != VERSION) {
+      throw unknownVersion(bytes[offset]);
+    }
+    return offset + 1;
+  }
+
+  private static SqlException unknownVersion(int version) {
+    return new SqlException(
+        SqlState.DATA_CORRUPTED, "expected row format " + VERSION + ", found " + version);
+  }
+
+  /// Returns the offset after the field at `at`.
+  static int skip(byte[] bytes, int at) {
+    int header = bytes[at] & 0xff;
+    return header == LONG_FIELD ? at + 5 + (int) INT.get(bytes, at + 1) : at + Math.max(header, 1);
+  }
+
+  /// Reads a signed little-endian integer of 1 to 8 bytes.
+  static long bits(byte[] bytes, int from, int length) {
+    if (from + length >= Long.BYTES) {
+      return (long) LONG.get(bytes, from + length - Long.BYTES) >> (64 - 8 * length);
+    }
+    return bitsNearStart(bytes, from, length);
+  }
+
+  private static long bitsNearStart(byte[] bytes, int from, int length) {
+    long value = bytes[from + length - 1];
+    for (int i = length - 2; i >= 0; i--) {
+      value = value << 8 | (bytes[from + i] & 0xff);
+    }
+    return value;
+  }
+
+  static @Nullable Object field(SqlType type, byte[] bytes, int at) {
+    int header = bytes[at] & 0xff;
+    if (header == 0) {
+      return null;
+    }
+    int from = at + (header == LONG_FIELD ? 5 : 1);
+    return switch (type.layout()) {
+      case LONG -> type.fromLong(bits(bytes, from, header - 1));
+      case DOUBLE -> Double.longBitsToDouble(bits(bytes, from, Long.BYTES));
+      case OBJECT -> ValueCodec.fromBytes(type, bytes, from, skip(bytes, at) - from);
+    };
+  }
+
+  static Object[] decode(Table table, byte[] bytes) {
+    Object[] row = new Object[table.columns().size()];
+    decode(table, new ByteSlice().wrap(bytes), null, table.allColumns(), row, 0);
+    return row;
+  }
+
+  /// Decodes some columns into consecutive elements of `into`.
+  static void decode(
+      Table table,
+      ByteSlice row,
+      byte @Nullable [] key,
+      int[] columns,
+      @Nullable Object[] into,
+      int offset) {
+    byte[] bytes = row.array();
+    int first = firstField(bytes, row.offset());
+    int end = row.offset() + row.length();
+    int at = first;
+    int slot = 0;
+    for (int i = 0; i < columns.length; i++) {
+      if (columns[i] == Table.ROW_KEY) {
+        into[offset + i] = key;
+        continue;
+      }
+      Column column = table.columns().get(columns[i]);
+      if (column.slot() < slot) {
+        at = first;
+        slot = 0;
+      }
+      for (; slot < column.slot() && at < end; slot++) {
+        at = skip(bytes, at);
+      }
+      into[offset + i] =
+          at < end
+              ? field(column.type(), bytes, at)
+              : Casts.assign(column.missing(), column.type());
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.ColumnVector;
+import org.jspecify.annotations.Nullable;
+
+/// Reads chosen columns of a table, row by row or in batches.
+///
+/// @lifetime until it or its statement is closed
+public final class RowCursor implements AutoCloseable {
+  private final StatementContext context;
+  private final Table table;
+  private final Entries rows;
+  private final int[] columns;
+  private boolean wantsKey;
+  private @Nullable BatchDecoder batches;
+  private int moves;
+
+  RowCursor(StatementContext context, Table table, Entries rows, int[] columns) {
+    this.context = context;
+    this.table = table;
+    this.rows = rows;
+    this.columns = columns;
+    for (int column : columns) {
+      wantsKey |= column == Table.ROW_KEY;
+    }
+  }
+
+  /// Moves to the next row; returns false at the end.
+  public boolean next() {
+    if ((++moves & 255) == 0) {
+      context.checkCancelled();
+    }
+    return rows.next();
+  }
+
+  /// Decodes the current row into consecutive elements.
+  public void read(@Nullable Object[] into, int offset) {
+    if (columns.length > 0) {
+      RowCodec.decode(table, rows.value(), wantsKey ? rows.key() : null, columns, into, offset);
+    }
+  }
+
+  /// Returns the current row in a new array.
+  public @Nullable Object[] row() {
+    Object[] row = new Object[columns.length];
+    read(row, 0);
+    return row;
+  }
+
+  /// Returns the key that identifies the current row to a [TableWriter].
+  public byte[] key() {
+    return rows.key();
+  }
+
+  /// Fills the vectors with up to `max` rows and returns their number. Only 0 means the end.
+  public int nextBatch(ColumnVector[] into, int max) {
+    context.checkCancelled();
+    if (batches == null) {
+      batches = new BatchDecoder(table, columns);
+    }
+    return batches.read(rows, into, max);
+  }
+
+  @Override
+  public void close() {
+    context.forget(this);
+    rows.close();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+
+/// The storage operations of a schema change. Creating one takes the catalog lock, which a single
+/// transaction holds at a time.
+public final class SchemaEditor {
+  private final StatementContext context;
+  private final SqlTransaction transaction;
+
+  /// Waits until no other transaction is changing the schema.
+  public SchemaEditor(StatementContext context) {
+    this.context = context;
+    transaction = context.transaction;
+    transaction.lockCatalog(context.view);
+  }
+
+  /// Returns the schema with the changes so far.
+  public Schema schema() {
+    return context.schema();
+  }
+
+  /// Replaces the schema. The commit deletes the spaces that it no longer uses.
+  public void set(Schema schema) {
+    context.advance();
+    context.schema(schema);
+  }
+
+  /// Allocates an empty space. Its id is also unique among table and index ids.
+  public Space newSpace(EngineKind engine) {
+    return transaction.store.open(new Space(transaction.store.nextId(), engine)).space;
+  }
+
+  /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
+  public Table lock(Table table) {
+    SqlTransaction.requireStored(table);
+    if (transaction.state(table.space()).lockExclusive(transaction).space.lastCommit
+        > context.view.commit) {
+      throw transaction.conflict();
+    }
+    return table;
+  }
+
+  /// Returns the highest auto-increment value used.
+  public long lastAutoIncrement(Space rows) {
+    return transaction.state(rows).lastAutoIncrement.get();
+  }
+
+  /// Ensures that future auto-increment values are greater than `last`.
+  public void raiseAutoIncrement(Space rows, long last) {
+    SpaceState state = transaction.state(rows);
+    state.lastAutoIncrement.accumulateAndGet(last, Math::max);
+    transaction.saveCounters(transaction.writes(state));
+  }
+
+  /// Copies all rows into a table with new spaces. Additional columns get their defaults.
+  public void copy(Table from, Table to) {
+    TableRows rows = transaction.rows(to, schema());
+    forEach(
+        from,
+        (_, old) -> {
+          Object[] row = Arrays.copyOf(old, to.columns().size());
+          Arrays.fill(row, old.length, row.length, TableWriter.DEFAULT);
+          rows.rules.complete(context, rows.writes, row, false);
+          rows.add(context, rows.key(row, null), row);
+        });
+  }
+
+  /// Fills a new index within this transaction.
+  public void fill(Table table, Index index) {
+    TableRows rows = transaction.rows(table, schema());
+    forEach(table, (key, row) -> rows.addEntries(context, index, key, row));
+  }
+
+  /// Checks all rows against the table's `NOT NULL`, `CHECK` and foreign key constraints.
+  public void validate(Table table) {
+    table.foreignKeys().forEach(key -> lock(schema().table(key.parentId())));
+    TableRows rows = transaction.rows(table, schema());
+    forEach(
+        table,
+        (_, row) -> {
+          rows.rules.complete(context, rows.writes, row, false);
+          for (ForeignKey key : table.foreignKeys()) {
+            if (ForeignKeys.isOrphan(context, key, row)) {
+              throw ForeignKeys.noParent(schema(), table, key, row);
+            }
+          }
+        });
+  }
+
+  private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
+    context.advance();
+    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+      while (cursor.next()) {
+        action.accept(cursor.key(), cursor.row());
+      }
+    }
+  }
+}

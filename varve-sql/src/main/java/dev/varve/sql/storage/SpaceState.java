@@ -1,0 +1,123 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.Keyspace;
+import dev.varve.sql.catalog.Space;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The counters and locks of one space, shared by all transactions.
+///
+/// There is no lock table: a writer searches the write sets of the space's other writers. A lone
+/// writer therefore locks almost for free, and a commit releases any number of locks at once.
+final class SpaceState {
+  final Space space;
+  final Keyspace keyspace;
+  final AtomicLong lastRowId = new AtomicLong();
+  final AtomicLong lastAutoIncrement = new AtomicLong();
+  volatile long rows;
+
+  /// The number of the last commit that wrote here, set before that commit becomes visible.
+  volatile long lastCommit;
+
+  /// No committed key is greater, so appending needs no search for a duplicate.
+  private volatile byte @Nullable [] ceiling;
+
+  volatile @Nullable RowRules rules;
+
+  private final List<WriteSet> writers = new ArrayList<>();
+  private @Nullable SqlTransaction exclusive;
+
+  SpaceState(Space space, Keyspace keyspace) {
+    this.space = space;
+    this.keyspace = keyspace;
+  }
+
+  byte @Nullable [] committed(byte[] key) {
+    return Arrays.compareUnsigned(key, ceiling) > 0 ? null : keyspace.get(key);
+  }
+
+  void raiseCeiling(byte[] key) {
+    if (Arrays.compareUnsigned(key, ceiling) > 0) {
+      ceiling = key;
+    }
+  }
+
+  /// Takes the shared lock that every writer of the space holds.
+  synchronized WriteSet join(SqlTransaction transaction) {
+    transaction.await(this, () -> exclusive);
+    if (ceiling == null) {
+      try (Cursor cursor = keyspace.cursor(Keys.all(space))) {
+        ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
+      }
+    }
+    WriteSet writes = new WriteSet(transaction, this);
+    writers.add(writes);
+    return writes;
+  }
+
+  /// Blocks new writers, then waits for the current ones to finish.
+  synchronized WriteSet lockExclusive(SqlTransaction transaction) {
+    WriteSet own = transaction.writes(this);
+    if (exclusive != transaction) {
+      transaction.await(this, () -> exclusive);
+      exclusive = transaction;
+      try {
+        transaction.await(
+            this,
+            () -> writers.size() == 1 ? null : writers.get(writers.get(0) == own ? 1 : 0).owner);
+      } catch (RuntimeException e) {
+        exclusive = null;
+        notifyAll();
+        throw e;
+      }
+    }
+    return own;
+  }
+
+  /// Takes a combination of the locks defined in [WriteSet].
+  synchronized WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
+    WriteSet.Node node = own.node(key);
+    int needed = locks & ~node.locks;
+    if (needed != 0) {
+      if (writers.size() > 1) {
+        own.owner.await(this, () -> holder(own, key, needed));
+      }
+      if (node.locks == 0) {
+        own.owner.locked(node);
+      }
+      node.locks |= needed;
+    }
+    return node;
+  }
+
+  private @Nullable SqlTransaction holder(WriteSet own, byte[] key, int locks) {
+    int conflicting =
+        (locks & WriteSet.WRITE)
+            | ((locks & WriteSet.REFERENCE) != 0 ? WriteSet.REMOVE : 0)
+            | ((locks & WriteSet.REMOVE) != 0 ? WriteSet.REFERENCE : 0);
+    for (WriteSet other : writers) {
+      WriteSet.Node node = other == own ? null : other.find(key);
+      if (node != null && (node.locks & conflicting) != 0) {
+        return other.owner;
+      }
+    }
+    return null;
+  }
+
+  synchronized void unlock(WriteSet.Node node) {
+    node.locks = 0;
+    notifyAll();
+  }
+
+  synchronized void leave(WriteSet own) {
+    writers.remove(own);
+    if (exclusive == own.owner) {
+      exclusive = null;
+    }
+    notifyAll();
+  }
+}

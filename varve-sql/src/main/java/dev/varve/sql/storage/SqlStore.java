@@ -1,0 +1,218 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Isolation;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The committed SQL state of one store. A store must have only one instance at a time.
+///
+/// @threads safe
+public final class SqlStore {
+  private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
+
+  final Storage storage;
+  final RowRules.Compiler compiler;
+  final LockWaits lockWaits = new LockWaits();
+
+  /// The memory reserved by all open transactions.
+  final AtomicLong uncommittedBytes = new AtomicLong();
+
+  private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
+  private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
+  private final AtomicInteger lastId = new AtomicInteger();
+  private volatile Schema schema = new Schema(List.of(), List.of());
+  private volatile boolean changingSchema;
+  private volatile long commits;
+
+  /// Loads the catalog. Nothing is written until the first schema change.
+  public SqlStore(Storage storage, RowRules.Compiler compiler) {
+    this.storage = storage;
+    this.compiler = compiler;
+    storage
+        .store()
+        .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
+        .map(CatalogRecords::new)
+        .ifPresent(this::load);
+  }
+
+  private void load(CatalogRecords catalog) {
+    lastId.set(catalog.readHeader());
+    schema = catalog.readSchema();
+    for (Table table : schema.tables()) {
+      table.spaces().forEach(space -> catalog.readCounters(open(space)));
+    }
+  }
+
+  /// Returns the committed schema.
+  public Schema schema() {
+    return schema;
+  }
+
+  /// Starts a transaction. Its snapshot is taken by its first statement.
+  public SqlTransaction begin(Isolation isolation, boolean readOnly, Interrupts interrupts) {
+    return new SqlTransaction(this, isolation.effective(), readOnly, interrupts);
+  }
+
+  /// Makes an index kind available.
+  public void register(IndexKind kind) {
+    if (kind.name().equals(Index.ORDERED) || indexKinds.putIfAbsent(kind.name(), kind) != null) {
+      throw new SqlException(
+          SqlState.DUPLICATE_OBJECT, "index kind " + Names.quote(kind.name()) + " already exists");
+    }
+  }
+
+  IndexKind indexKind(Index index) {
+    IndexKind kind = indexKinds.get(index.kind());
+    if (kind == null) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT,
+          "index "
+              + Names.quote(index.name())
+              + " needs the index kind "
+              + Names.quote(index.kind())
+              + ", which is not registered"
+              + Names.suggest(index.kind(), indexKinds.keySet()));
+    }
+    return kind;
+  }
+
+  /// Returns the keys of a row's entries in a secondary index.
+  Collection<byte[]> entries(Table table, Index index, @Nullable Object[] row, byte[] rowKey) {
+    if (index.isOrdered()) {
+      return List.of(Keys.entry(table, index, row, rowKey));
+    }
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    for (byte[] term : indexKind(index).terms(index, Keys.pick(row, index.columns()))) {
+      keys.add(Keys.concat(Keys.term(index, term), rowKey));
+    }
+    return keys;
+  }
+
+  Keyspace keyspace(EngineKind engine) {
+    Keyspace known = keyspaces.get(engine);
+    return known != null
+        ? known
+        : keyspaces.computeIfAbsent(
+            engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT), engine));
+  }
+
+  private Keyspace keyspace(String name, EngineKind engine) {
+    return storage
+        .store()
+        .findLayerKeyspace(Storage.LAYER, name)
+        .orElseGet(() -> storage.keyspace(name, engine));
+  }
+
+  /// Returns the space whose exclusive lock permits schema changes.
+  SpaceState catalog() {
+    return spaces.computeIfAbsent(
+        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME, CATALOG.engine())));
+  }
+
+  int nextId() {
+    return lastId.updateAndGet(Math::incrementExact);
+  }
+
+  SpaceState open(Space space) {
+    return spaces.computeIfAbsent(space, _ -> new SpaceState(space, keyspace(space.engine())));
+  }
+
+  /// Returns null if the space was dropped.
+  @Nullable SpaceState find(Space space) {
+    return spaces.get(space);
+  }
+
+  long commits() {
+    return commits;
+  }
+
+  /// Takes a snapshot. This waits only while a schema change is being applied.
+  ReadView view() {
+    ReadView view = new ReadView(this, schema, commits, storage.store().snapshot());
+    if (!changingSchema && view.schema == schema) {
+      return view;
+    }
+    view.release();
+    synchronized (this) {
+      return view();
+    }
+  }
+
+  /// Returns the spaces that a schema does not use. The caller holds the catalog lock.
+  Set<Space> unused(Schema target) {
+    Set<Space> unused = new HashSet<>(spaces.keySet());
+    unused.remove(CATALOG);
+    for (Table table : target.tables()) {
+      unused.remove(table.space());
+      table.indexes().forEach(index -> unused.remove(index.space()));
+    }
+    return unused;
+  }
+
+  /// Forgets the spaces that were dropped, or created by a transaction that rolled back.
+  void forgetUnused() {
+    spaces.keySet().removeAll(unused(schema));
+  }
+
+  /// Validates a transaction and applies its batch, adding counters and catalog changes.
+  synchronized CompletableFuture<Void> commit(
+      SqlTransaction transaction,
+      WriteBatch batch,
+      List<WriteSet.Node> lastWrites,
+      @Nullable Schema changed) {
+    transaction.validateReads();
+    CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
+    long number = commits + 1;
+    for (WriteSet.Node last : lastWrites) {
+      last.set.space.lastCommit = number;
+      last.set.space.raiseCeiling(last.key);
+    }
+    for (WriteSet writes : transaction.counted()) {
+      catalog.putCounters(batch, writes.space, writes.space.rows + writes.rowDelta);
+    }
+    if (changed != null) {
+      catalog.putChanges(batch, schema, changed, lastId.get());
+      for (Space dropped : unused(changed)) {
+        batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
+        catalog.deleteCounters(batch, dropped);
+        open(dropped).lastCommit = number;
+      }
+    }
+    changingSchema = changed != null;
+    try {
+      CompletableFuture<Void> durable = storage.commit(batch);
+      for (WriteSet writes : transaction.counted()) {
+        writes.space.rows += writes.rowDelta;
+      }
+      if (changed != null) {
+        schema = changed;
+      }
+      return durable;
+    } finally {
+      commits = number;
+      changingSchema = false;
+    }
+  }
+}

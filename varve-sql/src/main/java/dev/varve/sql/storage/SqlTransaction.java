@@ -1,0 +1,430 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Isolation;
+import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A SQL transaction: a snapshot, buffered writes, locks and an optional schema change.
+///
+/// @threads one at a time
+/// @lifetime until [#commit] or [#close]
+public final class SqlTransaction implements AutoCloseable {
+  /// Memory is reserved in steps of this size, and the first step is free.
+  private static final long RESERVATION_STEP = 256 << 10;
+
+  private static final int VERSION_BYTES = 56;
+
+  /// A point to which the transaction can be rolled back.
+  public record Mark(int statement, int writes, int locks, @Nullable Schema schema) {}
+
+  /// Signals that the statement must run again on a newer snapshot.
+  private static final class Restart extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Restart() {
+      super(null, null, false, false);
+    }
+  }
+
+  final SqlStore store;
+  final Interrupts interrupts;
+  final @Nullable ReadSet reads;
+
+  /// False while the transaction gives up on a lock instead of waiting for it.
+  boolean waits = true;
+
+  /// The schema with this transaction's changes, if it has made any.
+  @Nullable Schema changedSchema;
+
+  private final Isolation isolation;
+  private final boolean readOnly;
+  private final Map<Space, WriteSet> sets = new HashMap<>();
+  private final Map<Integer, TableRows> tables = new HashMap<>();
+  private final List<WriteSet> counted = new ArrayList<>();
+  private final List<WriteSet.Node> written = new ArrayList<>();
+  private final List<WriteSet.Node> locked = new ArrayList<>();
+  private @Nullable ReadView view;
+  private @Nullable Instant now;
+  private @Nullable MemoryReservation reservation;
+  private long credit = RESERVATION_STEP;
+  private long reserved;
+  private int statement;
+  private boolean holdsCatalog;
+  private boolean ended;
+
+  SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
+    this.store = store;
+    this.isolation = isolation;
+    this.readOnly = readOnly;
+    this.interrupts = interrupts;
+    reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
+  }
+
+  /// Returns the isolation level.
+  public Isolation isolation() {
+    return isolation;
+  }
+
+  /// Returns whether writes are rejected.
+  public boolean isReadOnly() {
+    return readOnly;
+  }
+
+  /// Returns whether a statement has run.
+  public boolean isStarted() {
+    return statement > 0;
+  }
+
+  /// Returns whether the transaction was committed, rolled back or aborted by a conflict.
+  public boolean isEnded() {
+    return ended;
+  }
+
+  /// Returns the schema that the next statement would see.
+  public Schema schema() {
+    return changedSchema != null
+        ? changedSchema
+        : view != null && hasFixedSnapshot() ? view.schema : store.schema();
+  }
+
+  boolean hasFixedSnapshot() {
+    return isolation != Isolation.READ_COMMITTED;
+  }
+
+  /// Runs one statement atomically. At `READ COMMITTED`, `body` runs again if a row it changes was
+  /// changed after its snapshot. The context is then closed, unless [StatementContext#keepOpen] was
+  /// called.
+  public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
+    Mark start = mark();
+    while (true) {
+      interrupts.check();
+      StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
+      try {
+        T result = body.apply(context);
+        context.finish();
+        return result;
+      } catch (RuntimeException | Error e) {
+        context.close();
+        if (!recover(e, context, start)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Undoes a failed attempt, and returns whether to try again.
+  private boolean recover(Throwable failure, StatementContext context, Mark start) {
+    String code = failure instanceof SqlException e ? e.state().code() : "";
+    if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
+      // The locks are kept, so the same rows cannot cause another restart.
+      undo(start);
+      return true;
+    }
+    if (code.startsWith("40")) {
+      close();
+    } else {
+      rollbackTo(start);
+    }
+    return false;
+  }
+
+  private ReadView currentView() {
+    if (view == null || (!hasFixedSnapshot() && view.commit != store.commits())) {
+      ReadView fresh = store.view();
+      if (view != null) {
+        view.release();
+      }
+      view = fresh;
+    }
+    return view;
+  }
+
+  int nextStatement() {
+    statement = Math.incrementExact(statement);
+    return statement;
+  }
+
+  Instant now() {
+    if (now == null) {
+      now = Instant.now().truncatedTo(ChronoUnit.MICROS);
+    }
+    return now;
+  }
+
+  /// Returns the exception to throw when something has changed since the snapshot.
+  RuntimeException conflict() {
+
+    return hasFixedSnapshot()
+        ? new SqlException(
+            SqlState.SERIALIZATION_FAILURE,
+            "conflict with a concurrent transaction; this transaction was rolled back and can be"
+                + " retried")
+        : new Restart();
+  }
+
+  /// Returns the current point, for [#rollbackTo].
+  public Mark mark() {
+    requireOpen();
+    return new Mark(statement, written.size(), locked.size(), changedSchema);
+  }
+
+  /// Undoes later changes, and releases the row locks first taken for them.
+  public void rollbackTo(Mark mark) {
+    requireOpen();
+    undo(mark);
+    while (locked.size() > mark.locks()) {
+      WriteSet.Node node = locked.removeLast();
+      node.set.space.unlock(node);
+    }
+    store.lockWaits.released(this);
+  }
+
+  private void undo(Mark mark) {
+    while (written.size() > mark.writes()) {
+      WriteSet.Node node = written.removeLast();
+      WriteSet.Version version = requireNonNull(node.version);
+      node.set.rowDelta -= version.rowDelta();
+      node.version = version.older();
+      credit += cost(version.value());
+    }
+    changedSchema = mark.schema();
+  }
+
+  private void requireOpen() {
+    if (ended) {
+      throw new SqlException(
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          "the transaction was aborted; roll it back and retry it");
+    }
+  }
+
+  private void requireWritable() {
+    requireOpen();
+    if (readOnly) {
+      throw new SqlException(
+          SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
+    }
+  }
+
+  @Nullable WriteSet findWrites(Space space) {
+    return sets.isEmpty() ? null : sets.get(space);
+  }
+
+  SpaceState state(Space space) {
+    SpaceState state = store.find(space);
+    if (state == null) {
+      throw conflict();
+    }
+    return state;
+  }
+
+  WriteSet writes(SpaceState state) {
+    return sets.computeIfAbsent(state.space, _ -> state.join(this));
+  }
+
+  /// Locks a table against schema changes, and checks that `schema` still describes it.
+  TableRows rows(Table table, Schema schema) {
+    TableRows known = tables.get(table.id());
+    if (known != null && known.table == table) {
+      return known;
+    }
+    requireWritable();
+    requireStored(table);
+    WriteSet writes = writes(state(table.space()));
+    Schema latest = store.schema();
+    if (!holdsCatalog
+        && latest != schema
+        && (latest.findTable(table.id()) != table
+            || !latest.referencesTo(table).equals(schema.referencesTo(table)))) {
+      throw conflict();
+    }
+    TableRows rows = new TableRows(table, writes);
+    tables.put(table.id(), rows);
+    return rows;
+  }
+
+  static void requireStored(Table table) {
+    if (table.isVirtual()) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, table.name() + " is read-only");
+    }
+  }
+
+  void lockCatalog(ReadView seen) {
+    requireWritable();
+    store.catalog().lockExclusive(this);
+    holdsCatalog = true;
+    if (seen.schema != store.schema()) {
+      throw conflict();
+    }
+  }
+
+  void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {
+    if (holder.get() != null) {
+      store.lockWaits.await(this, monitor, holder);
+    }
+  }
+
+  void locked(WriteSet.Node node) {
+    locked.add(node);
+  }
+
+  /// Sets the value of a key; null deletes it.
+  void write(WriteSet.Node node, byte @Nullable [] value, int rowDelta) {
+    charge(cost(value));
+    WriteSet.Version version = new WriteSet.Version(value, statement, rowDelta, node.version);
+    written.add(node);
+    node.version = version;
+    node.set.rowDelta += rowDelta;
+    if (rowDelta != 0) {
+      saveCounters(node.set);
+    }
+  }
+
+  /// Includes a table's counters in the commit.
+  void saveCounters(WriteSet rows) {
+    if (!counted.contains(rows)) {
+      counted.add(rows);
+    }
+  }
+
+  List<WriteSet> counted() {
+    return counted;
+  }
+
+  /// A value counts twice, because the commit copies it into a batch.
+  private static long cost(byte @Nullable [] value) {
+    return VERSION_BYTES + (value == null ? 0 : 2L * value.length);
+  }
+
+  void charge(long bytes) {
+    if (bytes > credit) {
+      reserve(Math.max(bytes, RESERVATION_STEP));
+    }
+    credit -= bytes;
+  }
+
+  private void reserve(long bytes) {
+    Store local = store.storage.store();
+    long limit = local.options().memory().bytes() / 2;
+    if (store.uncommittedBytes.addAndGet(bytes) > limit) {
+      store.uncommittedBytes.addAndGet(-bytes);
+      throw new SqlException(
+          SqlState.OUT_OF_MEMORY,
+          "uncommitted changes exceed "
+              + (limit >> 20)
+              + " MiB, half of the store's memory; change fewer rows per transaction, or raise the"
+              + " heap size and the 'memory' option");
+    }
+    reserved += bytes;
+    credit += bytes;
+    if (reservation == null) {
+      reservation = local.memoryReservation();
+    }
+    reservation.reserve(bytes);
+  }
+
+  /// Returns whether a bulk operation should commit now to stay well within the memory limit.
+  public boolean isLarge() {
+    return reserved > 0 && reserved > store.storage.store().options().memory().bytes() / 16;
+  }
+
+  void validateReads() {
+    if (reads != null && view != null && !reads.isUnchanged(store, view)) {
+      throw conflict();
+    }
+  }
+
+  /// Commits and waits for the store's durability level. The transaction ends even on failure.
+  public void commit() {
+    requireOpen();
+    CompletableFuture<Void> durable;
+    try {
+      if (written.isEmpty() && changedSchema == null) {
+        return;
+      }
+      durable = apply();
+    } finally {
+      close();
+    }
+    try {
+      durable.join();
+    } catch (CompletionException e) {
+      throw new SqlException(
+          SqlState.IO_ERROR, "the commit may not be durable: " + e.getMessage(), e);
+    }
+  }
+
+  private CompletableFuture<Void> apply() {
+    WriteBatch batch = new WriteBatch();
+    List<WriteSet.Node> lastWrites = new ArrayList<>();
+    for (WriteSet writes : sets.values()) {
+      WriteSet.Node last = null;
+      for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
+        if (node.version != null) {
+          byte[] value = node.version.value();
+          if (value == null) {
+            batch.delete(writes.space.keyspace, node.key);
+          } else {
+            batch.put(writes.space.keyspace, node.key, value);
+          }
+          last = node;
+        }
+      }
+      if (last != null) {
+        lastWrites.add(last);
+      }
+    }
+    // The engines need the memory now, and need not keep old values for this snapshot.
+    if (reservation != null) {
+      reservation.close();
+    }
+    if (reads == null) {
+      releaseView();
+    }
+    return store.commit(this, batch, lastWrites, changedSchema);
+  }
+
+  private void releaseView() {
+    if (view != null) {
+      view.release();
+      view = null;
+    }
+  }
+
+  /// Rolls back, unless the transaction has ended. Open results stay readable.
+  @Override
+  public void close() {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    if (holdsCatalog) {
+      store.forgetUnused();
+    }
+    sets.forEach((_, writes) -> writes.space.leave(writes));
+    if (reservation != null) {
+      reservation.close();
+      store.uncommittedBytes.addAndGet(-reserved);
+    }
+    releaseView();
+  }
+}

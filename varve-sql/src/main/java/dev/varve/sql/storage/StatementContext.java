@@ -1,0 +1,286 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The data that one statement sees: a snapshot and the transaction's earlier statements. A
+/// statement never reads its own writes, so a scan can feed a writer of the same table.
+///
+/// @threads one at a time
+public final class StatementContext implements FunctionContext, AutoCloseable {
+  final SqlTransaction transaction;
+  final ReadView view;
+  int statement;
+
+  /// Set when a row was changed after the snapshot. The statement then only collects its locks.
+  boolean stale;
+
+  long generatedId;
+  @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
+
+  private final long lastInsertId;
+  private final List<RowCursor> cursors = new ArrayList<>();
+  private final List<TableWriter> writers = new ArrayList<>();
+  private Schema schema;
+  private boolean keepOpen;
+  private boolean closed;
+
+  StatementContext(SqlTransaction transaction, ReadView view, long lastInsertId) {
+    this.transaction = transaction;
+    this.view = view;
+    this.lastInsertId = lastInsertId;
+    generatedId = lastInsertId;
+    statement = transaction.nextStatement();
+    schema = transaction.changedSchema != null ? transaction.changedSchema : view.schema;
+  }
+
+  /// Returns the schema.
+  public Schema schema() {
+    return schema;
+  }
+
+  void schema(Schema changed) {
+    schema = changed;
+    transaction.changedSchema = changed;
+  }
+
+  /// Returns the store, for memory reservations and spill files.
+  public Store store() {
+    return transaction.store.storage.store();
+  }
+
+  @Override
+  public Instant now() {
+    return transaction.now();
+  }
+
+  @Override
+  public long lastInsertId() {
+    return lastInsertId;
+  }
+
+  /// Returns the last auto-increment value generated, by this statement or an earlier one.
+  public long generatedId() {
+    return generatedId;
+  }
+
+  @Override
+  public void checkCancelled() {
+    transaction.interrupts.check();
+  }
+
+  /// Reports each row that the statement inserts or updates directly.
+  public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
+    rowListener = listener;
+  }
+
+  /// Returns the table's latest number of rows, which may differ from the snapshot's.
+  public long rowCount(Table table) {
+    WriteSet own = transaction.findWrites(table.space());
+    SpaceState state = own != null ? own.space : transaction.store.find(table.space());
+    return table.isVirtual() || state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
+  }
+
+  /// Estimates the number of committed rows in a range of an ordered index.
+  public long estimate(Table table, Index index, IndexRange range) {
+    KeyRange keys = Keys.range(table, index, range);
+    return keys == null ? 0 : view.of(index.space()).estimate(keys).count();
+  }
+
+  /// Returns the chosen columns of the row with this primary key, or null.
+  public @Nullable Object @Nullable [] get(
+      Table table, @Nullable Object[] primaryKey, int[] columns) {
+    byte[] key = Keys.prefix(table, requireNonNull(table.primaryKey()), primaryKey);
+    byte[] stored = key == null ? null : read(table.space(), key);
+    if (stored == null) {
+      return null;
+    }
+    Object[] row = new Object[columns.length];
+    RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
+    return row;
+  }
+
+  /// Scans a whole table in primary key order.
+  public RowCursor scan(Table table, int[] columns) {
+    if (table.isVirtual()) {
+      RowCodec codec = new RowCodec();
+      List<byte[]> rows =
+          InformationSchema.rows(schema, table).stream()
+              .map(row -> codec.encode(table, row))
+              .toList();
+      return cursor(table, new Entries.Listed(rows, row -> row), columns);
+    }
+    return cursor(table, entries(table.space(), Keys.all(table.space()), false), columns);
+  }
+
+  /// Scans a range of an ordered index. Rows with equal index values come in primary key order.
+  public RowCursor scan(
+      Table table, Index index, IndexRange range, boolean reverse, int[] columns) {
+    KeyRange keys = Keys.range(table, index, range);
+    if (keys == null) {
+      return fetch(table, List.of(), columns);
+    }
+    Entries entries = entries(index.space(), keys, reverse);
+    return cursor(
+        table,
+        index.primary() ? entries : new Entries.Indexed(entries, key -> indexedRow(table, key)),
+        columns);
+  }
+
+  /// Returns the kind of an index that is not ordered.
+  public IndexKind indexKind(Index index) {
+    return transaction.store.indexKind(index);
+  }
+
+  /// Returns, once each, the rows that may satisfy `function(column, constants...)`.
+  public RowCursor search(
+      Table table, Index index, String function, @Nullable Object[] constants, int[] columns) {
+    Set<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
+    long budget = store().options().memory().bytes() / 32;
+    for (KeyRange terms : indexKind(index).search(index, function, constants)) {
+      try (Entries entries = entries(index.space(), Keys.terms(index, terms), false)) {
+        while (entries.next()) {
+          checkCancelled();
+          budget -= found.add(entries.value().toArray()) ? entries.value().length() + 64 : 0;
+          if (budget < 0) {
+            return scan(table, columns);
+          }
+        }
+      }
+    }
+    return fetch(table, found, columns);
+  }
+
+  private RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
+    return cursor(table, new Entries.Listed(keys, key -> indexedRow(table, key)), columns);
+  }
+
+  private byte[] indexedRow(Table table, byte[] key) {
+    byte[] row = read(table.space(), key);
+    if (row == null) {
+      throw new SqlException(
+          SqlState.DATA_CORRUPTED,
+          "an index of "
+              + Names.quote(table.name())
+              + " refers to a missing row; run 'varve verify --deep'");
+    }
+    return row;
+  }
+
+  private RowCursor cursor(Table table, Entries entries, int[] columns) {
+    RowCursor cursor = new RowCursor(this, table, entries, columns);
+    cursors.add(cursor);
+    return cursor;
+  }
+
+  void forget(RowCursor cursor) {
+    cursors.remove(cursor);
+  }
+
+  byte @Nullable [] read(Space space, byte[] key) {
+    WriteSet own = transaction.findWrites(space);
+    WriteSet.Node node = own == null ? null : own.find(key);
+    WriteSet.Version version = node == null ? null : node.before(statement);
+    if (version != null) {
+      return version.value();
+    }
+    if (transaction.reads != null) {
+      transaction.reads.add(space, KeyRange.closed(key, key));
+    }
+    return view.of(space).get(key);
+  }
+
+  Entries entries(Space space, KeyRange range, boolean reverse) {
+    if (transaction.reads != null) {
+      transaction.reads.add(space, range);
+    }
+    Entries.Stored stored = new Entries.Stored(view.of(space).cursor(range), reverse);
+    WriteSet own = transaction.findWrites(space);
+    return own == null || own.first() == null
+        ? stored
+        : new MergedEntries(stored, own, range, reverse, statement);
+  }
+
+  /// Returns the statement's writer for a table.
+  public TableWriter writer(Table table) {
+    for (int i = 0; i < writers.size(); i++) {
+      if (writers.get(i).table == table) {
+        return writers.get(i);
+      }
+    }
+    TableWriter writer = new TableWriter(this, transaction.rows(table, schema));
+    writers.add(writer);
+    return writer;
+  }
+
+  /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
+  public void advance() {
+    settle();
+    statement = transaction.nextStatement();
+  }
+
+  private void settle() {
+    if (stale) {
+      throw transaction.conflict();
+    }
+    for (boolean more = true; more; ) {
+      more = false;
+      for (int i = 0; i < writers.size(); i++) {
+        more |= writers.get(i).runDeferred();
+      }
+    }
+    for (int i = 0; i < writers.size(); i++) {
+      writers.get(i).checkDeferred();
+    }
+  }
+
+  /// Completes the writes, and keeps the context readable after its statement returns. The caller
+  /// must close it.
+  public void keepOpen() {
+    settle();
+    keepOpen = true;
+  }
+
+  /// Returns whether the statement ran in this transaction after the mark.
+  public boolean isAfter(SqlTransaction other, SqlTransaction.@Nullable Mark mark) {
+    return transaction == other && (mark == null || statement > mark.statement());
+  }
+
+  void finish() {
+    if (!keepOpen) {
+      settle();
+      close();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      while (!cursors.isEmpty()) {
+        cursors.getLast().close();
+      }
+      view.release();
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import java.util.concurrent.CompletableFuture;
+
+/// The path by which SQL changes a store. A transaction is validated before it reaches [#commit],
+/// so an implementation can replicate the batch without evaluating anything.
+public interface Storage {
+  /// The layer that owns the SQL keyspaces.
+  String LAYER = "sql";
+
+  /// Returns the local store, which SQL uses for reads, memory reservations and spill files.
+  Store store();
+
+  /// Returns a keyspace of the SQL layer, creating it if necessary.
+  default Keyspace keyspace(String name, EngineKind engine) {
+    return store().layerKeyspace(LAYER, name, KeyspaceOptions.of(engine));
+  }
+
+  /// Applies a batch atomically. It is visible on return, and durable when the result completes.
+  /// Calls never overlap.
+  default CompletableFuture<Void> commit(WriteBatch batch) {
+    long sequence = store().writeAsync(batch);
+    return switch (store().options().durability()) {
+      case SYNC, GROUP -> store().whenDurable(sequence);
+      case PERIODIC, NONE -> CompletableFuture.completedFuture(null);
+    };
+  }
+}

@@ -1,0 +1,158 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One transaction's access to a table: locks keys, and writes rows with their index entries.
+final class TableRows {
+  final Table table;
+  final WriteSet writes;
+  final RowRules rules;
+  final Index[] secondary;
+
+  private final SqlTransaction transaction;
+  private final RowCodec codec = new RowCodec();
+
+  TableRows(Table table, WriteSet writes) {
+    this.table = table;
+    this.writes = writes;
+    transaction = writes.owner;
+    rules = RowRules.of(table, writes);
+    secondary =
+        table
+            .indexes()
+            .subList(table.primaryKey() == null ? 0 : 1, table.indexes().size())
+            .toArray(new Index[0]);
+  }
+
+  WriteSet writes(Index index) {
+    WriteSet known = transaction.findWrites(index.space());
+    return known != null ? known : transaction.writes(transaction.state(index.space()));
+  }
+
+  /// Returns a row's key. Without a primary key that is its old key, or a new row id.
+  byte[] key(@Nullable Object[] row, byte @Nullable [] oldKey) {
+    Index primary = table.primaryKey();
+    if (primary != null) {
+      return Keys.of(table, primary, row, primary.columns());
+    }
+    return oldKey != null
+        ? oldKey
+        : Keys.start(table.space())
+            .writeLong(writes.space.lastRowId.incrementAndGet())
+            .toByteArray();
+  }
+
+  /// Locks a key for writing. With a fixed snapshot, the key must not have changed since then.
+  Node lock(StatementContext context, WriteSet set, byte[] key) {
+    Node node = set.space.lock(set, key, WriteSet.WRITE);
+    if (transaction.hasFixedSnapshot() && changed(context, node)) {
+      throw transaction.conflict();
+    }
+    return node;
+  }
+
+  /// Returns whether another transaction changed a locked key after the statement's snapshot.
+  static boolean changed(StatementContext context, Node node) {
+    SpaceState state = node.set.space;
+    return node.version == null
+        && state.lastCommit > context.view.commit
+        && !Arrays.equals(state.committed(node.key), context.view.of(state.space).get(node.key));
+  }
+
+  /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
+  byte @Nullable [] owner(StatementContext context, Index index, @Nullable Object[] row) {
+    if (!index.unique() || Keys.hasNull(row, index.columns())) {
+      return null;
+    }
+    Node node = lock(context, writes(index), Keys.of(table, index, row, index.columns()));
+    byte[] value = node.set.latest(node);
+    return value != null && index.primary() ? node.key : value;
+  }
+
+  void add(StatementContext context, byte[] key, @Nullable Object[] row) {
+    Node node = lock(context, writes, key);
+    Index primary = table.primaryKey();
+    if (primary != null && writes.latest(node) != null) {
+      throw duplicate(primary, row);
+    }
+    transaction.write(node, codec.encode(table, row), 1);
+    for (Index index : secondary) {
+      addEntries(context, index, key, row);
+    }
+  }
+
+  void remove(Node node, @Nullable Object[] row) {
+    transaction.write(node, null, -1);
+    for (Index index : secondary) {
+      removeEntries(index, node.key, row);
+    }
+  }
+
+  /// Replaces a row whose unique keys stay the same.
+  void replace(
+      StatementContext context, Node node, @Nullable Object[] old, @Nullable Object[] row) {
+    transaction.write(node, codec.encode(table, row), 0);
+    for (Index index : secondary) {
+      if (differ(old, row, index.columns())
+          || (!index.isOrdered()
+              && !Arrays.deepEquals(
+                  Keys.pick(old, index.columns()), Keys.pick(row, index.columns())))) {
+        removeEntries(index, node.key, old);
+        addEntries(context, index, node.key, row);
+      }
+    }
+  }
+
+  /// Entries that contain the row key need no lock, because the row's lock covers them.
+  void addEntries(StatementContext context, Index index, byte[] rowKey, @Nullable Object[] row) {
+    WriteSet set = writes(index);
+    for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
+      Node node = index.unique() ? lock(context, set, key) : set.space.lock(set, key, 0);
+      byte[] owner = index.unique() ? set.latest(node) : null;
+      if (owner != null && !Arrays.equals(owner, rowKey)) {
+        throw duplicate(index, row);
+      }
+      transaction.write(node, rowKey, 0);
+    }
+  }
+
+  private void removeEntries(Index index, byte[] rowKey, @Nullable Object[] row) {
+    WriteSet set = writes(index);
+    for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
+      Node node = set.space.lock(set, key, index.unique() ? WriteSet.WRITE : 0);
+      // While a unique index is being built, the entry may belong to a duplicate of this row.
+      if (index.ready() || !index.unique() || Arrays.equals(set.latest(node), rowKey)) {
+        transaction.write(node, null, 0);
+      }
+    }
+  }
+
+  static boolean differ(@Nullable Object[] a, @Nullable Object[] b, List<Integer> columns) {
+    for (int column : columns) {
+      Object x = a[column];
+      Object y = b[column];
+      if ((x == null || y == null) ? x != y : Values.compare(x, y) != 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private SqlException duplicate(Index index, @Nullable Object[] row) {
+    return new SqlException(
+        SqlState.UNIQUE_VIOLATION,
+        "duplicate key "
+            + Keys.describe(table, index.columns(), row)
+            + " violates unique constraint "
+            + Names.quote(index.name()));
+  }
+}

@@ -1,0 +1,182 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.WriteSet.Node;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the rows of a table for one statement, and enforces every constraint.
+///
+/// Rows have a value for each column. They are completed in place, so after a call the array holds
+/// what was stored. After an exception the statement must fail.
+public final class TableWriter {
+  /// Stands for a column's default in a row.
+  public static final Object DEFAULT = new Object();
+
+  /// The locked row with which an insert collided.
+  public record Conflict(byte[] key, @Nullable Object[] row, boolean writtenByThisStatement) {}
+
+  /// An updated row whose unique key is taken, possibly by a row that the statement has yet to
+  /// move.
+  private record Displaced(byte[] key, byte[] row) {}
+
+  final Table table;
+  final TableRows rows;
+  private final StatementContext context;
+  private final List<Displaced> displaced = new ArrayList<>();
+  private final @Nullable ForeignKeys foreignKeys;
+
+  TableWriter(StatementContext context, TableRows rows) {
+    this.context = context;
+    this.rows = rows;
+    table = rows.table;
+    boolean related =
+        !table.foreignKeys().isEmpty() || !context.schema().referencesTo(table).isEmpty();
+    foreignKeys = related ? new ForeignKeys(context, rows) : null;
+  }
+
+  /// Inserts a row.
+  public void insert(@Nullable Object[] row) {
+    rows.rules.complete(context, rows.writes, row, true);
+    add(row);
+  }
+
+  /// Inserts a row unless it collides in `arbiter`, or in any unique index if that is null.
+  public @Nullable Conflict insertOrConflict(@Nullable Object[] row, @Nullable Index arbiter) {
+    long lastId = context.generatedId;
+    rows.rules.complete(context, rows.writes, row, true);
+    for (Index index : arbiter == null ? table.indexes() : List.of(arbiter)) {
+      byte[] owner = rows.owner(context, index, row);
+      if (owner != null) {
+        context.generatedId = lastId;
+        Node node = rows.lock(context, rows.writes, owner);
+        return new Conflict(owner, requireNonNull(read(node)), isWritten(node));
+      }
+    }
+    add(row);
+    return null;
+  }
+
+  private void add(@Nullable Object[] row) {
+    rows.add(context, rows.key(row, null), row);
+    if (foreignKeys != null) {
+      foreignKeys.requireParents(null, row);
+    }
+    report(row);
+  }
+
+  /// Replaces a row that the statement has read. Returns false if it already changed that row.
+  public boolean update(byte[] key, @Nullable Object[] row) {
+    Node node = claim(key);
+    if (node == null) {
+      return false;
+    }
+    change(node, requireNonNull(read(node)), row);
+    report(row);
+    return true;
+  }
+
+  /// Deletes a row that the statement has read. Returns false if it already changed that row.
+  public boolean delete(byte[] key) {
+    Node node = claim(key);
+    if (node == null) {
+      return false;
+    }
+    remove(
+        node,
+        foreignKeys == null && rows.secondary.length == 0
+            ? new Object[0]
+            : requireNonNull(read(node)));
+    return true;
+  }
+
+  /// Locks a row that the statement has read, until the transaction ends.
+  public void lock(byte[] key) {
+    claim(key);
+  }
+
+  private @Nullable Node claim(byte[] key) {
+    Node node = rows.lock(context, rows.writes, key);
+    context.stale =
+        context.stale
+            || (!context.transaction.hasFixedSnapshot() && TableRows.changed(context, node));
+    return context.stale || isWritten(node) ? null : node;
+  }
+
+  private boolean isWritten(Node node) {
+    return node.version != null && node.version.statement() >= context.statement;
+  }
+
+  private void report(@Nullable Object[] row) {
+    if (context.rowListener != null) {
+      context.rowListener.accept(table, row);
+    }
+  }
+
+  Object @Nullable [] read(Node node) {
+    byte[] stored = rows.writes.latest(node);
+    return stored == null ? null : RowCodec.decode(table, stored);
+  }
+
+  void remove(Node node, Object[] old) {
+    if (foreignKeys != null) {
+      foreignKeys.removeKeys(old, null);
+    }
+    rows.remove(node, old);
+  }
+
+  void change(Node node, Object[] old, @Nullable Object[] row) {
+    rows.rules.complete(context, rows.writes, row, false);
+    boolean moves = false;
+    for (Index index : table.indexes()) {
+      moves |= index.unique() && TableRows.differ(old, row, index.columns());
+    }
+    if (moves) {
+      move(node, old, row);
+    } else {
+      rows.replace(context, node, old, row);
+    }
+    // A moved row escapes a concurrent search for children, so it locks its parents again.
+    if (foreignKeys != null) {
+      foreignKeys.requireParents(moves ? null : old, row);
+    }
+  }
+
+  private void move(Node node, Object[] old, @Nullable Object[] row) {
+    if (foreignKeys != null) {
+      foreignKeys.removeKeys(old, row);
+    }
+    rows.remove(node, old);
+    byte[] key = rows.key(row, node.key);
+    if (table.indexes().stream().anyMatch(index -> rows.owner(context, index, row) != null)) {
+      byte[] stored = new RowCodec().encode(table, row);
+      context.transaction.charge(stored.length + 80L);
+      displaced.add(new Displaced(key, stored));
+    } else {
+      rows.add(context, key, row);
+    }
+  }
+
+  void placeDisplaced() {
+    while (!displaced.isEmpty()) {
+      Displaced next = displaced.removeLast();
+      rows.add(context, next.key(), RowCodec.decode(table, next.row()));
+    }
+  }
+
+  /// Returns whether the deferred work may have produced more.
+  boolean runDeferred() {
+    placeDisplaced();
+    return foreignKeys != null && foreignKeys.runActions();
+  }
+
+  void checkDeferred() {
+    if (foreignKeys != null) {
+      foreignKeys.check();
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package dev.varve.sql.storage;
+
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// One transaction's uncommitted writes and locks in one space, sorted by key.
+///
+/// This is a skip list with constant-time appends. Nodes are never unlinked, so open scans survive
+/// later writes. Other transactions search it for locks, so nodes are added and their locks changed
+/// only under the monitor of [#space].
+final class WriteSet {
+  /// Keeps others from writing the key.
+  static final int WRITE = 1;
+
+  /// Keeps others from removing the key, because a foreign key refers to it.
+  static final int REFERENCE = 2;
+
+  /// Marks a key that is being removed, and keeps others from referring to it.
+  static final int REMOVE = 4;
+
+  private static final int LEVELS = 12;
+  private static final Node[] NO_LINKS = {};
+
+  /// A value, or null for a deletion, and the change it makes to the number of rows.
+  record Version(byte @Nullable [] value, int statement, int rowDelta, @Nullable Version older) {}
+
+  static final class Node {
+    final WriteSet set;
+    final byte[] key;
+    private final @Nullable Node[] links;
+    @Nullable Node next;
+    @Nullable Node previous;
+    @Nullable Version version;
+    int locks;
+
+    Node(WriteSet set, byte[] key, int height) {
+      this.set = set;
+      this.key = key;
+      links = height == 0 ? NO_LINKS : new Node[height];
+    }
+
+    /// Returns the last version written before a statement.
+    @Nullable Version before(int statement) {
+      Version found = version;
+      while (found != null && found.statement() >= statement) {
+        found = found.older();
+      }
+      return found;
+    }
+
+    private @Nullable Node link(int level) {
+      return level == 0 ? next : links[level - 1];
+    }
+
+    private void link(int level, @Nullable Node node) {
+      if (level == 0) {
+        next = node;
+      } else {
+        links[level - 1] = node;
+      }
+    }
+  }
+
+  final SqlTransaction owner;
+  final SpaceState space;
+  long rowDelta;
+
+  private final Node head = new Node(this, new byte[0], LEVELS - 1);
+  private final Node[] tails = new Node[LEVELS];
+  private final Node[] path = new Node[LEVELS];
+
+  WriteSet(SqlTransaction owner, SpaceState space) {
+    this.owner = owner;
+    this.space = space;
+    Arrays.fill(tails, head);
+  }
+
+  @Nullable Node first() {
+    return head.next;
+  }
+
+  @Nullable Node find(byte[] key) {
+    Node node = atLeast(key);
+    return node != null && Arrays.equals(node.key, key) ? node : null;
+  }
+
+  @Nullable Node atLeast(byte[] key) {
+    return below(key).next;
+  }
+
+  /// Returns the last node before the key, or the head, whose empty key is in no range.
+  Node below(byte[] key) {
+    return isBefore(tails[0], key) ? tails[0] : search(key, false);
+  }
+
+  private static boolean isBefore(Node node, byte[] key) {
+    return Arrays.compareUnsigned(node.key, key) < 0;
+  }
+
+  private Node search(byte[] key, boolean recordPath) {
+    Node node = head;
+    for (int level = LEVELS - 1; level >= 0; level--) {
+      for (Node next = node.link(level);
+          next != null && isBefore(next, key);
+          next = node.link(level)) {
+        node = next;
+      }
+      if (recordPath) {
+        path[level] = node;
+      }
+    }
+    return node;
+  }
+
+  /// Returns the key's node, adding it if necessary.
+  Node node(byte[] key) {
+    if (isBefore(tails[0], key)) {
+      return insert(key, tails);
+    }
+    Node found = search(key, true).next;
+    return found != null && Arrays.equals(found.key, key) ? found : insert(key, path);
+  }
+
+  private Node insert(byte[] key, Node[] before) {
+    owner.charge(key.length + 72L);
+    int height =
+        Math.min(
+            LEVELS - 1, Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);
+    Node node = new Node(this, key, height);
+    node.previous = before[0];
+    for (int level = 0; level <= height; level++) {
+      Node after = before[level].link(level);
+      node.link(level, after);
+      before[level].link(level, node);
+      if (after == null) {
+        tails[level] = node;
+      }
+    }
+    if (node.next != null) {
+      node.next.previous = node;
+    }
+    return node;
+  }
+
+  /// Returns the latest value of a locked key, including this transaction's own writes.
+  byte @Nullable [] latest(Node node) {
+    return node.version != null ? node.version.value() : space.committed(node.key);
+  }
+}
