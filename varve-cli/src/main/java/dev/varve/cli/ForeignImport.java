@@ -1,5 +1,6 @@
 package dev.varve.cli;
 
+import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.ExportReport;
@@ -10,6 +11,7 @@ import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -51,8 +53,8 @@ final class ForeignImport {
       names = "--types",
       paramLabel = "KEYS[,VALUES]",
       description =
-          "How an mvstore was written: object (the default), bytes, string or long. Others say so"
-              + " themselves.")
+          "For mvstore, the key and value types: object (default), bytes, string or long. For"
+              + " rocksdb before version 7, append=DELIMITER gives the StringAppend delimiter.")
   private @Nullable String types;
 
   /// Whether an option was given that an export has no use for.
@@ -64,6 +66,10 @@ final class ForeignImport {
   @Nullable String productOf(Path path) throws IOException {
     if (product != null) {
       return product;
+    }
+    if (!Files.isRegularFile(path) && !Files.isDirectory(path)) {
+      // Probing a pipe would consume its first bytes.
+      return null;
     }
     ForeignKind kind = ForeignKind.detect(path);
     return kind == null ? null : kind.id();
@@ -114,9 +120,9 @@ final class ForeignImport {
 
   /// Takes in what lies at `path`.
   ///
-  /// @param leftOut hears of what no keyspace can be made of
+  /// @param console receives what was skipped or is not preserved
   ExportReport take(
-      StoreAccess access, String from, Path path, ImportMode mode, Meter meter, LeftOut leftOut) {
+      StoreAccess access, String from, Path path, ImportMode mode, Meter meter, Console console) {
     ImportFormat format = requireFormat(from);
     @Nullable KeyspaceOptions options =
         engine == null ? null : KeyspaceOptions.of(KeyspaceOptions.engineKind(engine));
@@ -126,13 +132,19 @@ final class ForeignImport {
         chosen.add(options == null ? each : new Changed(each, each.keyspace(), options));
       }
       if (only.isEmpty()) {
-        opened.leftOut().forEach(leftOut::tell);
+        opened.leftOut().forEach(what -> console.note("left out " + what));
       }
       if (mode == ImportMode.OVERWRITE) {
         check(chosen, meter);
       }
       try (StoreAccess.Lease lease = access.existingOrNew()) {
-        return lease.store().importFrom(chosen, path, mode, meter);
+        ExportReport report = lease.store().importFrom(chosen, path, mode, meter);
+        meter.wipe();
+        for (ImportSource each : chosen) {
+          each.warnings()
+              .forEach(warning -> console.error("warning: '" + each.keyspace() + "': " + warning));
+        }
+        return report;
       }
     } catch (IOException e) {
       FormatException unreadable =
@@ -140,12 +152,6 @@ final class ForeignImport {
       unreadable.addSuppressed(e);
       throw unreadable;
     }
-  }
-
-  /// Who hears of what is left out.
-  interface LeftOut {
-    /// Takes notice of one thing.
-    void tell(String what);
   }
 
   /** Reads everything once, before anything is cleared for it. */
@@ -194,6 +200,11 @@ final class ForeignImport {
   /** A source under another name, or with other options. */
   private record Changed(ImportSource source, String keyspace, KeyspaceOptions options)
       implements ImportSource {
+    @Override
+    public List<String> warnings() {
+      return source.warnings();
+    }
+
     @Override
     public long count() {
       return source.count();

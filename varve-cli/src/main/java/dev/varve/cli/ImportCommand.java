@@ -3,6 +3,7 @@ package dev.varve.cli;
 import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
+import dev.varve.cli.input.Inputs;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.Progress;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Parameters;
             + " be empty unless --overwrite is given. The source is never modified, and a failed"
             + " import leaves the target as it was.")
 final class ImportCommand implements Callable<Integer> {
-  private static final int BUFFER_BYTES = 1 << 18;
 
   private final VarveCommand root;
 
@@ -90,7 +90,11 @@ final class ImportCommand implements Callable<Integer> {
     try (Meter meter = console.meter()) {
       report =
           standard
-              ? take(access, console.streams().in(), Path.of("standard input"), meter)
+              ? take(
+                  access,
+                  Inputs.decompress(console.streams().in()),
+                  Path.of("standard input"),
+                  meter)
               : fromFile(access, Path.of(file), meter);
     } catch (CancellationException e) {
       console.note("nothing was imported");
@@ -109,9 +113,7 @@ final class ImportCommand implements Callable<Integer> {
     ExportReport report;
     try (Meter meter = console.meter()) {
       ImportMode mode = overwrite ? ImportMode.OVERWRITE : ImportMode.INTO_EMPTY;
-      report =
-          foreign.take(
-              access, product, path, mode, meter, what -> console.note("left out " + what));
+      report = foreign.take(access, product, path, mode, meter, console);
     } catch (CancellationException e) {
       console.note("nothing was imported");
       throw e;
@@ -137,17 +139,17 @@ final class ImportCommand implements Callable<Integer> {
     if (!Files.exists(path)) {
       throw new NoSuchFileException(path.toString());
     }
-    ProgressListener listener = ofFile(meter, Files.size(path));
-    try (InputStream in = open(path)) {
-      ExportReport _ = Varve.checkExport(in, path, listener);
+    ProgressListener listener = meter;
+    // A pipe can be read only once, so it cannot be checked in advance.
+    if (Files.isRegularFile(path)) {
+      try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(path))) {
+        listener = Inputs.isGzip(raw) ? meter : ofFile(meter, Files.size(path));
+        ExportReport _ = Varve.checkExport(Inputs.decompress(raw), path, listener);
+      }
     }
-    try (InputStream in = open(path)) {
-      return take(access, in, path, listener);
+    try (InputStream raw = Inputs.open(path)) {
+      return take(access, Inputs.decompress(raw), path, listener);
     }
-  }
-
-  private static InputStream open(Path path) throws IOException {
-    return new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES);
   }
 
   /** Of a file it is known how many bytes there are. */

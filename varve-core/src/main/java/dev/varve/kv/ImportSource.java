@@ -1,6 +1,7 @@
 package dev.varve.kv;
 
 import java.io.IOException;
+import java.util.List;
 
 /// A keyspace to be made of entries from elsewhere, such as another product's store:
 /// [Store#importFrom(java.util.List, java.nio.file.Path, ImportMode, ProgressListener)].
@@ -20,6 +21,12 @@ public interface ImportSource {
   ///
   /// @throws IOException if reading fails; the message is shown to users
   void readTo(Receiver receiver) throws IOException;
+
+  /// Returns what the import does not preserve, such as key order or expiry. The list is complete
+  /// after [#readTo].
+  default List<String> warnings() {
+    return List.of();
+  }
 
   /// Receives entries.
   interface Receiver {

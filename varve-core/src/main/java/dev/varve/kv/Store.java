@@ -320,10 +320,10 @@ public interface Store extends AutoCloseable {
   /// had; one that is there keeps its own. Other keyspaces stay as they are. When it returns, every
   /// entry is there, counted and durable.
   ///
-  /// When it fails, what it had put in is taken out again: the keyspaces that it made are dropped,
-  /// the others are empty, those included that were to be overwritten, so `Varve.checkExport` looks
-  /// first. When the process ends meanwhile, some of it may stay; the next import then finds
-  /// keyspaces that are not empty.
+  /// If it fails or is cancelled, the target keyspaces are restored; after a crash, the next open
+  /// restores them. Overwriting needs disk space for a copy of the old entries. Readers see the
+  /// import's progress, and a rollback discards concurrent writes to its targets. If the rollback
+  /// itself fails, the store rejects writes until it is reopened.
   ///
   /// The listener hears of the bytes that were read.
   ///
@@ -333,7 +333,7 @@ public interface Store extends AutoCloseable {
   /// @throws FormatException when it was written by a newer version
   /// @throws UsageException when a keyspace has entries and the mode is [ImportMode#INTO_EMPTY],
   ///   before anything was changed; or when others wrote to a keyspace meanwhile, so that there are
-  ///   more or fewer entries than were imported: then all stays
+  ///   more entries than were imported: then all stays
   /// @throws StoreIoException when the source refuses
   /// @throws java.util.concurrent.CancellationException when the listener stopped it
   ExportReport importFrom(

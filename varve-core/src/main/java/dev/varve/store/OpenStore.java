@@ -23,7 +23,6 @@ import dev.varve.kv.Resolution;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SnapshotTooOldException;
 import dev.varve.kv.SpillFile;
-import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.Transaction;
@@ -43,6 +42,7 @@ import dev.varve.store.state.LayerName;
 import dev.varve.store.state.LeakDetector;
 import dev.varve.store.state.OwnKeyspaces;
 import dev.varve.store.state.ThrottledListener;
+import dev.varve.store.transfer.ImportJournal;
 import dev.varve.store.transfer.StoreBackup;
 import dev.varve.store.transfer.StoreCheckpoint;
 import dev.varve.store.transfer.StoreImport;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 /// An open store, as its user sees it.
 ///
 /// @threads safe
-public final class OpenStore implements Store {
+public final class OpenStore implements ImportJournal.Host {
   private final StoreCore core;
   private final RecoveryReport recovery;
   private final NamedSnapshots namedSnapshots;
@@ -84,6 +84,7 @@ public final class OpenStore implements Store {
     this.syncs = new AsyncSyncs(core);
     this.resources = new LayerResources(core);
     this.openedNanos = core.clock().nanos();
+    ImportJournal.recover(this);
     this.handle =
         core.leaks()
             .track(this, "the store in " + core.directory(), new Closer(core, syncs, resources));
@@ -103,6 +104,7 @@ public final class OpenStore implements Store {
     }
   }
 
+  @Override
   public StoreCore core() {
     return core;
   }
@@ -127,6 +129,7 @@ public final class OpenStore implements Store {
   }
 
   /// As [#keyspace(String, KeyspaceOptions)], of the store's own, too.
+  @Override
   public Keyspace anyKeyspace(String name, KeyspaceOptions options) {
     return OwnKeyspaces.isOwn(name)
         ? handle(core.catalog().openAny(name, options))
@@ -154,6 +157,7 @@ public final class OpenStore implements Store {
   }
 
   /// As [#dropKeyspace], of the store's own, too.
+  @Override
   public void dropAnyKeyspace(String name) {
     handles.remove(core.catalog().drop(name));
   }

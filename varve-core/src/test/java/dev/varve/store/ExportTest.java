@@ -479,7 +479,7 @@ final class ExportTest {
       assertEquals(50_000, report.entries());
       assertEquals(export.length, seen.getLast());
       assertEquals(checksum, store.keyspace("all").checksum());
-      assertEquals(2, store.stats().commits(), "the keyspace and one load");
+      assertEquals(5, store.stats().commits(), "the keyspace, one load and the journal");
       assertTrue(store.stats().log().bytes() < export.length / 10, "it did not go through the log");
     }
   }

@@ -18,7 +18,16 @@ final class Encoding {
   static byte[] of(@Nullable Object value, String where) {
     return switch (value) {
       case byte[] bytes -> bytes;
-      case String text -> text.getBytes(StandardCharsets.UTF_8);
+      case String text -> {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
+          throw new UsageException(
+              where
+                  + " has a string with an unpaired surrogate, which UTF-8 cannot hold; select"
+                  + " other maps with --only");
+        }
+        yield bytes;
+      }
       case Byte number -> new byte[] {number};
       case Short number -> ByteBuffer.allocate(Short.BYTES).putShort(number).array();
       case Integer number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
@@ -33,8 +42,8 @@ final class Encoding {
               where
                   + " has "
                   + (value == null ? "null" : "a " + value.getClass().getName())
-                  + ", and only bytes, text, whole numbers and UUIDs can be imported; leave it out,"
-                  + " or write it to a keyspace with a program of your own");
+                  + ", but only bytes, text, integers and UUIDs can be imported; exclude it by"
+                  + " selecting other maps with --only, or convert it in your own program");
     };
   }
 }

@@ -84,6 +84,6 @@ final class ExactType extends BasicDataType<Object> {
 
   @Override
   public void write(WriteBuffer page, Object value) {
-    throw new UnsupportedOperationException("it only reads");
+    throw new UnsupportedOperationException("the source is read-only");
   }
 }

@@ -4,6 +4,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ImportFormat;
 import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.ByteArrayProxy;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
@@ -40,21 +42,29 @@ public final class LmdbFormat implements ImportFormat {
     Path data = isDirectory ? path.resolve("data.mdb") : path;
     Path lock =
         isDirectory ? path.resolve("lock.mdb") : path.resolveSibling(path.getFileName() + "-lock");
+    StoreFiles.requireNotOpenHere(path, data);
     List<EnvFlags> flags = new ArrayList<>(List.of(EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOTLS));
     if (!isDirectory) {
       flags.add(EnvFlags.MDB_NOSUBDIR);
     }
     if (!Files.isWritable(lock)) {
-      // Nobody has it open, and no file is made where there was none.
+      // Writers cannot see this reader, so each step checks that none has committed.
       flags.add(EnvFlags.MDB_NOLOCK);
     }
     try {
       // How many named databases there are is only known from within.
+      boolean unlocked = flags.contains(EnvFlags.MDB_NOLOCK);
       int names;
       try (Env<byte[]> env = environment(path, data, 1, flags)) {
-        names = namedDatabases(env).size();
+        names = namedDatabases(env, writeCheck(env, path, unlocked)).size();
       }
-      return new Opened(environment(path, data, names + 1, flags));
+      Env<byte[]> env = environment(path, data, names + 1, flags);
+      try {
+        return new Opened(env, writeCheck(env, path, unlocked));
+      } catch (RuntimeException e) {
+        env.close();
+        throw e;
+      }
     } catch (LmdbException e) {
       throw failed(e);
     }
@@ -68,16 +78,30 @@ public final class LmdbFormat implements ImportFormat {
         .open(path.toFile(), flags.toArray(EnvFlags[]::new));
   }
 
-  private static IOException failed(LmdbException e) {
-    return new IOException("LMDB says: " + e.getMessage(), e);
+  /// Returns a check that fails once a writer could reuse pages under an unregistered reader.
+  private static Runnable writeCheck(Env<byte[]> env, Path path, boolean unlocked) {
+    long opened = env.info().lastTransactionId;
+    return () -> {
+      if (unlocked && env.info().lastTransactionId != opened) {
+        throw new UsageException(
+            path
+                + " is being written, and its lock file is missing or not writable; stop the"
+                + " writer, or run the import as a user who can write the lock file");
+      }
+    };
   }
 
-  private static List<byte[]> namedDatabases(Env<byte[]> env) {
+  private static IOException failed(LmdbException e) {
+    return new IOException("LMDB: " + e.getMessage(), e);
+  }
+
+  private static List<byte[]> namedDatabases(Env<byte[]> env, Runnable writeCheck) {
     List<byte[]> names = new ArrayList<>();
     try (Txn<byte[]> txn = env.txnRead()) {
       Dbi<byte[]> main = env.openDbi(txn, null, null, false);
       try (Cursor<byte[]> cursor = main.openCursor(txn)) {
         for (boolean stands = cursor.first(); stands; stands = cursor.next()) {
+          writeCheck.run();
           if (DatabaseRecord.isOne(cursor.val())) {
             names.add(cursor.key());
           }
@@ -121,10 +145,10 @@ public final class LmdbFormat implements ImportFormat {
     private final Txn<byte[]> txn;
     private final List<ImportSource> sources = new ArrayList<>();
 
-    Opened(Env<byte[]> env) {
+    Opened(Env<byte[]> env, Runnable writeCheck) {
       this.env = env;
       List<byte[]> names = new ArrayList<>();
-      for (byte[] name : namedDatabases(env)) {
+      for (byte[] name : namedDatabases(env, writeCheck)) {
         if (database(env, name) != null) {
           names.add(name);
         }
@@ -133,13 +157,21 @@ public final class LmdbFormat implements ImportFormat {
       Dbi<byte[]> main = env.openDbi(txn, null, null, false);
       long own = main.stat(txn).entries - names.size();
       if (own > 0 || names.isEmpty()) {
-        sources.add(new Database("default", main, txn, own, names));
+        sources.add(new Database("default", main, txn, own, names, writeCheck, order(main)));
       }
       for (byte[] name : names) {
         Dbi<byte[]> named = env.openDbi(txn, name, null, false);
         String text = new String(name, StandardCharsets.UTF_8);
-        sources.add(new Database(text, named, txn, named.stat(txn).entries, List.of()));
+        sources.add(
+            new Database(
+                text, named, txn, named.stat(txn).entries, List.of(), writeCheck, order(named)));
       }
+    }
+
+    private KeyOrder order(Dbi<byte[]> dbi) {
+      List<DbiFlags> flags = dbi.listFlags(txn);
+      return new KeyOrder(
+          flags.contains(DbiFlags.MDB_INTEGERKEY) || flags.contains(DbiFlags.MDB_REVERSEKEY));
     }
 
     /** The database of a name, or null when an entry only looked like one. */
@@ -169,7 +201,13 @@ public final class LmdbFormat implements ImportFormat {
    * @param names the databases that it names, which are no entries of its own
    */
   private record Database(
-      String keyspace, Dbi<byte[]> dbi, Txn<byte[]> txn, long count, List<byte[]> names)
+      String keyspace,
+      Dbi<byte[]> dbi,
+      Txn<byte[]> txn,
+      long count,
+      List<byte[]> names,
+      Runnable writeCheck,
+      KeyOrder order)
       implements ImportSource {
     @Override
     public KeyspaceOptions options() {
@@ -177,18 +215,29 @@ public final class LmdbFormat implements ImportFormat {
     }
 
     @Override
+    public List<String> warnings() {
+      return order.warnings();
+    }
+
+    @Override
     public void readTo(ImportSource.Receiver receiver) throws IOException {
       int named = 0;
+      order.restart();
+      writeCheck.run();
       try (Cursor<byte[]> cursor = dbi.openCursor(txn)) {
         for (boolean stands = cursor.first(); stands; stands = cursor.next()) {
+          writeCheck.run();
           byte[] key = cursor.key();
+          order.next(key);
           // Both are in one order.
           if (named < names.size() && java.util.Arrays.equals(key, names.get(named))) {
             named++;
           } else {
             receiver.put(key, cursor.val());
           }
+          writeCheck.run();
         }
+        writeCheck.run();
       } catch (LmdbException e) {
         throw failed(e);
       }

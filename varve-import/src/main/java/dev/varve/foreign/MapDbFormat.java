@@ -4,6 +4,8 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ImportFormat;
 import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,12 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.DBMaker;
-import org.mapdb.HTreeMap;
+import org.mapdb.MapExtra;
 
 /// Files of MapDB: a keyspace of each tree map and hash map, read by the serializers that its
 /// catalog names.
@@ -35,7 +37,13 @@ public final class MapDbFormat implements ImportFormat {
     StoreFiles.requireFree(path, path);
     requireWhole(path);
     try {
-      return new Opened(DBMaker.fileDB(path.toFile()).fileChannelEnable().readOnly().make());
+      DB db = DBMaker.fileDB(path.toFile()).fileChannelEnable().readOnly().make();
+      try {
+        return new Opened(db);
+      } catch (RuntimeException e) {
+        db.close();
+        throw e;
+      }
     } catch (DBException e) {
       throw failed(e);
     }
@@ -52,7 +60,7 @@ public final class MapDbFormat implements ImportFormat {
             directory, file -> file.getFileName().toString().startsWith(logName(path)))) {
       if (logs.iterator().hasNext()) {
         throw new IOException(
-            "there is a log beside it that is not in it yet; open and close it with MapDB once");
+            "its write-ahead log has not been applied; open and close the file with MapDB first");
       }
     }
   }
@@ -62,7 +70,7 @@ public final class MapDbFormat implements ImportFormat {
   }
 
   private static IOException failed(DBException e) {
-    return new IOException("MapDB says: " + e.getMessage(), e);
+    return new IOException("MapDB: " + e.getMessage(), e);
   }
 
   /** A file. */
@@ -73,11 +81,13 @@ public final class MapDbFormat implements ImportFormat {
 
     Opened(DB db) {
       this.db = db;
+      Map<String, String> catalog = db.nameCatalogLoad();
       for (String name : db.getAllNames()) {
-        switch (db.<Object>get(name)) {
-          case BTreeMap<?, ?> map -> sources.add(new Entries(name, map, map.sizeLong()));
-          case HTreeMap<?, ?> map -> sources.add(new Entries(name, map, map.sizeLong()));
-          case Object other -> leftOut.add("'" + name + "', a " + other.getClass().getSimpleName());
+        String type = catalog.get(name + "#type");
+        if ("TreeMap".equals(type) || "HashMap".equals(type)) {
+          sources.add(new Entries(name, db, catalog, new KeyOrder(false)));
+        } else {
+          leftOut.add("'" + name + "', of type " + type);
         }
       }
     }
@@ -99,7 +109,43 @@ public final class MapDbFormat implements ImportFormat {
   }
 
   /** A map. */
-  private record Entries(String keyspace, Map<?, ?> map, long count) implements ImportSource {
+  private record Entries(String keyspace, DB db, Map<String, String> catalog, KeyOrder order)
+      implements ImportSource {
+    /// The catalog omits custom serializers, and MapDB would silently use its default instead.
+    private MapExtra<?, ?> map() {
+      if (!catalog.containsKey(keyspace + "#keySerializer")
+          || !catalog.containsKey(keyspace + "#valueSerializer")) {
+        throw new UsageException(
+            "the map '"
+                + keyspace
+                + "' uses a custom or wrapped serializer that the file does not record; select"
+                + " other maps with --only, or convert it in your own program");
+      }
+      return db.get(keyspace);
+    }
+
+    @Override
+    public long count() {
+      try {
+        return map().sizeLong();
+      } catch (DBException e) {
+        throw new StoreIoException("the map '" + keyspace + "' cannot be read", failed(e));
+      }
+    }
+
+    @Override
+    public List<String> warnings() {
+      if ("TreeMap".equals(catalog.get(keyspace + "#type"))) {
+        return order.warnings();
+      }
+      boolean expires =
+          Stream.of("Create", "Update", "Get")
+              .anyMatch(
+                  event ->
+                      !catalog.getOrDefault(keyspace + "#expire" + event + "TTL", "0").equals("0"));
+      return expires ? List.of("expiry is dropped: the entries no longer expire") : List.of();
+    }
+
     @Override
     public KeyspaceOptions options() {
       return KeyspaceOptions.of(EngineKind.BTREE);
@@ -107,10 +153,13 @@ public final class MapDbFormat implements ImportFormat {
 
     @Override
     public void readTo(ImportSource.Receiver receiver) throws IOException {
+      order.restart();
       String where = "the map '" + keyspace + "'";
       try {
-        for (Map.Entry<?, ?> each : map.entrySet()) {
-          receiver.put(Encoding.of(each.getKey(), where), Encoding.of(each.getValue(), where));
+        for (Map.Entry<?, ?> each : map().entrySet()) {
+          byte[] key = Encoding.of(each.getKey(), where);
+          order.next(key);
+          receiver.put(key, Encoding.of(each.getValue(), where));
         }
       } catch (DBException e) {
         throw failed(e);

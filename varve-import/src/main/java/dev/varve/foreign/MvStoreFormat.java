@@ -4,6 +4,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ImportFormat;
 import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class MvStoreFormat implements ImportFormat {
   @Override
   public ImportFormat.Opened open(Path path, @Nullable String types) throws IOException {
     Types written = Types.parse(types);
+    StoreFiles.requireNotOpenHere(path, path);
     MVStore store;
     try {
       store = new MVStore.Builder().fileName(path.toString()).readOnly().open();
@@ -46,8 +48,8 @@ public final class MvStoreFormat implements ImportFormat {
       store.closeImmediately();
       throw new UsageException(
           path
-              + " was written by an H2 database or with H2's transactions, which wrap every value;"
-              + " export its tables with CSVWRITE and take them in with varve load");
+              + " belongs to an H2 database or transaction store; export its tables with CSVWRITE"
+              + " and use varve load");
     }
     try {
       return new Opened(store, written);
@@ -57,17 +59,23 @@ public final class MvStoreFormat implements ImportFormat {
     }
   }
 
-  /** What went wrong, or that the types do not fit when that is why. */
   private static IOException failed(MVStoreException e) {
+    return new IOException("MVStore: " + e.getMessage(), e);
+  }
+
+  /** What went wrong, or that the types do not fit when that is why. */
+  private static IOException failed(MVStoreException e, String map) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof ExactType.MismatchException) {
         throw new UsageException(
-            "its maps were not all written with these types, and it does not say with which; say it"
-                + " with --types, such as --types bytes or --types string,bytes",
+            "the map '"
+                + map
+                + "' was written with other types; set them with --types, such as --types bytes or"
+                + " --types string,bytes, or select other maps with --only",
             e);
       }
     }
-    return new IOException("MVStore says: " + e.getMessage(), e);
+    return failed(e);
   }
 
   /** A file. */
@@ -77,7 +85,7 @@ public final class MvStoreFormat implements ImportFormat {
           store,
           store.getMapNames().stream()
               .sorted()
-              .<ImportSource>map(name -> new Entries(name, open(store, name, types)))
+              .<ImportSource>map(name -> new Entries(name, store, types, new KeyOrder(false)))
               .toList());
     }
 
@@ -96,7 +104,13 @@ public final class MvStoreFormat implements ImportFormat {
   }
 
   /** A map. */
-  private record Entries(String keyspace, MVMap<Object, Object> map) implements ImportSource {
+  private record Entries(String keyspace, MVStore store, Types types, KeyOrder order)
+      implements ImportSource {
+    @Override
+    public List<String> warnings() {
+      return order.warnings();
+    }
+
     @Override
     public KeyspaceOptions options() {
       return KeyspaceOptions.of(EngineKind.BTREE);
@@ -104,20 +118,27 @@ public final class MvStoreFormat implements ImportFormat {
 
     @Override
     public long count() {
-      return map.sizeAsLong();
+      try {
+        return Opened.open(store, keyspace, types).sizeAsLong();
+      } catch (MVStoreException e) {
+        throw new StoreIoException(
+            "the map '" + keyspace + "' cannot be read", failed(e, keyspace));
+      }
     }
 
     @Override
     public void readTo(ImportSource.Receiver receiver) throws IOException {
       String where = "the map '" + keyspace + "'";
       try {
-        Cursor<Object, Object> cursor = map.cursor(null);
+        Cursor<Object, Object> cursor = Opened.open(store, keyspace, types).cursor(null);
+        order.restart();
         while (cursor.hasNext()) {
           byte[] key = Encoding.of(cursor.next(), where);
+          order.next(key);
           receiver.put(key, Encoding.of(cursor.getValue(), where));
         }
       } catch (MVStoreException e) {
-        throw failed(e);
+        throw failed(e, keyspace);
       }
     }
   }

@@ -4,25 +4,27 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ImportFormat;
 import dev.varve.kv.ImportSource;
 import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Logger;
-import org.rocksdb.Options;
-import org.rocksdb.OptionsUtil;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.TtlDB;
+import org.rocksdb.WALRecoveryMode;
 
 /// Databases of RocksDB: a keyspace of each column family.
 ///
@@ -39,18 +41,18 @@ public final class RocksFormat implements ImportFormat {
 
   @Override
   public ImportFormat.Opened open(Path path, @Nullable String types) throws IOException {
-    Types.requireNone(types, "RocksDB");
+
     RocksDB.loadLibrary();
     StoreFiles.requireFree(path, path.resolve("LOCK"));
     try {
-      return new Opened(path);
+      return new Opened(path, new RocksOptionsFile(path, types));
     } catch (RocksDBException e) {
       throw failed(e);
     }
   }
 
   private static IOException failed(RocksDBException e) {
-    return new IOException("RocksDB says: " + e.getMessage(), e);
+    return new IOException("RocksDB: " + e.getMessage(), e);
   }
 
   /** A database. */
@@ -60,34 +62,67 @@ public final class RocksFormat implements ImportFormat {
     private final RocksDB db;
     private final List<ImportSource> sources = new ArrayList<>();
 
-    Opened(Path path) throws RocksDBException, IOException {
-      List<ColumnFamilyDescriptor> families = new ArrayList<>();
-      if (StoreFiles.has(path, "OPTIONS-*")) {
-        try (ConfigOptions reading = new ConfigOptions().setIgnoreUnknownOptions(true)) {
-          OptionsUtil.loadLatestOptions(reading, path.toString(), options, families);
-        }
-      } else {
-        try (Options none = new Options()) {
-          for (byte[] name : RocksDB.listColumnFamilies(none, path.toString())) {
-            families.add(new ColumnFamilyDescriptor(name));
-          }
-        }
+    private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
+    private final List<ColumnFamilyHandle> handles = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    Opened(Path path, RocksOptionsFile file) throws RocksDBException, IOException {
+      try {
+        file.load(options, families);
+        options.setWalDir(RocksLogs.directory(path, options.walDir(), warnings));
+        // The default logger would create a file in the source directory.
+        options.setLogger(silence);
+        // Otherwise RocksDB skips what it cannot read.
+        options.setParanoidChecks(true).setBestEffortsRecovery(false);
+        db = replay(path, file.hasTtl());
+      } catch (RocksDBException | IOException | RuntimeException e) {
+        closeOptions();
+        throw e;
       }
-      if (families.isEmpty()) {
-        throw new IOException("there is no database of RocksDB in " + path);
+      if (file.hasTtl()) {
+        warnings.add(
+            "expiry is dropped: TtlDB timestamps are removed and the entries no longer expire");
+      } else if (!WideColumns.canDetect()) {
+        warnings.add(
+            "wide columns cannot be detected on this platform; only default columns are imported");
       }
-      if (StoreFiles.has(path, "*.log")) {
-        // The directory may be a copy: the log beside the files is theirs, whatever was noted.
-        options.setWalDir("");
-      }
-      // Its own log of messages would be a new file in the directory.
-      options.setLogger(silence);
-      List<ColumnFamilyHandle> handles = new ArrayList<>();
-      db = RocksDB.openReadOnly(options, path.toString(), families, handles);
       for (ColumnFamilyHandle handle : handles) {
-        sources.add(new Family(db, new String(handle.getName(), StandardCharsets.UTF_8), handle));
+        sources.add(
+            new Family(
+                db,
+                new String(handle.getName(), StandardCharsets.UTF_8),
+                handle,
+                warnings,
+                new KeyOrder(false)));
       }
       sources.sort(Comparator.comparing(ImportSource::keyspace));
+    }
+
+    /// Accepts an incomplete last log record, as a crash leaves it, but no other corruption.
+    private RocksDB replay(Path path, boolean ttl) throws RocksDBException {
+      try {
+        return open(path, ttl, WALRecoveryMode.AbsoluteConsistency);
+      } catch (RocksDBException e) {
+        warnings.add(
+            "the write-ahead log ends in an incomplete record, and writes from there on are missing"
+                + " ("
+                + e.getMessage()
+                + ")");
+        return open(path, ttl, WALRecoveryMode.TolerateCorruptedTailRecords);
+      }
+    }
+
+    private RocksDB open(Path path, boolean ttl, WALRecoveryMode mode) throws RocksDBException {
+      options.setWalRecoveryMode(mode);
+      return ttl
+          ? TtlDB.open(
+              options,
+              path.toString(),
+              families,
+              handles,
+              Collections.nCopies(families.size(), 0),
+              true)
+          : RocksDB.openReadOnly(options, path.toString(), families, handles);
     }
 
     @Override
@@ -97,7 +132,13 @@ public final class RocksFormat implements ImportFormat {
 
     @Override
     public void close() {
+      handles.forEach(ColumnFamilyHandle::close);
       db.close();
+      closeOptions();
+    }
+
+    private void closeOptions() {
+      families.forEach(family -> family.getOptions().close());
       options.close();
       silence.close();
     }
@@ -114,8 +155,14 @@ public final class RocksFormat implements ImportFormat {
   }
 
   /** A column family, which only knows by reading how many entries it has. */
-  private record Family(RocksDB db, String keyspace, ColumnFamilyHandle handle)
+  private record Family(
+      RocksDB db, String keyspace, ColumnFamilyHandle handle, List<String> shared, KeyOrder order)
       implements ImportSource {
+    @Override
+    public List<String> warnings() {
+      return Stream.concat(shared.stream(), order.warnings().stream()).toList();
+    }
+
     @Override
     public KeyspaceOptions options() {
       return KeyspaceOptions.of(EngineKind.LSM);
@@ -128,10 +175,20 @@ public final class RocksFormat implements ImportFormat {
 
     @Override
     public void readTo(ImportSource.Receiver receiver) throws IOException {
+      order.restart();
       try (ReadOptions once = new ReadOptions().setFillCache(false).setTotalOrderSeek(true);
           RocksIterator iterator = db.newIterator(handle, once)) {
         for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-          receiver.put(iterator.key(), iterator.value());
+          if (!(db instanceof TtlDB) && WideColumns.areAt(iterator)) {
+            throw new UsageException(
+                "the column family '"
+                    + keyspace
+                    + "' has wide columns, but a keyspace holds one value per key; select other"
+                    + " column families with --only");
+          }
+          byte[] key = iterator.key();
+          order.next(key);
+          receiver.put(key, iterator.value());
         }
         iterator.status();
       } catch (RocksDBException e) {

@@ -21,17 +21,46 @@ final class StoreFiles {
     }
   }
 
+  /// Rejects a file that this process has open, without opening it: closing any descriptor of a
+  /// file releases all POSIX locks that the process holds on it.
+  static void requireNotOpenHere(Path store, Path file) throws IOException {
+    Path descriptors = Path.of("/dev/fd");
+    if (!Files.isDirectory(descriptors)) {
+      return;
+    }
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
+      for (Path descriptor : open) {
+        if (refersTo(descriptor, file)) {
+          throw new StoreLockedException(
+              store,
+              ProcessHandle.current().pid(),
+              null,
+              new IOException(file + " is open in this process"));
+        }
+      }
+    }
+  }
+
+  private static boolean refersTo(Path descriptor, Path file) {
+    try {
+      return Files.isSameFile(descriptor, file);
+    } catch (IOException closedMeanwhile) {
+      return false;
+    }
+  }
+
   /// Looks at the lock that a product takes on a file to write, for those that do not look
   /// themselves when they only read.
   ///
   /// @throws StoreLockedException when somebody has the lock
   static void requireFree(Path store, Path file) throws IOException {
-    if (!Files.isWritable(file)) {
-      // There is none, or none may be taken: then nobody writes here as this user either.
+    if (!Files.exists(file)) {
       return;
     }
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-        FileLock lock = channel.tryLock()) {
+    requireNotOpenHere(store, file);
+    // A shared lock conflicts with a writer's and needs no write permission.
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
       if (lock == null) {
         throw new StoreLockedException(store, -1, null, new IOException(file + " is locked"));
       }

@@ -43,7 +43,7 @@ record Types(Type key, Type value) {
   /// @throws UsageException when somebody says it too
   static void requireNone(@Nullable String text, String product) {
     if (text != null) {
-      throw new UsageException("what " + product + " wrote says its types itself; leave them out");
+      throw new UsageException("--types does not apply to " + product);
     }
   }
 
@@ -53,7 +53,6 @@ record Types(Type key, Type value) {
         return each;
       }
     }
-    throw new UsageException(
-        "there is no type '" + name + "'; there are object, bytes, string and long");
+    throw new UsageException("unknown type '" + name + "'; use object, bytes, string or long");
   }
 }

@@ -37,7 +37,7 @@ public final class XodusFormat implements ImportFormat {
     Types.requireNone(types, "Xodus");
     if (!StoreFiles.has(path, "*.xd")) {
       // It would make one.
-      throw new IOException("there is no environment of Xodus in " + path);
+      throw new IOException("no Xodus environment in " + path);
     }
     StoreFiles.requireFree(path, path.resolve("xd.lck"));
     EnvironmentConfig config =
@@ -56,7 +56,7 @@ public final class XodusFormat implements ImportFormat {
   }
 
   private static IOException failed(ExodusException e) {
-    return new IOException("Xodus says: " + e.getMessage(), e);
+    return new IOException("Xodus: " + e.getMessage(), e);
   }
 
   /** An environment, as of the moment when it was opened. */

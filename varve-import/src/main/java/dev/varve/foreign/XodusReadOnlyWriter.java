@@ -15,7 +15,7 @@ final class XodusReadOnlyWriter extends AbstractDataWriter {
   }
 
   private static UnsupportedOperationException refused() {
-    return new UnsupportedOperationException("it is only read");
+    return new UnsupportedOperationException("the source is read-only");
   }
 
   @Override

@@ -9,16 +9,16 @@ import dev.varve.kv.ImportSource;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
-import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import dev.varve.kv.VarveException;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.LayerName;
+import dev.varve.store.state.OwnKeyspaces;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,32 +34,34 @@ public final class StoreImport implements ExportCheck.Receiver {
    * the export was looked at, and what was written is taken out again when anything fails, for only the
    * last part of an export says that it was whole. */
 
-  private final Store store;
+  private final ImportJournal.Host store;
   private final Path name;
   private final ImportMode mode;
 
   /** Where the entries of each keyspace of the export go. */
   private final List<Keyspace> targets = new ArrayList<>();
 
-  /** Those of them that were made for it. */
-  private final List<Keyspace> made = new ArrayList<>();
+  private @Nullable ImportJournal journal;
+  private ProgressListener progress = ProgressListener.NONE;
 
   private @Nullable BulkLoad load;
   private @Nullable BatchedPuts puts;
 
-  public StoreImport(Store store, Path name, ImportMode mode) {
+  public StoreImport(ImportJournal.Host store, Path name, ImportMode mode) {
     this.store = store;
     this.name = name;
     this.mode = mode;
   }
 
   public ExportReport run(InputStream source, ProgressListener listener, StoreCore core) {
+    progress = listener;
     ExportCheck check = new ExportCheck("import", name, listener, core.clock());
     return run(() -> check.run(source, this));
   }
 
   public ExportReport run(
       List<? extends ImportSource> sources, ProgressListener listener, StoreCore core) {
+    progress = listener;
     SourceReader reader = new SourceReader(name, listener, core.clock());
     ExportReport report = run(() -> reader.run(sources, this));
     for (int i = 0; i < targets.size(); i++) {
@@ -72,15 +74,20 @@ public final class StoreImport implements ExportCheck.Receiver {
 
   private ExportReport run(Supplier<ExportReport> reading) {
     ExportReport report;
+    List<Long> counts = new ArrayList<>();
     try {
       report = reading.get();
-      store.sync();
+      for (int i = 0; i < targets.size(); i++) {
+        counts.add(targets.get(i).count());
+        requireNoLoss(targets.get(i), counts.get(i), report.keyspaces().get(i).entries());
+      }
+      Objects.requireNonNull(journal).finish();
     } catch (Throwable failure) {
       takeBack(failure);
       throw failure;
     }
     for (int i = 0; i < targets.size(); i++) {
-      requireCount(targets.get(i), report.keyspaces().get(i).entries());
+      requireCount(targets.get(i), counts.get(i), report.keyspaces().get(i).entries());
     }
     return report;
   }
@@ -89,6 +96,9 @@ public final class StoreImport implements ExportCheck.Receiver {
   public void begin(List<ExportedKeyspace> keyspaces) {
     List<KeyspaceOptions> options = new ArrayList<>();
     for (ExportedKeyspace each : keyspaces) {
+      if (LayerName.parse(each.name()) == null) {
+        OwnKeyspaces.checkUsers(each.name());
+      }
       options.add(KeyspaceOptions.parse(each.options()));
       Optional<Keyspace> existing = find(each.name());
       if (mode == ImportMode.INTO_EMPTY && existing.isPresent() && !existing.get().isEmpty()) {
@@ -101,8 +111,9 @@ public final class StoreImport implements ExportCheck.Receiver {
       }
     }
     requireWholeLayers(keyspaces);
+    journal = ImportJournal.begin(store);
     for (int i = 0; i < keyspaces.size(); i++) {
-      targets.add(target(keyspaces.get(i).name(), options.get(i)));
+      targets.add(target(keyspaces.get(i).name(), options.get(i), journal));
     }
   }
 
@@ -137,26 +148,16 @@ public final class StoreImport implements ExportCheck.Receiver {
         : store.findLayerKeyspace(owned.layer(), owned.name());
   }
 
-  private void drop(String stored) {
-    LayerName owned = LayerName.parse(stored);
-    if (owned == null) {
-      store.dropKeyspace(stored);
-    } else {
-      store.dropLayerKeyspace(owned.layer(), owned.name());
-    }
-  }
-
-  private Keyspace target(String of, KeyspaceOptions options) {
+  private Keyspace target(String of, KeyspaceOptions options, ImportJournal undo) {
     Optional<Keyspace> existing = find(of);
     if (existing.isEmpty()) {
       LayerName owned = LayerName.parse(of);
-      Keyspace fresh =
-          owned == null
-              ? store.keyspace(of, options)
-              : store.layerKeyspace(owned.layer(), owned.name(), options);
-      made.add(fresh);
-      return fresh;
+      undo.beforeCreate(of);
+      return owned == null
+          ? store.keyspace(of, options)
+          : store.layerKeyspace(owned.layer(), owned.name(), options);
     }
+    undo.beforeChange(existing.get(), progress);
     if (mode == ImportMode.OVERWRITE) {
       existing.get().clear();
     }
@@ -189,8 +190,20 @@ public final class StoreImport implements ExportCheck.Receiver {
     }
   }
 
-  private static void requireCount(Keyspace target, long wanted) {
-    long found = target.count();
+  private static void requireNoLoss(Keyspace target, long found, long read) {
+    if (found < read) {
+      throw new UsageException(
+          "the source of '"
+              + target.name()
+              + "' has duplicate keys, or entries were deleted during the import (read "
+              + read
+              + ", found "
+              + found
+              + "); nothing was imported");
+    }
+  }
+
+  private static void requireCount(Keyspace target, long found, long wanted) {
     if (found != wanted) {
       throw changedMeanwhile(target, found + " entries where " + wanted + " were imported");
     }
@@ -210,14 +223,14 @@ public final class StoreImport implements ExportCheck.Receiver {
     if (load != null) {
       load.close();
     }
-    for (Keyspace target : targets) {
-      try {
-        if (made.contains(target)) {
-          drop(target.name());
-        } else {
-          target.clear();
-        }
-      } catch (VarveException e) {
+    try {
+      if (journal != null) {
+        journal.rollBack();
+      }
+    } catch (RuntimeException | Error e) {
+      // The next open repeats the rollback, which would discard writes accepted from now on.
+      Throwable _ = store.core().failure().fail(e);
+      if (e != failure) {
         failure.addSuppressed(e);
       }
     }
