@@ -1,5 +1,10 @@
 package dev.varve.cli;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -14,6 +19,15 @@ final class CompletionCommand implements Callable<Integer> {
 
   CompletionCommand(VarveCommand root) {
     this.root = root;
+  }
+
+  /// Writes the script to a file for the build. Maven's redirection would mix in JVM messages.
+  static void main(String[] arguments) throws IOException {
+    Path file = Path.of(arguments[0]).toAbsolutePath();
+    Files.createDirectories(file.getParent());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      StartupTraining.run(List.of("completion"), out);
+    }
   }
 
   @Override

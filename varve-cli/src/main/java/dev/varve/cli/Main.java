@@ -99,8 +99,13 @@ public final class Main {
     return line;
   }
 
+  @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal.
   private static Streams processStreams() {
     String terminals = System.getProperty(TERMINALS, "");
+    if (terminals.equals("detect")) {
+      // A Windows batch file cannot test its streams.
+      terminals = System.console() == null ? "" : "012";
+    }
     InputStream in = new FileInputStream(FileDescriptor.in);
     return new Streams(
         in,

@@ -1,11 +1,19 @@
 package dev.varve.cli;
 
 import dev.varve.cli.console.TemporaryDirectory;
+import dev.varve.cli.input.ReadOptions;
+import dev.varve.cli.load.LoadFormat;
+import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.quickstart.Quickstart;
+import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// The quick start.
 @Command(
@@ -16,6 +24,20 @@ import picocli.CommandLine.Command;
             + " verify. Uses a temporary store unless -d is given. Exits with 3 if a check fails.")
 final class QuickstartCommand implements Callable<Integer> {
   private final VarveCommand root;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "Your own CSV, TSV or JSON file, loaded into the keyspace 'data'.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--key",
+      paramLabel = "COLUMN",
+      description = "The key column of FILE. Default: the first.")
+  private @Nullable String key;
+
+  @Mixin private ReadChoice reading = new ReadChoice();
 
   QuickstartCommand(VarveCommand root) {
     this.root = root;
@@ -33,8 +55,25 @@ final class QuickstartCommand implements Callable<Integer> {
   }
 
   private int run(Path directory, boolean isKept) throws IOException {
-    return new Quickstart(root.console(), directory, isKept).run()
-        ? ExitCode.DONE
-        : ExitCode.FAILED;
+    try (LoadSource source = source()) {
+      return new Quickstart(root.console(), directory, isKept).run(source)
+          ? ExitCode.DONE
+          : ExitCode.FAILED;
+    }
+  }
+
+  private @Nullable LoadSource source() throws IOException {
+    if (file == null) {
+      if (key != null || !reading.options().equals(ReadOptions.DEFAULTS)) {
+        throw new UsageException("--key and the file options need a FILE");
+      }
+      return null;
+    }
+    String name = file.toString();
+    LoadFormat format =
+        name.matches("(?i).*\\.(tsv|jsonl?|ndjson)(\\.gz)?")
+            ? LoadFormat.ofFileName(name)
+            : LoadFormat.CSV;
+    return LoadSource.of(file, format, key, reading.options(), root.console()::note);
   }
 }

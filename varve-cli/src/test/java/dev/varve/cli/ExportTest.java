@@ -11,7 +11,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +21,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,13 +64,8 @@ final class ExportTest {
     return contents;
   }
 
-  /** A table of OurAirports as the quick start has it. */
-  private Path table(String name) throws IOException {
-    Path to = path(name);
-    try (InputStream in = Main.class.getResourceAsStream("quickstart/" + name)) {
-      Files.copy(in, to);
-    }
-    return to;
+  private static Path table(String name) {
+    return Path.of(System.getProperty("varve.shared"), "data", "ourairports", name);
   }
 
   private void small(String store) {
@@ -78,9 +75,10 @@ final class ExportTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("acceptance")
   void real_data_comes_back_the_same_from_every_engine(EngineKind engine) throws IOException {
     String kind = engine.name().toLowerCase(Locale.ROOT);
-    String data = engine == EngineKind.ARRAY ? "countries.csv.gz" : "airport-frequencies.csv.gz";
+    String data = engine == EngineKind.ARRAY ? "countries.csv" : "airport-frequencies.csv";
     String key = engine == EngineKind.ARRAY ? "code" : "airport_ident,id";
     ok("-d", text("from"), "load", "" + table(data), "-k", "rows", "--key", key, "--engine", kind);
     Ran exported = ok("export", text("from"), text("backup"));
@@ -96,6 +94,29 @@ final class ExportTest {
     ok("-d", text("to"), "verify", "--deep");
     Ran inspected = ok("inspect", text("backup"));
     assertTrue(inspected.text().contains("keyspace 'rows'"), inspected.text());
+  }
+
+  @Test
+  void a_gzipped_export_is_imported_unless_it_is_truncated() throws IOException {
+    small("from");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(path("packed")))) {
+      out.write(ok("export", text("from"), "-").out());
+    }
+    ok("import", text("packed"), text("to"));
+    assertEquals(contents(path("from")), contents(path("to")));
+    byte[] packed = Files.readAllBytes(path("packed"));
+    says(
+        3,
+        "gzip",
+        Ran.with(
+            Arrays.copyOf(packed, packed.length - 4),
+            Map.of(),
+            false,
+            "import",
+            "-",
+            text("piped")));
+    assertEquals(0, Ran.with(packed, Map.of(), false, "import", "-", text("piped")).code());
+    assertEquals(contents(path("from")), contents(path("piped")));
   }
 
   @Test

@@ -3,9 +3,12 @@ package dev.varve.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +18,7 @@ final class QuickstartTest {
   private static void assertHolds(Ran ran) {
     assertEquals(0, ran.code(), ran.toString());
     assertTrue(ran.text().contains("lost 0"), ran.toString());
-    assertTrue(ran.text().contains("11 of 11 checks hold"), ran.toString());
+    assertTrue(ran.text().contains("11 of 11 checks passed"), ran.toString());
     for (String line : ran.lines()) {
       assertTrue(line.length() <= 80 || line.startsWith("store in "), line);
       assertTrue(line.chars().noneMatch(c -> c == 27), line);
@@ -47,8 +50,25 @@ final class QuickstartTest {
     }
     Ran japan = Ran.varve("-d", store, "get", "-k", "countries", "JP");
     assertTrue(japan.text().contains("\"name\":\"Japan\""), japan.text());
-    Ran runways = Ran.varve("-d", store, "count", "-k", "runways", "--prefix", "KJFK/");
-    assertEquals("4\n", runways.text());
+    assertTrue(Ran.varve("-d", store, "get", "-k", "characters", "SNOWMAN").text().contains("☃"));
+  }
+
+  private void assertLoads(Path file, int rows) {
+    String store = temporary.resolve("own").toString();
+    assertHolds(Ran.varve("-d", store, "quickstart", file.toString()));
+    assertEquals(rows + "\n", Ran.varve("-d", store, "count", "-k", "data").text());
+  }
+
+  @Test
+  void it_runs_on_a_users_file() throws IOException {
+    assertLoads(Files.writeString(temporary.resolve("own.csv"), "name;city\nÉmile;Paris\n"), 1);
+  }
+
+  @Test
+  @Tag("acceptance")
+  void it_runs_on_an_airport_table() {
+    assertLoads(
+        Path.of(System.getProperty("varve.shared"), "data", "ourairports", "runways.csv"), 48_184);
   }
 
   @Test

@@ -4,10 +4,10 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.console.Table;
-import dev.varve.cli.load.LoadFormat;
 import dev.varve.cli.load.LoadJob;
 import dev.varve.cli.load.LoadReport;
 import dev.varve.cli.load.LoadSource;
+import dev.varve.cli.load.Row;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cli.text.EntryCount;
 import dev.varve.kv.Durability;
@@ -19,7 +19,6 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The quick start: every claim that it prints was checked a moment before.
 public final class Quickstart {
@@ -34,11 +34,15 @@ public final class Quickstart {
   private static final byte[] MARK_KEY = "made by".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] MARK_VALUE = "varve quickstart".getBytes(StandardCharsets.US_ASCII);
   private static final int BATCH_ROWS = 1000;
+  private static final String USER_TABLE = "data";
+  private static final byte[] USER_KEY = USER_TABLE.getBytes(StandardCharsets.US_ASCII);
+  private static final int REJECTIONS_SHOWN = 5;
 
   private final Console console;
   private final Narrator narrator;
   private final Path directory;
   private final boolean isKept;
+  private int rejections;
 
   /// @param isKept whether the directory stays, so that it can be tried further
   public Quickstart(Console console, Path directory, boolean isKept) {
@@ -52,24 +56,28 @@ public final class Quickstart {
   ///
   /// @throws UsageException when the directory holds another store
   public boolean run() throws IOException {
+    return run(null);
+  }
+
+  /// As [#run()], with the rows of `file` as the main table if it is not null.
+  public boolean run(@Nullable LoadSource file) throws IOException {
     long begun = System.nanoTime();
     Map<String, Long> counts;
     try (Store store = Varve.open(directory)) {
-      prepare(store);
+      prepare(store, file);
       narrator.title(
-          "Varve quick start: real data, a kill -9, and nothing lost",
+          "Varve quick start: load, read, crash, recover, verify",
           "store in " + directory + (isKept ? "" : " (removed at the end; -d DIR keeps it)"));
-      load(store);
-      new Reading(narrator, store).run();
+      new Reading(narrator, store, load(store, file)).run();
       counts = counts(store);
     }
     recover(counts);
-    finish(Duration.ofNanos(System.nanoTime() - begun));
+    finish(Duration.ofNanos(System.nanoTime() - begun), file != null);
     return narrator.broken() == 0;
   }
 
   /** Makes sure that nobody's data is touched, and clears what an earlier quick start left. */
-  private void prepare(Store store) {
+  private void prepare(Store store, @Nullable LoadSource file) {
     List<Keyspace> there = store.keyspaces();
     if (!there.isEmpty()) {
       boolean own =
@@ -79,13 +87,21 @@ public final class Quickstart {
               .orElse(false);
       if (!own) {
         throw new UsageException(
-            "the store in "
-                + directory
-                + " holds other data; give an empty or missing directory, or none");
+            "the store in " + directory + " holds other data; use an empty directory or omit -d");
       }
+    }
+    if (file != null
+        && store.findKeyspace(USER_TABLE).isPresent()
+        && !store.keyspace(MARK).contains(USER_KEY)) {
+      throw new UsageException(
+          "the keyspace '" + USER_TABLE + "' holds other data; use another directory");
     }
     Keyspace mark = store.keyspace(MARK, KeyspaceOptions.of(EngineKind.ARRAY));
     mark.put(MARK_KEY, MARK_VALUE);
+    if (file != null) {
+      mark.put(USER_KEY, MARK_VALUE);
+      drop(store, USER_TABLE);
+    }
     for (DataTable table : DataTable.ALL) {
       drop(store, table.keyspace());
     }
@@ -99,21 +115,34 @@ public final class Quickstart {
     }
   }
 
-  private void load(Store store) throws IOException {
-    narrator.chapter("Load five tables of OurAirports, each into the engine that suits it");
+  /// Loads all tables and returns the main one.
+  private Keyspace load(Store store, @Nullable LoadSource file) throws IOException {
+    narrator.chapter(
+        file == null
+            ? "Load five tables from the JDK, one per engine"
+            : "Load your file and four tables from the JDK, one per engine");
     Table shown =
         new Table("   ", "llrrrr").row("keyspace", "engine", "rows", "keys+values", "time", "rate");
+    String main = file == null ? DataTable.CHARACTERS.keyspace() : USER_TABLE;
     long rows = 0;
-    long wanted = 0;
-    long rejected = 0;
+    boolean complete = true;
     for (DataTable table : DataTable.ALL) {
-      Keyspace keyspace = store.keyspace(table.keyspace(), KeyspaceOptions.of(table.engine()));
-      LoadReport report = load(store, keyspace, table);
+      boolean isMain = table == DataTable.CHARACTERS;
+      Keyspace keyspace =
+          store.keyspace(isMain ? main : table.keyspace(), KeyspaceOptions.of(table.engine()));
+      LoadReport report = load(store, keyspace, isMain && file != null ? file : table.open());
+      if (report.loaded() == 0) {
+        throw new UsageException("the file has no rows that can be loaded");
+      }
+      if (report.replaced() > 0) {
+        narrator.tell(
+            Amounts.count(report.replaced(), "row")
+                + " replaced a row with the same key; see --key");
+      }
       rows += report.loaded();
-      wanted += table.rows();
-      rejected += report.rejected();
+      complete &= report.isComplete() && keyspace.count() == report.loaded() - report.replaced();
       shown.row(
-          table.keyspace(),
+          keyspace.name(),
           table.engine().name().toLowerCase(Locale.ROOT),
           Amounts.count(report.loaded()),
           Amounts.bytes(keyspace.stats().keyBytes() + keyspace.stats().valueBytes()),
@@ -122,17 +151,21 @@ public final class Quickstart {
     }
     narrator.table(shown);
     narrator.claim(
-        rows == wanted
-            && rejected == 0
-            && counts(store).values().stream().mapToLong(n -> n).sum() == wanted + 1,
-        Amounts.count(rows) + " rows loaded, " + rejected + " rejected, every one synced to disk");
+        complete && (file != null || rejections == 0),
+        Amounts.count(rows) + " rows loaded and synced to disk, " + rejections + " rejected");
+    return store.keyspace(main);
   }
 
-  private LoadReport load(Store store, Keyspace keyspace, DataTable table) throws IOException {
-    try (InputStream in = table.open();
-        LoadSource source = LoadSource.of(table.file(), in, LoadFormat.CSV, table.key());
+  private void rejected(Row.Malformed row) {
+    if (++rejections <= REJECTIONS_SHOWN || row.isFatal()) {
+      console.note("line " + row.line() + " rejected: " + row.reason());
+    }
+  }
+
+  private LoadReport load(Store store, Keyspace keyspace, LoadSource source) throws IOException {
+    try (source;
         Meter meter = console.meter()) {
-      LoadJob.Listener listener = new LoadJob.Listener(meter, (_, _) -> {}, _ -> {});
+      LoadJob.Listener listener = new LoadJob.Listener(meter, (_, _) -> {}, this::rejected);
       return new LoadJob(
               store, keyspace, new LoadJob.Settings(BATCH_ROWS, false, Durability.GROUP), listener)
           .run(source);
@@ -146,16 +179,14 @@ public final class Quickstart {
   }
 
   private void recover(Map<String, Long> counts) throws IOException {
-    narrator.chapter("Kill a writer with SIGKILL, and lose nothing");
+    narrator.chapter("Kill a writer with SIGKILL and recover");
     KilledWriter killed = KilledWriter.run(directory, "quickstart-writer", console.interruption());
     console.interruption().check();
     killed.complaints().forEach(narrator::tell);
     narrator.tell("a second process wrote from three threads (sync, group, group) until killed");
     narrator.claim(
         killed.total() > 0 && killed.exitCode() != 0,
-        "process killed amid its writes, "
-            + Amounts.count(killed.total())
-            + " of them acknowledged");
+        "killed the process after " + Amounts.count(killed.total()) + " acknowledged writes");
     try (Store store = Varve.open(directory)) {
       recovered(store.recovery());
       acknowledged(store, killed);
@@ -163,9 +194,7 @@ public final class Quickstart {
       now.remove(DurableWriter.KEYSPACE);
       narrator.claim(
           now.equals(counts),
-          "the other "
-              + Amounts.count(counts.size(), "keyspace")
-              + " hold what they held, entry for entry in number");
+          "the other " + Amounts.count(counts.size(), "keyspace") + " have unchanged entry counts");
       verify(store);
     }
   }
@@ -178,9 +207,10 @@ public final class Quickstart {
             + Amounts.bytes(report.logBytes())
             + " of log, "
             + Amounts.bytes(report.tailBytesDropped())
-            + " of torn tail cut, in "
+            + " discarded, in "
             + Amounts.time(report.elapsed()));
-    narrator.claim(!report.clean() && report.commits() > 0, "reopened; the kill was noticed");
+    narrator.claim(
+        !report.clean() && report.commits() > 0, "recovery detected the unclean shutdown");
   }
 
   private void acknowledged(Store store, KilledWriter killed) {
@@ -209,7 +239,7 @@ public final class Quickstart {
   }
 
   private void verify(Store store) {
-    narrator.chapter("Verify every byte, and look at the sizes");
+    narrator.chapter("Verify all files");
     try (Meter meter = console.meter()) {
       store.flush(meter);
       VerifyReport report = store.verify(true, meter);
@@ -217,7 +247,7 @@ public final class Quickstart {
       report.problems().forEach(narrator::tell);
       narrator.claim(
           report.isSound(),
-          "sound: "
+          "valid: "
               + Amounts.count(report.files(), "file")
               + ", "
               + Amounts.bytes(report.bytes())
@@ -242,7 +272,7 @@ public final class Quickstart {
     narrator.table(table);
   }
 
-  private void finish(Duration elapsed) {
+  private void finish(Duration elapsed, boolean hasFile) {
     narrator.tell("");
     String varve = System.getProperty("varve.command", "varve");
     narrator.claim(
@@ -251,7 +281,7 @@ public final class Quickstart {
             - narrator.broken()
             + " of "
             + narrator.claims()
-            + " checks hold; done in "
+            + " checks passed in "
             + Amounts.time(elapsed));
     if (console.isJson()) {
       return;
@@ -260,14 +290,19 @@ public final class Quickstart {
     console.line("Try next:");
     String store = varve + " -d " + (isKept ? quoted(directory.toString()) : "my-store");
     if (isKept) {
-      console.line("  " + store + " scan -k runways --prefix KJFK/");
+      console.line(
+          "  "
+              + store
+              + (hasFile
+                  ? " scan -k data --limit 10"
+                  : " scan -k characters --prefix " + Reading.PREFIX));
       console.line("  " + store + " get -k countries JP");
       console.line("  " + store + " stats");
       console.line("  " + store + " shell");
     } else {
-      console.line("  " + varve + " -d my-store quickstart        the same, in a store that stays");
-      console.line("  " + store + " shell             look around in it, with Tab");
-      console.line("  " + varve + " bench --entries 100000        how fast this machine is");
+      console.line("  " + varve + " -d my-store quickstart        run again and keep the store");
+      console.line("  " + store + " shell             explore it interactively");
+      console.line("  " + varve + " bench --entries 100000        benchmark this machine");
     }
     console.line("  " + varve + " help");
   }

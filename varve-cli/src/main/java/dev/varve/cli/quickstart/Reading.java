@@ -1,7 +1,10 @@
 package dev.varve.cli.quickstart;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.cli.console.Table;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cli.text.ByteText;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
@@ -13,189 +16,179 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// The chapters that read and write the loaded tables.
+/// The steps that read and write the loaded tables.
 ///
 /// @threads one at a time
 final class Reading {
   static final String NOTICES = "notices";
+  static final String PREFIX = "SNOW";
 
   private static final int GETS = 20_000;
-  private static final String AIRPORT = "KJFK/";
   private static final int WRITERS = 2;
   private static final int WRITES = 5000;
+  private static final int ROWS_SHOWN = 5;
+
+  /// No loaded key starts with this byte, because UTF-8 never contains it.
+  private static final byte SCRATCH = (byte) 0xFE;
 
   private final Narrator narrator;
-  private final Keyspace countries;
-  private final Keyspace regions;
-  private final Keyspace navaids;
-  private final Keyspace frequencies;
-  private final Keyspace runways;
   private final Store store;
+  private final Keyspace main;
+  private final Entry first;
+  private final byte[] prefix;
 
-  Reading(Narrator narrator, Store store) {
+  /// @param main the table to scan, which must not be empty
+  Reading(Narrator narrator, Store store, Keyspace main) {
     this.narrator = narrator;
     this.store = store;
-    this.countries = store.keyspace("countries");
-    this.regions = store.keyspace("regions");
-    this.navaids = store.keyspace("navaids");
-    this.frequencies = store.keyspace("frequencies");
-    this.runways = store.keyspace("runways");
+    this.main = main;
+    boolean isSample = main.name().equals(DataTable.CHARACTERS.keyspace());
+    this.first =
+        main.entries(isSample ? KeyRange.prefix(bytes(PREFIX)) : KeyRange.all(), 1).getFirst();
+    this.prefix =
+        bytes(
+            isSample ? PREFIX : Character.toString(new String(first.key(), UTF_8).codePointAt(0)));
   }
 
   void run() {
     points();
-    String runway = prefix();
-    batch(runway);
+    prefix();
+    batch();
     snapshot();
   }
 
   private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+    return text.getBytes(UTF_8);
+  }
+
+  private static String shown(byte @Nullable [] bytes, int width) {
+    String text = bytes == null ? "" : ByteText.TEXT.line(bytes);
+    return text.length() <= width
+        ? text
+        : text.substring(0, text.offsetByCodePoints(width - 2, -1)) + "...";
   }
 
   private void points() {
     narrator.chapter("Get by key");
-    Fields japan = Fields.of(countries.get(bytes("JP")));
-    Fields hawaii = Fields.of(regions.get(bytes("US-HI")));
-    Fields navaid = Fields.of(navaids.get(bytes("85050")));
+    Keyspace countries = store.keyspace("countries");
+    String japan = shown(countries.get(bytes("JP")), 44);
+    String euro = shown(store.keyspace("currencies").get(bytes("EUR")), 44);
     narrator.table(
         new Table("   ", "lll")
             .row("keyspace", "key", "value")
-            .row("countries", "JP", japan.get("name") + ", " + japan.get("continent"))
-            .row("regions", "US-HI", hawaii.get("name") + ", " + hawaii.get("iso_country"))
-            .row(
-                "navaids",
-                "85050",
-                navaid.get("name")
-                    + ", "
-                    + navaid.get("type")
-                    + ", "
-                    + navaid.get("frequency_khz")
-                    + " kHz"));
+            .row("countries", "JP", japan)
+            .row("currencies", "EUR", euro)
+            .row(main.name(), shown(first.key(), 18), shown(main.get(first.key()), 44)));
     boolean found = true;
     long begun = System.nanoTime();
-    byte[] key = bytes("85050");
     for (int i = 0; i < GETS; i++) {
-      found &= navaids.get(key) != null;
+      found &= Arrays.equals(main.get(first.key()), first.value());
     }
     long nanos = System.nanoTime() - begun;
     narrator.claim(
         found
-            && japan.get("name").equals("Japan")
-            && hawaii.get("name").equals("Hawaii")
-            && navaid.get("name").equals("Williams Harbour")
+            && japan.contains("Japan")
+            && euro.contains("Euro")
             && countries.get(bytes("no such country")) == null,
-        "values as in the files, a key that is absent is null; "
+        "values match, and a missing key returns null; "
             + Amounts.nanos((double) nanos / GETS)
-            + " a get");
+            + " per get");
   }
 
-  private String prefix() {
-    narrator.chapter("Scan by prefix: what New York's KJFK has");
-    Table table = new Table("   ", "llrrl").row("key", "runway", "feet", "wide", "surface");
-    String first = "";
-    String before = "";
-    int shown = 0;
+  private void prefix() {
+    narrator.chapter("Scan " + main.name() + " by the prefix " + ByteText.TEXT.line(prefix));
+    Table table = new Table("   ", "ll").row("key", "value");
+    byte[] previous = {};
+    long count = 0;
     boolean ordered = true;
-    try (Cursor cursor = runways.cursor(KeyRange.prefix(bytes(AIRPORT)))) {
+    try (Cursor cursor = main.cursor(KeyRange.prefix(prefix))) {
       for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-        String key = new String(cursor.key(), StandardCharsets.UTF_8);
-        Fields row = Fields.of(cursor.value());
-        table.row(
-            key,
-            row.get("le_ident") + "-" + row.get("he_ident"),
-            row.get("length_ft"),
-            row.get("width_ft"),
-            row.get("surface"));
-        ordered &= key.startsWith(AIRPORT) && before.compareTo(key) < 0;
-        before = key;
-        first = shown++ == 0 ? key : first;
+        byte[] key = cursor.key();
+        if (count++ < ROWS_SHOWN) {
+          table.row(shown(key, 20), shown(cursor.value(), 55));
+        }
+        ordered &=
+            Arrays.equals(Arrays.copyOf(key, prefix.length), prefix)
+                && Arrays.compareUnsigned(previous, key) < 0;
+        previous = key;
       }
     }
     narrator.table(table);
-    long radio = frequencies.count(KeyRange.prefix(bytes(AIRPORT)));
-    narrator.claim(
-        ordered && shown > 0 && radio > 0,
-        shown + " runways and " + radio + " radio frequencies, in the order of their keys");
-    return first;
+    narrator.claim(ordered && count > 0, Amounts.count(count, "row") + " in key order");
   }
 
-  private void batch(String runway) {
+  private void batch() {
     narrator.chapter("Write to three keyspaces in one atomic commit");
+    narrator.tell("give Germany the euro, delete the Deutsche Mark, post a notice");
+    Keyspace countries = store.keyspace("countries");
+    Keyspace currencies = store.keyspace("currencies");
     Keyspace notices = store.keyspace(NOTICES, KeyspaceOptions.of(EngineKind.HASH));
-    Fields before = Fields.of(runways.get(bytes(runway)));
-    byte[] closed = before.with("closed", "1");
-    byte[] notice = bytes("closed for works; tower on another frequency");
-    byte[] frequency = frequencies.entries(KeyRange.prefix(bytes(AIRPORT)), 1).getFirst().key();
-    narrator.tell("close runway " + runway + ", post a notice, drop a radio frequency");
-    long sequence = store.stats().visibleThrough();
+    byte[] key = bytes("DE");
+    byte[] germany = bytes("{\"code\":\"DE\",\"name\":\"Germany\",\"currency\":\"EUR\"}");
+    byte[] notice = bytes("EUR replaces DEM");
+    long before = store.stats().visibleThrough();
     store.write(
         new WriteBatch()
-            .put(runways, bytes(runway), closed)
-            .put(notices, bytes(runway), notice)
-            .delete(frequencies, frequency),
+            .put(countries, key, germany)
+            .delete(currencies, bytes("DEM"))
+            .put(notices, key, notice),
         Durability.SYNC);
     long after = store.stats().visibleThrough();
     narrator.claim(
-        after == sequence + 1
+        after == before + 1
             && store.stats().durableThrough() >= after
-            && Arrays.equals(runways.get(bytes(runway)), closed)
-            && Arrays.equals(notices.get(bytes(runway)), notice)
-            && frequencies.get(frequency) == null,
-        "all three are there, as the one commit " + Amounts.count(after) + ", and on disk");
+            && Arrays.equals(countries.get(key), germany)
+            && Arrays.equals(notices.get(key), notice)
+            && currencies.get(bytes("DEM")) == null,
+        "all three changes are durable in commit " + Amounts.count(after));
   }
 
   private void snapshot() {
-    narrator.chapter("A snapshot stands still while others write");
-    long count = runways.count();
-    Entry first = runways.entries(KeyRange.all(), 1).getFirst();
-    byte[] key = first.key();
-    byte[] old = first.value();
+    narrator.chapter("Read a snapshot while other threads write");
+    long count = main.count();
+    long added = (long) WRITERS * WRITES;
     try (Snapshot snapshot = store.snapshot()) {
-      KeyspaceView then = runways.at(snapshot);
-      Thread[] writers = new Thread[WRITERS];
-      for (int i = 0; i < WRITERS; i++) {
-        String prefix = "new/" + i + "/";
-        writers[i] =
-            Thread.ofPlatform()
-                .start(
-                    () -> {
-                      for (int n = 0; n < WRITES; n++) {
-                        runways.put(bytes(prefix + n), bytes("{}"), Durability.NONE);
-                      }
-                    });
-      }
-      runways.delete(key, Durability.NONE);
-      boolean still = true;
-      for (Thread writer : writers) {
-        still &= then.count() == count && Arrays.equals(then.get(key), old);
-        join(writer);
-      }
-      long now = runways.count();
+      KeyspaceView then = main.at(snapshot);
+      List<Thread> writers =
+          IntStream.range(0, WRITERS)
+              .mapToObj(i -> Thread.ofPlatform().start(() -> write(i)))
+              .toList();
+      main.delete(first.key(), Durability.NONE);
+      boolean unchanged = then.count() == count;
+      writers.forEach(Reading::join);
+      long now = main.count();
       narrator.tell(
-          "meanwhile: "
-              + Amounts.count((long) WRITERS * WRITES)
-              + " puts by two threads and a delete");
+          "concurrently: " + Amounts.count(added) + " puts from two threads, and one delete");
       narrator.claim(
-          still
+          unchanged
               && then.count() == count
-              && Arrays.equals(then.get(key), old)
-              && runways.get(key) == null
-              && now == count + (long) WRITERS * WRITES - 1,
-          "the snapshot has "
-              + Amounts.count(count)
-              + " runways still, now there are "
+              && Arrays.equals(then.get(first.key()), first.value())
+              && now == count + added - 1,
+          "the snapshot still has "
+              + Amounts.count(count, "row")
+              + "; the keyspace has "
               + Amounts.count(now));
     }
     store.write(
         new WriteBatch()
-            .put(runways, key, old)
-            .deleteRange(runways, KeyRange.prefix(bytes("new/"))));
-    narrator.claim(
-        runways.count() == count, "one commit put things back: " + Amounts.count(count) + " again");
+            .put(main, first.key(), first.value())
+            .deleteRange(main, KeyRange.prefix(new byte[] {SCRATCH})));
+    narrator.claim(main.count() == count, "one commit undid those writes");
+  }
+
+  private void write(int writer) {
+    for (int n = 0; n < WRITES; n++) {
+      main.put(
+          ByteBuffer.allocate(1 + Integer.BYTES).put(SCRATCH).putInt(writer * WRITES + n).array(),
+          bytes("{}"),
+          Durability.NONE);
+    }
   }
 
   private static void join(Thread thread) {

@@ -1,0 +1,14 @@
+@echo off
+rem Runs Varve. VARVE_JAVA selects the JDK (25 or newer), and VARVE_OPTS adds JVM options.
+setlocal
+set "JAVA=java"
+if exist "%JAVA_HOME%\bin\java.exe" set "JAVA=%JAVA_HOME%\bin\java.exe"
+if exist "%VARVE_JAVA%\bin\java.exe" set "JAVA=%VARVE_JAVA%\bin\java.exe"
+if not "%JAVA%"=="java" goto run
+where java >nul 2>nul && goto run
+echo varve: JDK 25 or newer is required; install one and set JAVA_HOME to it 1>&2
+exit /b 3
+
+:run
+"%JAVA%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dvarve.terminals=detect %VARVE_OPTS% -cp "%~dp0..\lib\*;%~dp0..\lib\import\*" dev.varve.cli.Main %*
+exit /b %ERRORLEVEL%

@@ -1,0 +1,140 @@
+# Shared by bin/varve and the source checkout's ./varve: finds a JDK and defines `launch`.
+
+say() { printf 'varve: %s\n' "$*" >&2; }
+
+is_recent() {
+  [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
+  version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")
+  [ "${version:-0}" -ge 25 ] 2>/dev/null
+}
+
+# The home of the java on the path, through symbolic links.
+path_home() {
+  java=$(command -v java) || return 1
+  while [ -h "$java" ]; do
+    link=$(readlink "$java")
+    case $link in
+      /*) java=$link ;;
+      *) java=$(dirname "$java")/$link ;;
+    esac
+  done
+  CDPATH='' cd -- "$(dirname -- "$java")/.." 2>/dev/null && pwd -P
+}
+
+find_jdk() {
+  for home in "${VARVE_JAVA:-}" "${JAVA_HOME:-}" "$(path_home)"; do
+    if [ -n "$home" ] && is_recent "$home"; then
+      printf '%s\n' "$home"
+      return 0
+    fi
+  done
+  for home in /usr/lib/jvm/* "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* /opt/*jdk* \
+    /opt/java/* /usr/local/*jdk* /Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    if is_recent "$home"; then
+      printf '%s\n' "$home"
+      return 0
+    fi
+  done
+  return 1
+}
+
+jdk=$(find_jdk) || {
+  say "JDK 25 or newer is required; install one (https://adoptium.net) and set JAVA_HOME to it"
+  exit 3
+}
+
+# Which streams a person sees; Java cannot tell by itself.
+terminals=
+[ -t 0 ] && terminals=${terminals}0
+[ -t 1 ] && terminals=${terminals}1
+[ -t 2 ] && terminals=${terminals}2
+
+# Java takes the encoding of arguments and file names from the locale.
+case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
+  *[Uu][Tt][Ff]*) ;;
+  *)
+    LC_ALL=C.UTF-8
+    export LC_ALL
+    ;;
+esac
+
+# Sets $subcommand to the first argument after the global options.
+find_subcommand() {
+  subcommand=help
+  while [ $# -gt 0 ]; do
+    case $1 in
+      -d | --dir | --server) [ $# -lt 2 ] || shift ;;
+      -*) ;;
+      *) subcommand=$1 && return ;;
+    esac
+    shift
+  done
+}
+
+# Writes the cache under a temporary name, so that no JVM maps an incomplete file.
+train() {
+  trap '' HUP
+  nice "$jdk/bin/java" --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC \
+    -XX:TieredStopAtLevel=1 "-XX:AOTCacheOutput=$attempt/new" \
+    -cp "$classpath" dev.varve.cli.StartupTraining &&
+    sync "$attempt/new" && mv "$attempt/new" "$attempt/varve.aot"
+}
+
+# Sets $aot if a start-up cache exists for these jars, this JDK and this machine. Otherwise starts
+# building one in the background. A failed attempt is repeated after an hour.
+find_cache() {
+  if [ -O "$base" ] && [ -w "$base" ]; then
+    caches=$base/cache
+  else
+    [ -n "${XDG_CACHE_HOME:-${HOME:-}}" ] || return
+    caches=${XDG_CACHE_HOME:-$HOME/.cache}/varve/$(printf %s "$base" | cksum | tr ' ' -)
+  fi
+  id=$({ uname -nm && TZ=UTC LC_ALL=C ls -niL "$jdk/lib/modules" "$jar" "$base"/lib/*.jar; } | cksum)
+  attempt=$caches/aot-${id%% *}
+  if [ "$attempt/varve.aot" -nt "$jar" ]; then
+    aot=-XX:AOTCache=$attempt/varve.aot
+    return
+  fi
+  mkdir -p "$caches" || return
+  find "$caches"/aot-* -prune -mmin +60 -exec rm -rf {} +
+  if mkdir "$attempt"; then
+    (exec < /dev/null > "$attempt/log" 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- && train) &
+  fi
+}
+
+# launch HOW ARGUMENT...: HOW is exec, or env to return here.
+# The caller sets $base (the parent of lib), $jar, $classpath, $flags and $subcommand.
+launch() {
+  how=$1
+  shift
+  aot=
+  tuning=
+  gc=-XX:+UseSerialGC
+  case $subcommand in
+    # A server needs short pauses, so it gets the JVM's default collector.
+    serve | cluster) gc= ;;
+    # These end before the optimizing compiler pays off.
+    get | put | delete | drop | consumers | help | version | completion) tuning=-XX:TieredStopAtLevel=1 ;;
+  esac
+  wants_cache=${VARVE_AOT:-on}
+  options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+  case $options in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC* | *+UseEpsilonGC*)
+      gc= wants_cache=off ;;
+    *-Xshare* | *SharedArchive* | *AOT* | *agent*) wants_cache=off ;;
+  esac
+  case $wants_cache:$subcommand in
+    off:* | *:serve | *:cluster | *:bench | *:load | *:quickstart) ;;
+    *) find_cache 2> /dev/null ;;
+  esac
+  # The option lists are split at spaces but not expanded as file names.
+  set -f
+  # shellcheck disable=SC2086
+  set -- --enable-native-access=ALL-UNNAMED $gc $tuning $flags \
+    -Xlog:disable '-Xlog:all=warning,aot*=off,cds*=off:stderr' ${aot:+"$aot"} \
+    "-Dvarve.command=$0" "-Dvarve.terminals=$terminals" ${VARVE_OPTS:-} \
+    -cp "$classpath" dev.varve.cli.Main "$@"
+  set +f
+  "$how" "$jdk/bin/java" "$@"
+}
