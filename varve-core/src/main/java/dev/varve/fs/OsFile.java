@@ -1,34 +1,26 @@
 package dev.varve.fs;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Locale;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// A file of the operating system.
 ///
 /// @threads safe
 final class OsFile implements StoreFile {
-  /* Bytes go through a RandomAccessFile because an interrupt does not close it. It has one position,
-   * so a lock keeps calls apart.
-   *
-   * Syncs go through a channel, a second descriptor: only a channel offers fdatasync, and on macOS
-   * only a channel flushes the drive. An AsynchronousFileChannel forces on the calling thread and,
-   * unlike a FileChannel, is not closed by an interrupt. */
+  /* A descriptor has one position and serves one call at a time. A read that finds it busy opens
+   * another, so concurrent cache misses do not wait for each other. */
+
+  private static final int READERS_MAX = 64;
 
   /** The most bytes that one call copies through a heap buffer. */
   private static final int CHUNK_BYTES = 256 << 10;
@@ -37,65 +29,92 @@ final class OsFile implements StoreFile {
 
   private final Path path;
   private final OpenMode mode;
-  private final RandomAccessFile file;
-  private final ReentrantLock position = new ReentrantLock();
-
   private final Platform platform;
+  private final DescriptorPool pool;
+  private final Descriptor main;
 
-  /** Null for a file opened for reading. */
-  private final @Nullable AsynchronousFileChannel syncChannel;
+  /** All descriptors, starting with the main one. Replaced under the monitor. */
+  private volatile Descriptor[] descriptors;
 
+  private volatile boolean unlinked;
   private volatile boolean closed;
 
-  private OsFile(
-      Path path,
-      OpenMode mode,
-      RandomAccessFile file,
-      Platform platform,
-      @Nullable AsynchronousFileChannel syncChannel) {
+  private OsFile(Path path, OpenMode mode, Platform platform, DescriptorPool pool) {
     this.path = path;
     this.mode = mode;
-    this.file = file;
     this.platform = platform;
-    this.syncChannel = syncChannel;
+    this.pool = pool;
+    this.main = new Descriptor(pool, path, mode != OpenMode.READ);
+    this.descriptors = new Descriptor[] {main};
   }
 
-  static OsFile open(Path path, OpenMode mode, Platform platform) throws IOException {
-    if (Files.isDirectory(path)) {
-      throw new FileSystemException(path.toString(), null, "is a directory");
-    }
-    if (mode == OpenMode.READ) {
-      return new OsFile(path, mode, randomAccess(path, "r"), platform, null);
-    }
-    AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE);
+  static OsFile open(Path path, OpenMode mode, Platform platform, DescriptorPool pool)
+      throws IOException {
+    OsFile file = new OsFile(path, mode, platform, pool);
+    pool.register(file);
+    file.main.lock.lock();
     try {
-      return new OsFile(path, mode, randomAccess(path, "rw"), platform, channel);
+      RandomAccessFile _ = file.main.file();
+      return file;
     } catch (Throwable failure) {
-      closeAfter(failure, channel);
+      file.close();
       throw failure;
+    } finally {
+      file.main.lock.unlock();
     }
   }
 
-  private static RandomAccessFile randomAccess(Path path, String mode) throws IOException {
+  /// Stops depending on the file's name, which is about to be removed.
+  void keepOpen() throws IOException {
+    main.lock.lock();
     try {
-      return new RandomAccessFile(path.toString(), mode);
-    } catch (FileNotFoundException e) {
-      // The one exception of this constructor says nothing of its cause.
-      FileSystemException translated =
-          Files.exists(path)
-              ? new AccessDeniedException(path.toString(), null, e.getMessage())
-              : new NoSuchFileException(path.toString());
-      translated.initCause(e);
-      throw translated;
+      if (!unlinked) {
+        main.keepOpen();
+        unlinked = true;
+      }
+    } finally {
+      main.lock.unlock();
     }
   }
 
-  private static void closeAfter(Throwable failure, AutoCloseable resource) {
-    try {
-      resource.close();
-    } catch (Exception e) {
-      failure.addSuppressed(e);
+  /** Returns a locked descriptor. Waits only if no other can be opened. */
+  private Descriptor lockForRead() {
+    if (main.lock.tryLock()) {
+      return main;
     }
+    Descriptor other = unlinked ? null : lockIdle();
+    if (other != null) {
+      try {
+        RandomAccessFile _ = other.file();
+        return other;
+      } catch (IOException _) {
+        // The main descriptor may still work, and reports the error if it does not.
+        other.lock.unlock();
+      }
+    }
+    main.lock.lock();
+    return main;
+  }
+
+  private @Nullable Descriptor lockIdle() {
+    do {
+      for (Descriptor descriptor : descriptors) {
+        if (descriptor.lock.tryLock()) {
+          return descriptor;
+        }
+      }
+    } while (addReader());
+    return null;
+  }
+
+  private synchronized boolean addReader() {
+    if (closed || descriptors.length == READERS_MAX) {
+      return false;
+    }
+    Descriptor[] more = Arrays.copyOf(descriptors, descriptors.length + 1);
+    more[more.length - 1] = main.reader();
+    descriptors = more;
+    return true;
   }
 
   @Override
@@ -105,7 +124,12 @@ final class OsFile implements StoreFile {
 
   @Override
   public long size() throws IOException {
-    return file.length();
+    Descriptor descriptor = lockForRead();
+    try {
+      return descriptor.file().length();
+    } finally {
+      descriptor.lock.unlock();
+    }
   }
 
   @Override
@@ -115,8 +139,9 @@ final class OsFile implements StoreFile {
     byte @Nullable [] direct = heapArray(target);
     byte[] buffer = direct == null ? new byte[Math.min(wanted, CHUNK_BYTES)] : direct;
     int base = direct == null ? 0 : Math.toIntExact(target.address());
-    position.lock();
+    Descriptor descriptor = lockForRead();
     try {
+      RandomAccessFile file = descriptor.file();
       while (done < wanted) {
         int ask = Math.min(wanted - done, CHUNK_BYTES);
         int offset = direct == null ? 0 : base + done;
@@ -131,7 +156,7 @@ final class OsFile implements StoreFile {
         done += got;
       }
     } finally {
-      position.unlock();
+      descriptor.lock.unlock();
     }
     return done;
   }
@@ -142,8 +167,9 @@ final class OsFile implements StoreFile {
     int base = direct == null ? 0 : Math.toIntExact(source.address());
     long length = source.byteSize();
     byte[] buffer = direct == null ? new byte[(int) Math.min(length, CHUNK_BYTES)] : direct;
-    position.lock();
+    main.lock.lock();
     try {
+      RandomAccessFile file = main.fileToWrite();
       file.seek(at);
       for (long done = 0; done < length; ) {
         int count = (int) Math.min(length - done, CHUNK_BYTES);
@@ -157,15 +183,16 @@ final class OsFile implements StoreFile {
     } catch (IOException e) {
       throw translated(e, path, length);
     } finally {
-      position.unlock();
+      main.lock.unlock();
     }
   }
 
   @Override
   public void preallocate(long size) throws IOException {
     long from = size();
-    position.lock();
+    main.lock.lock();
     try {
+      RandomAccessFile file = main.fileToWrite();
       file.seek(from);
       for (long at = from; at < size; at += CHUNK_BYTES) {
         file.write(ZEROS, 0, (int) Math.min(size - at, CHUNK_BYTES));
@@ -173,14 +200,19 @@ final class OsFile implements StoreFile {
     } catch (IOException e) {
       throw translated(e, path, size - from);
     } finally {
-      position.unlock();
+      main.lock.unlock();
     }
   }
 
   @Override
   public void truncate(long size) throws IOException {
-    if (size < size()) {
-      file.setLength(size);
+    main.lock.lock();
+    try {
+      if (size < size()) {
+        main.file().setLength(size);
+      }
+    } finally {
+      main.lock.unlock();
     }
   }
 
@@ -190,23 +222,10 @@ final class OsFile implements StoreFile {
       throw new ClosedChannelException();
     }
     try {
-      force(syncMode == SyncMode.FULL);
+      main.force(syncMode == SyncMode.FULL, platform);
     } catch (IOException e) {
       // A new file may get its space as late as now. A failed DATA sync is never retried.
       throw syncMode == SyncMode.FULL ? translated(e, path, CHUNK_BYTES) : e;
-    }
-  }
-
-  private void force(boolean metadata) throws IOException {
-    if (syncChannel != null) {
-      syncChannel.force(metadata);
-    } else if (platform == Platform.UNIX) {
-      file.getFD().sync();
-    } else {
-      // Windows syncs only through a handle that may write.
-      try (var channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
-        channel.force(metadata);
-      }
     }
   }
 
@@ -217,7 +236,12 @@ final class OsFile implements StoreFile {
     }
     Arena arena = Arena.ofShared();
     MemorySegment[] mapped = new MemorySegment[1];
+    main.lock.lock();
     try {
+      RandomAccessFile file = main.file();
+      if (mapMode == MapMode.READ_WRITE) {
+        main.keepOpen();
+      }
       UninterruptibleIo.run(
           () -> {
             FileChannel.MapMode access =
@@ -229,22 +253,27 @@ final class OsFile implements StoreFile {
     } catch (Throwable failure) {
       arena.close();
       throw failure;
+    } finally {
+      main.lock.unlock();
     }
     return new OsMappedRegion(this, arena, mapped[0], platform);
   }
 
   @Override
   public void close() throws IOException {
-    if (closed) {
-      return;
-    }
-    closed = true;
-    try {
-      file.close();
-    } finally {
-      if (syncChannel != null) {
-        syncChannel.close();
+    synchronized (this) {
+      if (closed) {
+        return;
       }
+      closed = true;
+    }
+    pool.unregister(this);
+    try {
+      for (int i = 1; i < descriptors.length; i++) {
+        descriptors[i].close();
+      }
+    } finally {
+      main.close();
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class OsFileSystem implements FileSystem {
-  /// The one file system of this machine; it has no state.
+  /// The one file system of this machine. Its files share one pool of descriptors.
   public static final OsFileSystem INSTANCE =
       new OsFileSystem(Platform.of(System.getProperty("os.name", "")));
 
@@ -30,28 +30,42 @@ public final class OsFileSystem implements FileSystem {
 
   private final Platform platform;
 
+  private final DescriptorPool pool;
+
   OsFileSystem(Platform platform) {
+    this(platform, DescriptorPool.forProcess());
+  }
+
+  OsFileSystem(Platform platform, DescriptorPool pool) {
     this.platform = platform;
+    this.pool = pool;
   }
 
   @Override
   public StoreFile create(Path path) throws IOException {
     try {
-      Files.createFile(path);
+      Path _ = pool.open(path, false, () -> Files.createFile(path));
     } catch (IOException e) {
       throw OsFile.translated(e, path, 1);
     }
-    return OsFile.open(path, OpenMode.READ_WRITE, platform);
+    try {
+      return OsFile.open(path, OpenMode.READ_WRITE, platform, pool);
+    } catch (NoSpaceException e) {
+      Files.delete(path);
+      throw e;
+    }
   }
 
   @Override
   public StoreFile open(Path path, OpenMode mode) throws IOException {
     OsDirectoryLock.requireNotHeldHere(path);
-    return OsFile.open(path, mode, platform);
+    return OsFile.open(path, mode, platform, pool);
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
+    pool.beforeUnlink(from);
+    pool.beforeUnlink(to);
     try {
       Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
@@ -66,6 +80,7 @@ public final class OsFileSystem implements FileSystem {
 
   @Override
   public void delete(Path path) throws IOException {
+    pool.beforeUnlink(path);
     Files.delete(path);
   }
 
@@ -77,6 +92,10 @@ public final class OsFileSystem implements FileSystem {
     if (!Files.isDirectory(directory)) {
       throw new NotDirectoryException(directory.toString());
     }
+    return pool.open(directory, false, () -> names(directory));
+  }
+
+  private static List<String> names(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
     }
@@ -127,7 +146,9 @@ public final class OsFileSystem implements FileSystem {
     }
     UninterruptibleIo.run(
         () -> {
-          try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+          try (FileChannel channel =
+              pool.open(
+                  directory, true, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
             channel.force(true);
           } catch (IOException e) {
             throw OsFile.translated(e, directory, 0);

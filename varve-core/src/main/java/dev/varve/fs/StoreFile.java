@@ -7,8 +7,7 @@ import java.nio.file.Path;
 
 /// An open file: positional reads and writes, appends, syncs and mappings.
 ///
-/// @threads safe; reads of one handle may wait for one another, a file that many threads read is
-///   better mapped. Writes need one writer at a time.
+/// @threads safe; reads run concurrently. Writes need one writer at a time.
 /// @lifetime until [#close]; afterwards each call throws
 ///   [java.nio.channels.ClosedChannelException]. Mappings live on.
 public interface StoreFile extends AutoCloseable {
