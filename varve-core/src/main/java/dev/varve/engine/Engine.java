@@ -117,6 +117,11 @@ public interface Engine extends AutoCloseable {
   /// Figures of this moment.
   EngineStats stats();
 
+  /// Returns how many deleted entries its scans and range deletes have stepped over.
+  default long skippedEntries() {
+    return 0;
+  }
+
   /// Writes, durably, what its files lack of the commits up to `sequence`, which is pinned. Answers
   /// its state: what it needs to find these files again.
   ///

@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Prefetch;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.EngineCursor;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
@@ -24,6 +25,7 @@ final class BtreeCursor implements EngineCursor {
   private final Tree tree;
   private final LeafLoader loader;
   private final long sequence;
+  private final EmptyRanges.Scan deleted;
   private final byte @Nullable [] from;
   private final byte @Nullable [] to;
   private final Tree.Place place = new Tree.Place();
@@ -54,7 +56,9 @@ final class BtreeCursor implements EngineCursor {
   /** Joins the prefix and suffix of a borrowed key. */
   private byte[] keyBuffer = LEAST;
 
-  BtreeCursor(Tree tree, LeafLoader loader, KeyRange range, long sequence) {
+  BtreeCursor(
+      Tree tree, LeafLoader loader, KeyRange range, long sequence, EmptyRanges.Scan deleted) {
+    this.deleted = deleted;
     this.tree = tree;
     this.loader = loader;
     this.sequence = sequence;
@@ -118,61 +122,96 @@ final class BtreeCursor implements EngineCursor {
   }
 
   private boolean startAt(byte[] key) {
+    moveTo(key);
+    return settleForward();
+  }
+
+  private void moveTo(byte[] key) {
     tree.place(key, place);
     enter();
     rank = key.length == 0 ? 0 : rankOf(key);
-    return settleForward();
   }
 
   /** Starts at the last key before `key`, or of all when that is null. */
   private boolean startBefore(byte @Nullable [] key) {
-    tree.placeBefore(key, place);
-    enter();
-    rank = (key == null ? keys : rankOf(key)) - 1;
+    moveBefore(key);
     return settleBackward();
   }
 
+  private void moveBefore(byte @Nullable [] key) {
+    tree.placeBefore(key, place);
+    enter();
+    rank = (key == null ? keys : rankOf(key)) - 1;
+  }
+
   private boolean settleForward() {
-    while (true) {
-      for (; rank < keys; rank++) {
-        record = lookUp(true);
-        if (record != 0) {
-          return to == null || !hasEnd || entries.compare(to, record) > 0;
-        }
-      }
-      byte[] high = place.high();
-      if (high == null || (to != null && Arrays.compareUnsigned(high, to) >= 0)) {
-        return false;
-      }
-      if (!tree.step(place, 1)) {
-        tree.place(high, place);
-      }
-      enter();
-      // The leaf may have grown: what is before was seen.
-      rank = Arrays.equals(place.low(), high) ? 0 : rankOf(high);
-    }
+    record = rank < keys ? lookUp(true) : 0;
+    return (record != 0 || findLive(true))
+        && (!hasEnd || to == null || entries.compare(to, record) > 0);
   }
 
   private boolean settleBackward() {
-    while (true) {
-      for (; rank >= 0; rank--) {
-        record = lookUp(false);
-        if (record != 0) {
-          return from == null || !hasBegin || entries.compare(from, record) <= 0;
+    record = rank >= 0 ? lookUp(false) : 0;
+    return (record != 0 || findLive(false))
+        && (!hasBegin || from == null || entries.compare(from, record) <= 0);
+  }
+
+  /** Moves from a deleted entry, or from the end of a leaf, to the nearest live entry. */
+  private boolean findLive(boolean forward) {
+    try {
+      while (record == 0) {
+        if (!(isInLeaf() ? leaveEntry(forward) : leaveLeaf(forward))) {
+          return false;
         }
+        record = isInLeaf() ? lookUp(forward) : 0;
       }
-      byte[] low = place.low();
-      if (low.length == 0 || (from != null && Arrays.compareUnsigned(low, from) <= 0)) {
-        return false;
-      }
-      if (!tree.step(place, -1)) {
-        tree.placeBefore(low, place);
-      }
-      enter();
-      byte[] high = place.high();
-      boolean whole = high != null && Arrays.equals(high, low);
-      rank = (whole ? keys : rankOf(low)) - 1;
+      return true;
+    } finally {
+      deleted.end();
     }
+  }
+
+  private boolean isInLeaf() {
+    return rank >= 0 && rank < keys;
+  }
+
+  private boolean leaveEntry(boolean forward) {
+    byte[] jump = deleted.skip() ? deleted.jump(entries.key(order.newest(rank)), forward) : null;
+    rank += forward ? 1 : -1;
+    return jump == null || jumpTo(jump, forward);
+  }
+
+  private boolean leaveLeaf(boolean forward) {
+    byte[] edge = forward ? place.high() : place.low();
+    if (edge == null || endsAt(edge, forward)) {
+      return false;
+    }
+    byte[] jump = deleted.skip() ? deleted.jump(edge, forward) : null;
+    if (jump != null || !tree.step(place, forward ? 1 : -1)) {
+      return jumpTo(jump == null ? edge : jump, forward);
+    }
+    enter();
+    rank = forward ? 0 : keys - 1;
+    return true;
+  }
+
+  /** Moves to the first entry from {@code key} on, or to the last one before it. */
+  private boolean jumpTo(byte[] key, boolean forward) {
+    if (endsAt(key, forward)) {
+      return false;
+    }
+    if (forward) {
+      moveTo(key);
+    } else {
+      moveBefore(key);
+    }
+    return true;
+  }
+
+  private boolean endsAt(byte[] key, boolean forward) {
+    return forward
+        ? to != null && Arrays.compareUnsigned(key, to) >= 0
+        : Arrays.compareUnsigned(key, from == null ? LEAST : from) <= 0;
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.varve.engine.btree;
 import dev.varve.base.BranchNode;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.CommitMemory;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
@@ -41,6 +42,7 @@ public final class BtreeEngine implements Engine {
    * changed in it (BtreeFlush, EpochFlush): all of it, or nothing, is on the device then. */
 
   private final EngineContext context;
+  private final EmptyRanges emptyRanges;
   private final BtreeSettings settings;
   private final ReaderEpochs epochs = new ReaderEpochs(Runtime.getRuntime().availableProcessors());
   private volatile @Nullable Parts parts;
@@ -67,6 +69,7 @@ public final class BtreeEngine implements Engine {
 
   private BtreeEngine(EngineContext context, BtreeSettings settings) {
     this.context = context;
+    this.emptyRanges = new EmptyRanges(context.visibility(), context.budget());
     this.settings = settings;
     this.parts = null;
     begin(Heap.create(heapEnvironment(), settings.heap()));
@@ -188,7 +191,8 @@ public final class BtreeEngine implements Engine {
     }
     switch (mutation.kind()) {
       case PUT, DELETE -> now.writer.prepare(mutation, memory);
-      case DELETE_RANGE -> now.writer.prepareDelete(mutation.range(), memory);
+      case DELETE_RANGE ->
+          now.writer.prepareDelete(mutation.range(), memory, emptyRanges.scan(LATEST));
       case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST -> {}
     }
   }
@@ -225,6 +229,7 @@ public final class BtreeEngine implements Engine {
     TreeWriter writer = parts().writer;
     switch (mutation.kind()) {
       case PUT -> {
+        emptyRanges.put(sequence, mutation);
         writer.put(sequence, mutation, planned);
         bytes += mutation.keyLength() + mutation.valueLength();
       }
@@ -233,7 +238,7 @@ public final class BtreeEngine implements Engine {
         bytes += mutation.keyLength();
       }
       case DELETE_RANGE -> {
-        writer.deleteRange(sequence, mutation.range());
+        writer.deleteRange(sequence, mutation.range(), emptyRanges.scan(sequence));
         bytes += mutation.keyLength() + mutation.valueLength();
       }
       case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST ->
@@ -293,12 +298,18 @@ public final class BtreeEngine implements Engine {
 
   @Override
   public EngineCursor cursor(KeyRange range, long sequence) {
-    return new BtreeCursor(parts().tree, parts().loader, range, sequence);
+    return new BtreeCursor(
+        parts().tree, parts().loader, range, sequence, emptyRanges.scan(sequence));
   }
 
   @Override
   public long count() {
     return entriesSeen.get();
+  }
+
+  @Override
+  public long skippedEntries() {
+    return emptyRanges.skippedEntries();
   }
 
   @Override
@@ -495,6 +506,7 @@ public final class BtreeEngine implements Engine {
   @Override
   public void close() {
     Parts now = parts();
+    emptyRanges.close();
     now.loader.close();
     now.flush.close(() -> release(now));
   }

@@ -2,6 +2,7 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.CommitMemory;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.WritePlan;
 import dev.varve.kv.KeyRange;
@@ -275,7 +276,7 @@ final class TreeWriter {
     void take(Leaf leaf, boolean whole);
   }
 
-  private void forEach(KeyRange range, InRange action) {
+  private void forEach(KeyRange range, EmptyRanges.Scan deleted, InRange action) {
     byte @Nullable [] from = range.from();
     byte @Nullable [] to = range.to();
     Tree.Place place = new Tree.Place();
@@ -287,14 +288,18 @@ final class TreeWriter {
           (from == null || Bytes.compare(place.low(), from) >= 0)
               && (to == null || (high != null && Bytes.compare(high, to) <= 0));
       action.take(place.leaf(), whole);
-      next = high;
+      byte @Nullable [] jump =
+          whole && high != null && deleted.skip() ? deleted.jump(high, true) : null;
+      next = jump == null ? high : jump;
     }
+    deleted.end();
   }
 
   /// Reads what [#deleteRange] needs, which is in memory then as far as there is room. Any thread.
-  void prepareDelete(KeyRange range, CommitMemory memory) {
+  void prepareDelete(KeyRange range, CommitMemory memory, EmptyRanges.Scan deleted) {
     forEach(
         range,
+        deleted,
         (leaf, whole) -> {
           if (!leaf.isCovered()) {
             LeafEntries in = loader.entries(leaf);
@@ -306,9 +311,9 @@ final class TreeWriter {
   }
 
   /// Makes the keys of a range absent.
-  void deleteRange(long sequence, KeyRange range) {
+  void deleteRange(long sequence, KeyRange range, EmptyRanges.Scan deleted) {
     applying = sequence;
-    forEach(range, (leaf, whole) -> deleteIn(sequence, leaf, whole, range));
+    forEach(range, deleted, (leaf, whole) -> deleteIn(sequence, leaf, whole, range));
   }
 
   private void deleteIn(long sequence, Leaf leaf, boolean whole, KeyRange range) {

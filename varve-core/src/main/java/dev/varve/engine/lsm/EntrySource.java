@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.engine.lsm.memtable.Coverage;
 import java.io.IOException;
 
 /// Walks over what one part of a keyspace, a memtable or sstables, has up to a sequence number: of
@@ -35,6 +36,12 @@ interface EntrySource extends AutoCloseable {
   boolean previous() throws IOException;
 
   boolean isValid();
+
+  /// Returns an upper bound of the sequence numbers of its entries.
+  long largestSequence();
+
+  /// Adds its range tombstones around `key` to `coverage`, wherever it is positioned.
+  void cover(byte[] key, Coverage coverage);
 
   /// Whether it has not looked for its entry yet.
   boolean isDeferred();

@@ -33,9 +33,6 @@ final class FileSet {
   /** In the order in which a key is looked for: level 0, newest first, then the deeper levels. */
   private final SstableRun[] runs;
 
-  /** Those with range tombstones. */
-  private final List<SstableReader> withRanges = new ArrayList<>();
-
   /// Open files, by their numbers.
   record Opened(Map<Long, SstableReader> sstables, Map<Long, BlobReader> blobs) {
     static final Opened NONE = new Opened(Map.of(), Map.of());
@@ -77,9 +74,6 @@ final class FileSet {
     SstableReader[] open = new SstableReader[metas.size()];
     for (int i = 0; i < open.length; i++) {
       open[i] = reader(readers, metas.get(i).number());
-      if (open[i].info().properties().rangeTombstones() > 0) {
-        withRanges.add(open[i]);
-      }
     }
     return new SstableRun(metas.toArray(new SstableMeta[0]), open);
   }
@@ -213,11 +207,6 @@ final class FileSet {
   /// How many files of level 0 a read may have to look at: those that came together do not overlap.
   int levelZeroRuns() {
     return levelZeroRuns;
-  }
-
-  /// Those with range tombstones.
-  List<SstableReader> withRanges() {
-    return withRanges;
   }
 
   /// What indexes and filters take in memory.

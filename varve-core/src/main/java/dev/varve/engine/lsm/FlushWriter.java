@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.base.Bytes;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.lsm.blob.BlobOutputs;
@@ -13,7 +14,10 @@ import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +88,7 @@ final class FlushWriter {
                   cursor.array(),
                   cursor.keyOffset(),
                   cursor.keyOffset() + cursor.keyLength());
-      if (!same || isNeeded(sequence, newer)) {
+      if ((!same || isNeeded(sequence, newer)) && !isDeleted(memtable, cursor, sequence)) {
         add(cursor, writer, blobs);
       }
       key = cursor.array();
@@ -140,18 +144,28 @@ final class FlushWriter {
         reference.length);
   }
 
-  private static void addRanges(RangeTombstones ranges, SstableWriter writer) {
-    for (int i = 0; i < ranges.fragmentCount(); i++) {
-      // The least key that there can be stands for a range without a beginning.
-      byte[] from = ranges.from(i).length == 0 ? LEAST_KEY : ranges.from(i);
-      byte @Nullable [] to = ranges.to(i);
-      if (to != null && dev.varve.base.Bytes.compare(from, to) >= 0) {
-        continue;
-      }
-      for (int j = 0; j < ranges.sequenceCount(i); j++) {
-        writer.addRangeTombstone(new RangeTombstone(from, to, ranges.sequence(i, j)));
-      }
-    }
+  private void addRanges(RangeTombstones ranges, SstableWriter writer) {
+    List<RangeTombstone> needed = new ArrayList<>();
+    ranges.forEachNeeded(
+        context.visibility().readable(),
+        (begin, to, sequence) -> {
+          // The least key that there can be stands for a range without a beginning.
+          byte[] from = begin.length == 0 ? LEAST_KEY : begin;
+          if (to == null || Bytes.compare(from, to) < 0) {
+            needed.add(new RangeTombstone(from, to, sequence));
+          }
+        });
+    needed.sort(
+        Comparator.comparing(RangeTombstone::from, Bytes::compare)
+            .thenComparingLong(tombstone -> -tombstone.sequence()));
+    needed.forEach(writer::addRangeTombstone);
+  }
+
+  /** Returns whether a range tombstone that every reader sees hides the entry. */
+  private boolean isDeleted(Memtable memtable, MemtableCursor entry, long sequence) {
+    return sequence
+        < memtable.rangeTombstoneCovering(
+            entry.array(), entry.keyOffset(), entry.keyLength(), Math.min(visible, oldestPinned));
   }
 
   private void look(long done, long total) {

@@ -41,6 +41,7 @@ final class LsmCompaction implements CompactionEnvironment {
   private final LsmFiles files;
   private final CompactionScheduler scheduler;
   private final BlobCollector collector;
+  private final SpaceReclaimer reclaimer;
   private final long targetFileBytes;
   private final Duration tombstoneAge;
   private final ReadLoad load = new ReadLoad(this::wake);
@@ -50,7 +51,13 @@ final class LsmCompaction implements CompactionEnvironment {
 
   private volatile @Nullable Throwable failure;
 
-  LsmCompaction(EngineContext context, LsmSettings settings, LsmState state, LsmFiles files) {
+  LsmCompaction(
+      EngineContext context,
+      LsmSettings settings,
+      LsmState state,
+      LsmFiles files,
+      SpaceReclaimer reclaimer) {
+    this.reclaimer = reclaimer;
     this.context = context;
     this.state = state;
     this.files = files;
@@ -152,7 +159,18 @@ final class LsmCompaction implements CompactionEnvironment {
   public void install(VersionEdit edit) throws IOException {
     files.install(edit, List.of(), List.of());
     // What died in blob files did so in this edit.
+    filesChanged();
+  }
+
+  /// Looks for space to free after a flush or a compaction.
+  void filesChanged() {
     collector.request();
+    reclaimer.request();
+  }
+
+  @Override
+  public Set<Long> deletions() {
+    return reclaimer.wanted();
   }
 
   @Override

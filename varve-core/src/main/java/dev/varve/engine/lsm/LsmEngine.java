@@ -3,6 +3,7 @@ package dev.varve.engine.lsm;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.codec.BlockCodecs;
 import dev.varve.engine.BulkWriter;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
@@ -60,12 +61,14 @@ public final class LsmEngine implements Engine {
   private static final int LOOKUPS = 16;
 
   private final EngineContext context;
+  private final EmptyRanges emptyRanges;
   private final ReaderEpochs epochs = new ReaderEpochs(Runtime.getRuntime().availableProcessors());
   private final LsmState state;
   private final LsmFiles files;
   private final LsmCompaction compaction;
   private final LsmFlush flush;
   private final LsmIngest ingest;
+  private final SpaceReclaimer reclaimer;
   private final LsmSettings settings;
   private final LookupPool lookups = new LookupPool(LOOKUPS);
   private final LongAdder memtableGets = new LongAdder();
@@ -78,10 +81,12 @@ public final class LsmEngine implements Engine {
 
   private LsmEngine(EngineContext context, LsmSettings settings) {
     this.context = context;
+    this.emptyRanges = new EmptyRanges(context.visibility(), context.budget());
     this.settings = settings;
     this.state = new LsmState(context.budget(), epochs, context.services());
     this.files = new LsmFiles(context, settings, state);
-    this.compaction = new LsmCompaction(context, settings, state, files);
+    this.reclaimer = new SpaceReclaimer(context, settings, state, this::startBackgroundWork);
+    this.compaction = new LsmCompaction(context, settings, state, files, reclaimer);
     this.flush = new LsmFlush(context, settings, state, files, compaction);
     this.ingest = new LsmIngest(context, settings, state, files, compaction);
   }
@@ -124,11 +129,17 @@ public final class LsmEngine implements Engine {
   @Override
   public void apply(long sequence, MutationReader mutation) {
     if (mutation.kind() == MutationReader.Kind.INGEST) {
+      emptyRanges.ingest(sequence);
       ingest.apply(sequence, mutation.ingestedFiles());
       ingests.increment();
       return;
     }
     state.now().active().apply(sequence, mutation);
+    if (mutation.kind() == MutationReader.Kind.PUT) {
+      emptyRanges.put(sequence, mutation);
+    } else {
+      reclaimer.request();
+    }
     int bytes =
         switch (mutation.kind()) {
           case PUT, DELETE_RANGE -> mutation.keyLength() + mutation.valueLength();
@@ -300,7 +311,8 @@ public final class LsmEngine implements Engine {
     } finally {
       epochs.exit(token);
     }
-    return new MergingCursor(seen, range, sequence, context.name(), compaction.load());
+    return new MergingCursor(
+        seen, range, sequence, context.name(), compaction.load(), emptyRanges.scan(sequence));
   }
 
   @Override
@@ -311,6 +323,11 @@ public final class LsmEngine implements Engine {
     } finally {
       epochs.exit(token);
     }
+  }
+
+  @Override
+  public long skippedEntries() {
+    return emptyRanges.skippedEntries();
   }
 
   @Override
@@ -398,6 +415,13 @@ public final class LsmEngine implements Engine {
   @Override
   public void started() {
     compaction.watchTombstones();
+    reclaimer.request();
+  }
+
+  /** Flushes the sealed memtables, if any, and then starts the compactions that are due. */
+  private void startBackgroundWork() {
+    flush.request();
+    compaction.wake();
   }
 
   @Override
@@ -499,6 +523,7 @@ public final class LsmEngine implements Engine {
 
   @Override
   public void close() {
+    emptyRanges.close();
     state.close();
     ingest.close();
     files.close();

@@ -45,7 +45,8 @@ final class LsmEstimate {
     return new RangeEstimate(Math.round(live), Math.round(bytes * live / Math.max(1, values)));
   }
 
-  private static double blobBytesPerValue(Version version) {
+  /// Returns the live bytes of blob files, averaged over all values in sstables.
+  static double blobBytesPerValue(Version version) {
     if (version.blobs().isEmpty()) {
       return 0;
     }

@@ -159,6 +159,7 @@ final class LsmFlush {
       while (step(sequence, listener)) {
         // Not once nothing is left: where writers are ahead, something always is.
         compaction.wake();
+        compaction.filesChanged();
         context.services().flushed();
       }
       failure = null;

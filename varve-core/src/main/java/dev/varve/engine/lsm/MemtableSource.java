@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableCursor;
 
@@ -7,9 +8,13 @@ import dev.varve.engine.lsm.memtable.MemtableCursor;
 ///
 /// @threads one at a time
 final class MemtableSource implements EntrySource {
+  private final Memtable memtable;
+  private final long sequence;
   private final MemtableCursor cursor;
 
   MemtableSource(Memtable memtable, long sequence) {
+    this.memtable = memtable;
+    this.sequence = sequence;
     this.cursor = memtable.cursor(sequence, true);
   }
 
@@ -52,6 +57,16 @@ final class MemtableSource implements EntrySource {
   @Override
   public boolean isValid() {
     return cursor.isValid();
+  }
+
+  @Override
+  public long largestSequence() {
+    return memtable.largestSequence();
+  }
+
+  @Override
+  public void cover(byte[] key, Coverage coverage) {
+    coverage.cover(memtable.rangeTombstones().covering(key, 0, key.length, sequence, coverage));
   }
 
   @Override

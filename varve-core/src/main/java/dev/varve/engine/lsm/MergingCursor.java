@@ -1,17 +1,16 @@
 package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.lsm.blob.BlobReference;
+import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
-import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreIoException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Walks over the entries that a reader sees of memtables and sstables together.
@@ -31,7 +30,8 @@ final class MergingCursor implements EngineCursor {
 
   private static final long STEPS_TOLD_AFTER = 8L * ReadLoad.TOLD_AFTER;
 
-  private final KeyRange range;
+  private final byte @Nullable [] from;
+  private final byte @Nullable [] to;
   private final long fromHead;
   private final long toHead;
   private final long sequence;
@@ -43,8 +43,12 @@ final class MergingCursor implements EngineCursor {
 
   private int count;
   private final SourceQueue queue;
-  private List<Memtable> memtablesWithRanges = List.of();
-  private final List<SstableReader> filesWithRanges;
+  private final EmptyRanges.Scan deleted;
+  private boolean hasRanges;
+
+  /** The range tombstones around the last key that was checked. */
+  private @Nullable Coverage coverage;
+
   private boolean forward;
   private boolean closed;
   private @Nullable EntrySource current;
@@ -57,11 +61,19 @@ final class MergingCursor implements EngineCursor {
   ///   back
   /// @param name the keyspace, for messages
   /// @param load told of what it reads
-  MergingCursor(ReadState state, KeyRange range, long sequence, String name, ReadLoad load) {
+  MergingCursor(
+      ReadState state,
+      KeyRange range,
+      long sequence,
+      String name,
+      ReadLoad load,
+      EmptyRanges.Scan deleted) {
     this.load = load;
-    this.range = range;
-    this.fromHead = head(range.from());
-    this.toHead = head(range.to());
+    this.deleted = deleted;
+    this.from = range.from();
+    this.to = range.to();
+    this.fromHead = head(from);
+    this.toHead = head(to);
     this.sequence = sequence;
     this.name = name;
     this.files = state.files();
@@ -76,10 +88,10 @@ final class MergingCursor implements EngineCursor {
       sources[count++] = new SstableSource(state.ingested().get(i).run(), range, sequence);
     }
     for (SstableRun run : runs) {
+      hasRanges |= run.hasRanges();
       sources[count++] = new SstableSource(run, range, sequence);
     }
     this.queue = new SourceQueue(count);
-    this.filesWithRanges = files.withRanges();
   }
 
   private static long head(byte @Nullable [] key) {
@@ -90,28 +102,22 @@ final class MergingCursor implements EngineCursor {
     if (!memtable.isEmpty()) {
       sources[count++] = new MemtableSource(memtable, sequence);
     }
-    if (memtable.rangeTombstones().count() > 0) {
-      if (memtablesWithRanges.isEmpty()) {
-        memtablesWithRanges = new ArrayList<>();
-      }
-      memtablesWithRanges.add(memtable);
-    }
+    hasRanges |= memtable.rangeTombstones().count() > 0;
   }
 
   @Override
   public boolean seekToFirst() {
-    return seekForward(range.from());
+    return seekForward(from);
   }
 
   @Override
   public boolean seekToLast() {
-    return seekBackward(range.to(), true);
+    return seekBackward(to, true);
   }
 
   @Override
   public boolean seek(byte[] key) {
-    byte[] from = range.from();
-    byte[] to = range.to();
+
     if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
       return nothing(true);
     }
@@ -120,11 +126,11 @@ final class MergingCursor implements EngineCursor {
 
   @Override
   public boolean seekForPrevious(byte[] key) {
-    byte[] from = range.from();
+
     if (from != null && Arrays.compareUnsigned(key, from) < 0) {
       return nothing(false);
     }
-    byte[] to = range.to();
+
     boolean pastRange = to != null && Arrays.compareUnsigned(key, to) >= 0;
     return pastRange ? seekBackward(to, true) : seekBackward(key, false);
   }
@@ -194,6 +200,7 @@ final class MergingCursor implements EngineCursor {
     current = null;
     forward = inForwardDirection;
     queue.clear(inForwardDirection);
+    deleted.end();
     steps += ReadLoad.STEPS_PER_SEEK;
     if (steps >= STEPS_TOLD_AFTER) {
       tell();
@@ -252,10 +259,7 @@ final class MergingCursor implements EngineCursor {
 
   /** Goes on to the next entry that is shown. */
   private boolean settle() throws IOException {
-    while (queue.count() > 0) {
-      if (isPastRange()) {
-        return false;
-      }
+    while (queue.count() > 0 && !isPastRange()) {
       EntrySource nearest = queue.first();
       if (nearest.isDeferred()) {
         if (isBeforeRange()) {
@@ -263,18 +267,51 @@ final class MergingCursor implements EngineCursor {
         } else {
           queue.resolveFirst();
         }
-      } else if (isShown(nearest)) {
-        current = nearest;
-        return true;
+      } else if (nearest.isTombstone()
+          || (hasRanges && nearest.sequence() < coverage(nearest).sequence())) {
+        skipDeleted(nearest);
       } else {
-        queue.leaveFirstKey();
+        current = nearest;
+        break;
       }
     }
-    return false;
+    deleted.end();
+    return current != null;
+  }
+
+  /** Leaves a deleted key, and with it as many others as are known to be deleted. */
+  private void skipDeleted(EntrySource nearest) throws IOException {
+    steps++;
+    byte[] end = deleted.skip() ? deleted.jump(keyOf(nearest), forward) : null;
+    if (end != null) {
+      jumpTo(end);
+    } else if (hasRanges && nearest.largestSequence() < coverage(nearest).sequence()) {
+      queue.skipFirstTo(withinRange(coverage(nearest).bound(forward)));
+    } else {
+      queue.leaveFirstKey();
+    }
+  }
+
+  private void jumpTo(byte[] bound) throws IOException {
+    queue.clear(forward);
+    for (int i = 0; i < count && withinRange(bound) != null; i++) {
+      boolean _ = forward ? sources[i].seek(bound) : sources[i].seekBefore(bound);
+      queue.add(sources[i]);
+    }
+  }
+
+  /** Returns the bound, or null if the cursor's range has no keys beyond it. */
+  private byte @Nullable [] withinRange(byte @Nullable [] bound) {
+    byte[] limit = forward ? to : from;
+    if (bound == null || limit == null) {
+      return bound;
+    }
+    int order = Bytes.compare(bound, limit);
+    return (forward ? order < 0 : order > 0) ? bound : null;
   }
 
   private boolean isPastRange() {
-    byte[] bound = forward ? range.to() : range.from();
+    byte[] bound = forward ? to : from;
     if (bound == null) {
       return false;
     }
@@ -288,32 +325,21 @@ final class MergingCursor implements EngineCursor {
    * on the range's first key.
    */
   private boolean isBeforeRange() {
-    byte[] bound = range.from();
+    byte[] bound = from;
     return !forward && bound != null && queue.compareFirst(bound, fromHead) == 0;
   }
 
-  private boolean isShown(EntrySource source) {
-    if (source.isTombstone()) {
-      return false;
-    }
-    if (memtablesWithRanges.isEmpty() && filesWithRanges.isEmpty()) {
-      return true;
-    }
-    byte[] array = source.keyArray();
-    int offset = source.keyOffset();
-    int length = source.keyLength();
-    long own = source.sequence();
-    for (Memtable memtable : memtablesWithRanges) {
-      if (memtable.rangeTombstoneCovering(array, offset, length, sequence) > own) {
-        return false;
+  private Coverage coverage(EntrySource at) {
+    Coverage known = coverage;
+    if (known == null || !known.contains(at.keyArray(), at.keyOffset(), at.keyLength())) {
+      known = new Coverage();
+      byte[] key = keyOf(at);
+      for (int i = 0; i < count; i++) {
+        sources[i].cover(key, known);
       }
+      coverage = known;
     }
-    for (SstableReader file : filesWithRanges) {
-      if (file.rangeTombstones().covering(array, offset, length, sequence) > own) {
-        return false;
-      }
-    }
-    return true;
+    return known;
   }
 
   private static byte[] keyOf(EntrySource source) {

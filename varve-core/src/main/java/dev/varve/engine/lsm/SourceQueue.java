@@ -2,6 +2,7 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The sources of a walk that have something left, nearest first.
 ///
@@ -97,6 +98,11 @@ final class SourceQueue {
   /// Forgets the first source: nothing of it is asked for.
   void removeFirst() {
     settle(0, false);
+  }
+
+  /// Moves the first source to `bound` or, going backward, before it; null is past all keys.
+  void skipFirstTo(byte @Nullable [] bound) throws IOException {
+    settle(0, bound != null && (forward ? sources[0].seek(bound) : sources[0].seekBefore(bound)));
   }
 
   /// Has every source leave the key of the first one, which is not deferred.

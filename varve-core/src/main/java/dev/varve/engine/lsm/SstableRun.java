@@ -1,9 +1,11 @@
 package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
+import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.version.SstableMeta;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class SstableRun {
   private final SstableMeta[] metas;
   private final SstableReader[] readers;
+  private final long largestSequence;
+  private final boolean hasRanges;
 
   /** Of each file the first eight bytes of its least key, as a number with the keys' order. */
   private final long[] heads;
@@ -22,6 +26,9 @@ final class SstableRun {
   SstableRun(SstableMeta[] metas, SstableReader[] readers) {
     this.metas = metas;
     this.readers = readers;
+    this.largestSequence =
+        Arrays.stream(metas).mapToLong(SstableMeta::largestSequence).max().orElse(0);
+    this.hasRanges = Arrays.stream(metas).anyMatch(meta -> meta.counts().rangeTombstones() > 0);
     this.heads = new long[metas.length];
     for (int i = 0; i < heads.length; i++) {
       heads[i] = head(metas[i].from());
@@ -34,6 +41,31 @@ final class SstableRun {
 
   int size() {
     return readers.length;
+  }
+
+  long largestSequence() {
+    return largestSequence;
+  }
+
+  boolean hasRanges() {
+    return hasRanges;
+  }
+
+  SstableMeta meta(int file) {
+    return metas[file];
+  }
+
+  /// Adds the range tombstones up to `sequence` around `key` to `coverage`.
+  void cover(byte[] key, long sequence, Coverage coverage) {
+    int file = lastFrom(key);
+    if (file + 1 < size()) {
+      coverage.endAt(from(file + 1));
+    }
+    if (file >= 0) {
+      coverage.beginAt(from(file));
+      coverage.cover(
+          readers[file].rangeTombstones().covering(key, 0, key.length, sequence, coverage));
+    }
   }
 
   SstableReader reader(int file) {

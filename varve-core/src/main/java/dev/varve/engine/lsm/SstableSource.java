@@ -1,6 +1,7 @@
 package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
+import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.sstable.SstableCursor;
 import dev.varve.engine.lsm.sstable.Stamp;
 import dev.varve.kv.KeyRange;
@@ -176,6 +177,18 @@ final class SstableSource implements EntrySource {
   @Override
   public boolean isValid() {
     return valid;
+  }
+
+  @Override
+  public long largestSequence() {
+    return run.largestSequence();
+  }
+
+  @Override
+  public void cover(byte[] key, Coverage coverage) {
+    if (run.hasRanges()) {
+      run.cover(key, sequence, coverage);
+    }
   }
 
   @Override

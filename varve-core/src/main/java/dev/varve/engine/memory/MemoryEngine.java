@@ -1,12 +1,14 @@
 package dev.varve.engine.memory;
 
 import dev.varve.base.ReaderEpochs;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
 import dev.varve.engine.EngineStats;
 import dev.varve.engine.Visibility;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
@@ -30,10 +32,10 @@ public final class MemoryEngine implements Engine {
    * follows the links to the first that is not newer than what it may see. Revisions sees to it that
    * this record is there. */
 
-  private static final byte[] FIRST_KEY = {};
   private static final int DELETE_PART_ENTRIES = 1024;
 
   private final EngineContext context;
+  private final EmptyRanges emptyRanges;
   private final EngineKind kind;
   private final ReaderEpochs epochs;
   private final Visibility visibility;
@@ -56,6 +58,7 @@ public final class MemoryEngine implements Engine {
 
   private MemoryEngine(EngineContext context) {
     this.context = context;
+    this.emptyRanges = new EmptyRanges(context.visibility(), context.budget());
     this.kind = context.options().engine();
     this.epochs = context.epochs();
     this.visibility = context.visibility();
@@ -93,6 +96,9 @@ public final class MemoryEngine implements Engine {
   }
 
   private void put(long sequence, MutationReader m) {
+    if (kind == EngineKind.RBTREE) {
+      emptyRanges.put(sequence, m);
+    }
     byte[] array = m.array();
     int old = index.locate(array, m.keyOffset(), m.keyLength());
     int address =
@@ -133,8 +139,8 @@ public final class MemoryEngine implements Engine {
   }
 
   private void deleteRange(long sequence, KeyRange range) {
-    if (index instanceof OrderedKeyIndex ordered) {
-      deleteOrdered(sequence, ordered, range);
+    if (kind.isOrdered()) {
+      deleteOrdered(sequence, range);
       return;
     }
     IntList part = new IntList();
@@ -149,25 +155,19 @@ public final class MemoryEngine implements Engine {
     }
   }
 
-  private void deleteOrdered(long sequence, OrderedKeyIndex ordered, KeyRange range) {
-    IntList part = new IntList();
-    byte @Nullable [] to = range.to();
-    byte @Nullable [] first = range.from();
-    byte[] from = first == null ? FIRST_KEY : first;
-    boolean inclusive = true;
-    do {
-      part.clear();
-      ordered.ascend(
-          from,
-          inclusive,
-          address ->
-              (to == null || heap.compareKey(to, 0, to.length, address) > 0)
-                  && collect(address, part));
-      inclusive = false;
-      if (!part.isEmpty()) {
-        from = heap.key(part.get(part.size() - 1));
+  private void deleteOrdered(long sequence, KeyRange range) {
+    ByteSlice slice = new ByteSlice();
+    // The cursor needs no pin: records are reclaimed only after the commit.
+    try (EngineCursor cursor = cursor(range, sequence)) {
+      for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
+        ByteSlice key = cursor.borrowKey(slice);
+        delete(sequence, key.array(), key.offset(), key.length());
       }
-    } while (deleteAll(sequence, part));
+    }
+  }
+
+  EmptyRanges emptyRanges() {
+    return emptyRanges;
   }
 
   private boolean collect(int address, IntList part) {
@@ -177,15 +177,13 @@ public final class MemoryEngine implements Engine {
     return part.size() < DELETE_PART_ENTRIES;
   }
 
-  private boolean deleteAll(long sequence, IntList part) {
+  private void deleteAll(long sequence, IntList part) {
     for (int i = 0; i < part.size(); i++) {
       int address = part.get(i);
       // The record stays where it is: it is linked to what replaces it until the commit is visible.
       delete(sequence, heap.array(address), heap.keyOffset(address), heap.keyLength(address));
     }
-    boolean any = !part.isEmpty();
     part.clear();
-    return any;
   }
 
   @Override
@@ -292,6 +290,11 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
+  public long skippedEntries() {
+    return emptyRanges.skippedEntries();
+  }
+
+  @Override
   public RangeEstimate estimate(KeyRange range) {
     double share = 1;
     if (index instanceof RedBlackIndex tree && !range.isAll()) {
@@ -368,6 +371,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public void close() {
+    emptyRanges.close();
     heap.close();
     context.budget().use(-accountedBytes);
     accountedBytes = 0;

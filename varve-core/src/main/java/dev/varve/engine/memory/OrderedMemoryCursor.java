@@ -1,6 +1,7 @@
 package dev.varve.engine.memory;
 
 import dev.varve.base.ReaderEpochs;
+import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.EngineCursor;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
@@ -24,6 +25,10 @@ final class OrderedMemoryCursor implements EngineCursor {
   private final OrderedKeyIndex index;
   private final KeyRange range;
   private final long sequence;
+  private final EmptyRanges.Scan deleted;
+
+  /** Where the index scan continues after a jump over deleted entries. */
+  private byte @Nullable [] resumeAt;
 
   private int[] window = new int[WINDOW_FIRST];
   private int count;
@@ -43,6 +48,7 @@ final class OrderedMemoryCursor implements EngineCursor {
     this.index = index;
     this.range = range;
     this.sequence = sequence;
+    this.deleted = engine.emptyRanges().scan(sequence);
   }
 
   private boolean fill(byte[] from, boolean inclusive, boolean up) {
@@ -51,29 +57,40 @@ final class OrderedMemoryCursor implements EngineCursor {
     at = 0;
     int token = epochs.enter();
     try {
-      if (up) {
-        index.ascend(from, inclusive, this::take);
-      } else {
-        index.descend(from, inclusive, this::take);
+      scanIndex(from, inclusive);
+      while (resumeAt != null) {
+        scanIndex(resumeAt, up);
       }
     } finally {
       epochs.exit(token);
+      deleted.end();
     }
     return count > 0;
   }
 
-  private boolean take(int newest) {
-    int address = engine.visible(newest, sequence);
-    if (address == 0 || heap.isTombstone(address)) {
-      return true;
+  private void scanIndex(byte[] from, boolean inclusive) {
+    resumeAt = null;
+    if (ascending) {
+      index.ascend(from, inclusive, this::take);
+    } else {
+      index.descend(from, inclusive, this::take);
     }
+  }
+
+  private boolean take(int newest) {
     byte @Nullable [] end = ascending ? end() : begin();
     if (end != null) {
-      int order = heap.compareKey(end, 0, end.length, address);
+      int order = heap.compareKey(end, 0, end.length, newest);
       if (ascending ? order <= 0 : order > 0) {
         return false;
       }
     }
+    int address = engine.visible(newest, sequence);
+    if (address == 0 || heap.isTombstone(address)) {
+      resumeAt = deleted.skip() ? deleted.jump(heap.key(newest), ascending) : null;
+      return resumeAt == null;
+    }
+    deleted.end();
     window[count++] = address;
     return count < window.length;
   }

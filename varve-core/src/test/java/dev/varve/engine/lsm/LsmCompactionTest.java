@@ -110,7 +110,12 @@ final class LsmCompactionTest {
             Clock.SYSTEM);
     LsmSettings settings = LsmSettings.of(context.options(), budget.bytesMax());
     LsmState state = new LsmState(budget, context.epochs(), context.services());
-    return new LsmCompaction(context, settings, state, new LsmFiles(context, settings, state));
+    return new LsmCompaction(
+        context,
+        settings,
+        state,
+        new LsmFiles(context, settings, state),
+        new SpaceReclaimer(context, settings, state, () -> {}));
   }
 
   @Test

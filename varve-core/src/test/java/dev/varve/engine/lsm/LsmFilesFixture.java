@@ -5,6 +5,8 @@ import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
 import dev.varve.cache.BlockCache;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.EmptyRanges;
+import dev.varve.engine.Engine;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.sstable.RangeTombstone;
 import dev.varve.engine.lsm.sstable.SstableEnvironment;
@@ -22,6 +24,7 @@ import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileOperation.Kind;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.KeyRange;
+import dev.varve.store.state.Moments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,7 +118,13 @@ final class LsmFilesFixture implements AutoCloseable {
             versions.pin(), FileSet.empty(), new FileSet.Opened(readers, Map.of()), Set.of());
     ReadState state = new ReadState(new Memtable(1, budget), List.of(), List.of(), files);
     reads.clear();
-    return new MergingCursor(state, range, sequence, "test", new ReadLoad(() -> {}));
+    return new MergingCursor(
+        state,
+        range,
+        sequence,
+        "test",
+        new ReadLoad(() -> {}),
+        new EmptyRanges(new Moments(0), budget).scan(Engine.LATEST));
   }
 
   /// How often the files were read since the cursor was made.

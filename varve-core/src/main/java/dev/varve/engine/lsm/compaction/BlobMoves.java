@@ -26,7 +26,7 @@ final class BlobMoves implements AutoCloseable {
   BlobMoves(JobPlan plan, SliceTally tally) {
     this.environment = plan.environment();
     this.tally = tally;
-    this.due = BlobPolicy.due(plan.version());
+    this.due = BlobPolicy.moved(plan.version(), plan.options());
     this.outputs =
         new BlobOutputs(
             () -> environment.createBlob(environment.versions().newNumber()),

@@ -6,6 +6,7 @@ import dev.varve.engine.lsm.version.Version;
 import dev.varve.engine.lsm.version.Version.BlobFile;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Decides which blob files are to be emptied: a pure function of a version.
 ///
@@ -16,7 +17,29 @@ public final class BlobPolicy {
   /** A file of whose records more than this share is dead is due. */
   private static final int DEAD_PERCENT_MAX = 50;
 
+  /** Files are joined once this many fall into one size tier; tiers differ by the same factor. */
+  private static final int SMALL_FILES_MAX = 16;
+
+  /** A file is small below this fraction of the target size of sstables. */
+  private static final int SMALL_SHARE = 4;
+
   private BlobPolicy() {}
+
+  /// Returns the files whose values a compaction moves when it meets them: those that are due, and
+  /// small ones once there are many. Small files never start a compaction, which could split them
+  /// further.
+  static Set<Long> moved(Version version, CompactionOptions options) {
+    long smallBytes = options.targetFileBytes() / SMALL_SHARE;
+    Set<Long> moved = due(version);
+    version.blobs().stream()
+        .filter(blob -> blob.fileBytes() < smallBytes)
+        .collect(Collectors.partitioningBy(blob -> blob.fileBytes() < smallBytes / SMALL_FILES_MAX))
+        .values()
+        .stream()
+        .filter(tier -> tier.size() >= SMALL_FILES_MAX)
+        .forEach(tier -> tier.forEach(blob -> moved.add(blob.number())));
+    return moved;
+  }
 
   /// How many bytes of a file's records nothing refers to.
   public static long deadBytes(BlobFile blob) {

@@ -87,6 +87,8 @@ public sealed interface CompactionDecision {
     BOTTOM,
     /// Blob files that the sstable refers to hold too little that is alive.
     BLOBS,
+    /// Adjacent sstables of a level are small.
+    SMALL_FILES,
     /// Somebody asked.
     MANUAL,
     /// No merge: files that were written aside are on their way into the output's level.

@@ -16,7 +16,7 @@ import java.util.Set;
 /// What compaction needs of a keyspace.
 ///
 /// @threads safe; called without a lock of compaction's, except [#versions], [#visible],
-///   [#rewrites], [#looks] and [#clock]
+///   [#rewrites], [#deletions], [#looks] and [#clock]
 public interface CompactionEnvironment {
   /// The keyspace's name, for events.
   String keyspace();
@@ -56,6 +56,11 @@ public interface CompactionEnvironment {
   /// Sstables that are to be rewritten when nothing else is due, so that blob files which they
   /// refer to can go; those that are not there any more do no harm.
   Set<Long> rewrites();
+
+  /// Returns the sstables whose tombstones free enough space to be compacted for that alone.
+  default Set<Long> deletions() {
+    return Set.of();
+  }
 
   /// How many keys were looked for in sstables since level 0 got its newest.
   long looks();

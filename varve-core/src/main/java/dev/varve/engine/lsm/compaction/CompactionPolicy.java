@@ -9,6 +9,7 @@ import dev.varve.engine.lsm.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what to compact: a pure function of a version and what is known around it.
@@ -256,9 +257,27 @@ public final class CompactionPolicy {
       return new Nothing();
     }
     long before = around.nowMillis() - options.tombstoneAge().toMillis();
+    return pickTombstones(version, options, around, sstable -> sstable.createdMillis() <= before);
+  }
+
+  /// Picks a compaction for the tombstones of one of the `wanted` sstables, once no snapshot needs
+  /// what they hide.
+  static CompactionDecision pickDeletions(
+      Version version, CompactionOptions options, Surroundings around, Set<Long> wanted) {
+    return pickTombstones(
+        version,
+        options,
+        around,
+        sstable ->
+            wanted.contains(sstable.number())
+                && sstable.largestSequence() <= around.oldestVisible());
+  }
+
+  private static CompactionDecision pickTombstones(
+      Version version, CompactionOptions options, Surroundings around, Predicate<SstableMeta> due) {
     for (int level = 0; level < Version.LEVELS; level++) {
       for (SstableMeta sstable : version.level(level)) {
-        if (!hasTombstones(sstable) || sstable.createdMillis() > before || around.owns(sstable)) {
+        if (!hasTombstones(sstable) || !due.test(sstable) || around.owns(sstable)) {
           continue;
         }
         CompactionDecision decision = forTombstones(version, options, around, level, sstable);
@@ -283,7 +302,7 @@ public final class CompactionPolicy {
     if (!bottom) {
       return mergeOf(version, around, Reason.TOMBSTONES, level, List.of(sstable));
     }
-    if (sstable.largestSequence() >= around.oldestVisible()
+    if (sstable.largestSequence() > around.oldestVisible()
         || around.targets(level, List.of(sstable))) {
       return new Nothing();
     }
@@ -317,9 +336,12 @@ public final class CompactionPolicy {
     }
     for (SstableMeta sstable : version.overlapping(deepest, from, to)) {
       if (!done.contains(sstable.number())) {
-        return around.owns(sstable) || around.targets(deepest, List.of(sstable))
+        List<SstableMeta> inputs =
+            SmallFiles.withFollowing(
+                sstable, version.overlapping(deepest, from, to), options, done);
+        return inputs.stream().anyMatch(around::owns) || around.targets(deepest, inputs)
             ? new Nothing()
-            : new Merge(Reason.MANUAL, deepest, List.of(sstable), deepest, List.of());
+            : new Merge(Reason.MANUAL, deepest, inputs, deepest, List.of());
       }
     }
     return new Nothing();

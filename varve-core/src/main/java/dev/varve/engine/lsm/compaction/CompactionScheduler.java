@@ -112,6 +112,12 @@ public final class CompactionScheduler implements AutoCloseable {
     Version version = environment.versions().current();
     CompactionPolicy.Surroundings around = surroundings(taken);
     CompactionDecision due = CompactionPolicy.pick(version, options, around);
+    if (due instanceof Nothing) {
+      due = CompactionPolicy.pickDeletions(version, options, around, environment.deletions());
+    }
+    if (due instanceof Nothing) {
+      due = SmallFiles.pick(version, options, around);
+    }
     return begin(
         due instanceof Nothing
             ? CompactionPolicy.pickRewrite(version, options, around, environment.rewrites())

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Range tombstones, cut into pieces that do not overlap, of each the sequence numbers that matter
@@ -65,17 +66,13 @@ final class RangeFragments {
   }
 
   private long[] needed(NavigableMap<Long, Integer> active) {
-    long[] sequences = new long[active.size()];
-    int count = 0;
-    int last = -1;
-    for (long sequence : active.keySet()) {
-      int stripe = stripes.of(sequence);
-      if (stripe != last || !stripes.isClosed(stripe)) {
-        sequences[count++] = sequence;
-      }
-      last = stripe;
+    LongStream.Builder sequences = LongStream.builder();
+    for (Long next = active.firstKey();
+        next != null;
+        next = active.ceilingKey(stripes.nextNeeded(next))) {
+      sequences.add(next);
     }
-    return Arrays.copyOf(sequences, count);
+    return sequences.build().toArray();
   }
 
   private void add(byte[] from, byte @Nullable [] to, long[] sequences) {

@@ -39,4 +39,13 @@ final class Stripes {
   boolean isClosed(int stripe) {
     return stripe < moments.length;
   }
+
+  /// Returns the greatest sequence number whose revisions this one does not make obsolete.
+  long nextNeeded(long sequence) {
+    int stripe = of(sequence);
+    if (!isClosed(stripe)) {
+      return sequence - 1;
+    }
+    return stripe == 0 ? -1 : moments[stripe - 1];
+  }
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///   it
 public final class Memtable implements AutoCloseable {
   /* Structure. Records (RecordArena) are written once. A B+Tree (KeyTree) leads from a key to its
-   * newest record, each record to the revision before. Ranges (RangeTombstones) are an immutable
-   * list, replaced whole.
+   * newest record, each record to the revision before. Ranges (RangeTombstones) are a persistent
+   * tree.
    *
    * I1: a record is complete before its address is released, and does not change afterwards.
    * I2: the records of a key have falling sequence numbers from its newest on. The last mutation of a
@@ -313,6 +313,11 @@ public final class Memtable implements AutoCloseable {
   /// Whether nothing was applied but empty ranges.
   public boolean isEmpty() {
     return figures.getAcquire(ENTRIES) == 0 && rangeTombstones.count() == 0;
+  }
+
+  /// Returns the sequence number of the last commit applied, or 0.
+  public long largestSequence() {
+    return figures.getAcquire(LARGEST_SEQUENCE);
   }
 
   /// Estimates the fraction of its keys in a non-empty range; a null bound is open.

@@ -2,162 +2,217 @@ package dev.varve.engine.lsm.memtable;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
+import dev.varve.filter.KeyHash;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Deleted ranges, cut into fragments that do not overlap.
+/// The deleted ranges of a memtable. Adding one and looking up a key, at any sequence number, take
+/// expected O(log n) time however the ranges overlap.
 ///
-/// Fragment `i` covers the keys from [#from] on and before [#to], and has the numbers of the
-/// commits that deleted them, newest first; a fragment without numbers is a gap. Adding a range
-/// copies the list of fragments, and lengthens each one that the range covers: it costs the number
-/// of fragments.
-///
-/// @threads immutable
+/// @threads immutable; only the newest instance may be extended
+/// @source Seidel and Aragon, Randomized search trees, Algorithmica 16 (1996); persistent by path
+///   copying
 public final class RangeTombstones {
-  private static final long[] NO_SEQUENCES = {};
+  /* Each commit has a tree of boundaries that shares all but a few paths with the previous commit's.
+   * A boundary holds the newest tombstone over the keys up to the next one, or 0. A new range
+   * replaces the boundaries within it; older readers find them in an older tree. */
 
-  /// No range.
-  public static final RangeTombstones NONE =
-      new RangeTombstones(new byte[0][], new long[0][], 0, 0);
+  private static final long NODE_BYTES =
+      HeapLayout.bytesOfObject(3, 2 * Long.BYTES + 2 * Integer.BYTES);
 
-  /** Rising; the keys before the first one are a gap. */
-  private final byte[][] starts;
+  /// No ranges.
+  public static final RangeTombstones NONE = new RangeTombstones(new Node[0], 0, null, 0, 0);
 
-  private final long[][] sequences;
+  /// Receives range tombstones.
+  public interface Sink {
+    /// Receives the tombstone of [from, to); null is no end. The arrays must not be modified.
+    void accept(byte[] from, byte @Nullable [] to, long sequence);
+  }
+
+  /** A boundary, created by {@code commit} like {@code fresh} nodes of its subtree. */
+  private record Node(
+      byte[] key,
+      long tombstone,
+      int priority,
+      @Nullable Node left,
+      @Nullable Node right,
+      long commit,
+      int fresh) {
+    Node with(@Nullable Node newLeft, @Nullable Node newRight, long now) {
+      return new Node(
+          key,
+          tombstone,
+          priority,
+          newLeft,
+          newRight,
+          now,
+          1 + created(newLeft, now) + created(newRight, now));
+    }
+  }
+
+  /** The roots of earlier commits, oldest first. Later instances append to the same array. */
+  private final Node[] history;
+
+  private final int historySize;
+  private final @Nullable Node root;
   private final int count;
-  private final long memoryBytes;
+  private final long treeBytes;
 
-  private RangeTombstones(byte[][] starts, long[][] sequences, int count, long memoryBytes) {
-    this.starts = starts;
-    this.sequences = sequences;
+  private RangeTombstones(
+      Node[] history, int historySize, @Nullable Node root, int count, long treeBytes) {
+    this.history = history;
+    this.historySize = historySize;
+    this.root = root;
     this.count = count;
-    this.memoryBytes = memoryBytes;
+    this.treeBytes = treeBytes;
   }
 
-  /// These ranges and the keys from `from` on and before `to`, or all from `from` on where it is
-  /// null, deleted by commit `sequence`, which is not less than any before.
+  /// Returns these ranges plus [from, to), deleted by the newest commit; null is no end.
   RangeTombstones with(byte[] from, byte @Nullable [] to, long sequence) {
-    int capacity = starts.length + 2;
-    byte[][] newStarts = new byte[capacity][];
-    long[][] newSequences = new long[capacity][];
-    int size = 0;
-    long[] before = NO_SEQUENCES;
-    boolean fromDone = false;
-    boolean toDone = to == null;
-    for (int i = 0; i <= starts.length; i++) {
-      byte[] start = i < starts.length ? starts[i] : null;
-      int toFrom = start == null ? 1 : Bytes.compare(start, from);
-      if (!fromDone && toFrom >= 0) {
-        fromDone = true;
-        if (toFrom > 0) {
-          newStarts[size] = from;
-          newSequences[size++] = covered(before, sequence);
-        }
-      }
-      int toTo = to == null ? -1 : start == null ? 1 : Bytes.compare(start, to);
-      if (!toDone && toTo >= 0) {
-        toDone = true;
-        if (toTo > 0) {
-          newStarts[size] = to;
-          newSequences[size++] = before.length == 0 ? before : before.clone();
-        }
-      }
-      if (start != null) {
-        before = sequences[i];
-        newStarts[size] = start;
-        newSequences[size++] = toFrom >= 0 && toTo < 0 ? covered(before, sequence) : before;
-      }
+    long random = KeyHash.mix(count + 1L);
+    Node tree =
+        join(
+            before(root, from, sequence),
+            new Node(from, sequence, (int) random, null, null, sequence, 1),
+            sequence);
+    long bytes = treeBytes + HeapLayout.bytesOf(from);
+    if (to != null) {
+      Node end =
+          new Node(
+              to,
+              covering(to, 0, to.length, sequence),
+              (int) (random >>> 32),
+              null,
+              null,
+              sequence,
+              1);
+      tree = join(tree, join(end, after(root, to, sequence), sequence), sequence);
+      bytes += HeapLayout.bytesOf(to);
     }
-    newStarts = Arrays.copyOf(newStarts, size);
-    newSequences = Arrays.copyOf(newSequences, size);
-    return new RangeTombstones(newStarts, newSequences, count + 1, bytes(newStarts, newSequences));
+    bytes += NODE_BYTES * (created(tree, sequence) - created(root, sequence));
+    if (root == null || root.commit == sequence) {
+      return new RangeTombstones(history, historySize, tree, count + 1, bytes);
+    }
+    Node[] roots =
+        historySize < history.length ? history : Arrays.copyOf(history, 2 * historySize + 2);
+    roots[historySize] = root;
+    return new RangeTombstones(roots, historySize + 1, tree, count + 1, bytes);
   }
 
-  private static long[] covered(long[] before, long sequence) {
-    if (before.length > 0 && before[0] == sequence) {
-      return before.clone();
-    }
-    long[] covered = new long[before.length + 1];
-    covered[0] = sequence;
-    System.arraycopy(before, 0, covered, 1, before.length);
-    return covered;
+  private static int created(@Nullable Node node, long commit) {
+    return node != null && node.commit == commit ? node.fresh : 0;
   }
 
-  private static long bytes(byte[][] starts, long[][] sequences) {
-    long bytes =
-        HeapLayout.bytesOfObject(2, Integer.BYTES + Long.BYTES)
-            + HeapLayout.bytesOf(starts)
-            + HeapLayout.bytesOf(sequences);
-    for (int i = 0; i < starts.length; i++) {
-      bytes += HeapLayout.bytesOf(starts[i]);
-      bytes += sequences[i].length == 0 ? 0 : HeapLayout.bytesOf(sequences[i]);
+  private static @Nullable Node before(@Nullable Node node, byte[] key, long now) {
+    if (node == null) {
+      return null;
     }
-    return bytes;
+    return Bytes.compare(node.key, key) < 0
+        ? node.with(node.left, before(node.right, key, now), now)
+        : before(node.left, key, now);
   }
 
-  /// How many ranges were added.
+  private static @Nullable Node after(@Nullable Node node, byte[] key, long now) {
+    if (node == null) {
+      return null;
+    }
+    return Bytes.compare(node.key, key) > 0
+        ? node.with(after(node.left, key, now), node.right, now)
+        : after(node.right, key, now);
+  }
+
+  private static @Nullable Node join(@Nullable Node low, @Nullable Node high, long now) {
+    if (low == null || high == null) {
+      return low == null ? high : low;
+    }
+    return low.priority > high.priority
+        ? low.with(low.left, join(low.right, high, now), now)
+        : high.with(join(low, high.left, now), high.right, now);
+  }
+
+  /// Returns how many ranges were added.
   public int count() {
     return count;
   }
 
-  /// What the list takes, in bytes.
   long memoryBytes() {
-    return memoryBytes;
+    return count == 0 ? 0 : treeBytes + HeapLayout.bytesOf(history);
   }
 
-  /// How many fragments there are, gaps included.
-  public int fragmentCount() {
-    return starts.length;
+  private @Nullable Node rootAt(long sequence) {
+    if (root == null || root.commit <= sequence) {
+      return root;
+    }
+    int low = 0;
+    int high = historySize;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (history[middle].commit <= sequence) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low == 0 ? null : history[low - 1];
   }
 
-  /// The least key of a fragment; it is not copied and must not be changed.
-  public byte[] from(int fragment) {
-    return starts[fragment];
-  }
-
-  /// The least key past a fragment, or null when it has no upper end; it is not copied and must not
-  /// be changed.
-  public byte @Nullable [] to(int fragment) {
-    return fragment + 1 < starts.length ? starts[fragment + 1] : null;
-  }
-
-  /// How many commits deleted a fragment; 0 for a gap.
-  public int sequenceCount(int fragment) {
-    return sequences[fragment].length;
-  }
-
-  /// The number of a commit that deleted a fragment; 0 is the newest.
-  public long sequence(int fragment, int index) {
-    return sequences[fragment][index];
-  }
-
-  /// The number of the newest commit, up to `sequence`, that deleted a key; 0 when none did.
+  /// Returns the newest commit up to `sequence` that deleted a key, or 0.
   public long covering(byte[] key, int offset, int length, long sequence) {
-    int low = 0;
-    int high = starts.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      byte[] start = starts[middle];
-      if (Bytes.compare(start, 0, start.length, key, offset, length) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low == 0 ? 0 : newestThrough(sequences[low - 1], sequence);
+    return root == null ? 0 : covering(key, offset, length, sequence, null);
   }
 
-  private static long newestThrough(long[] falling, long sequence) {
-    int low = 0;
-    int high = falling.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (falling[middle] > sequence) {
-        low = middle + 1;
+  /// Returns the same, and narrows `around` to the boundaries next to the key.
+  public long covering(
+      byte[] key, int offset, int length, long sequence, @Nullable Coverage around) {
+    Node floor = null;
+    byte[] end = null;
+    for (Node node = rootAt(sequence); node != null; ) {
+      if (Bytes.compare(node.key, 0, node.key.length, key, offset, length) <= 0) {
+        floor = node;
+        node = node.right;
       } else {
-        high = middle;
+        end = node.key;
+        node = node.left;
       }
     }
-    return low == falling.length ? 0 : falling[low];
+    if (around != null) {
+      around.endAt(end);
+      if (floor != null) {
+        around.beginAt(floor.key);
+      }
+    }
+    return floor == null ? 0 : floor.tombstone;
+  }
+
+  /// Reports, in no order, the tombstones that readers need: at most two for each added range.
+  ///
+  /// @param readable ascending; readers are at one of these sequence numbers or after the last
+  public void forEachNeeded(long[] readable, Sink sink) {
+    long done = 0;
+    for (long sequence : readable) {
+      report(rootAt(sequence), null, done, sink);
+      done = sequence;
+    }
+    for (int i = 0; i < historySize; i++) {
+      report(history[i], null, done, sink);
+      done = Math.max(done, history[i].commit);
+    }
+    report(root, null, done, sink);
+  }
+
+  /** Reports the tombstones newer than {@code done} in a subtree that ends at {@code end}. */
+  private static void report(@Nullable Node node, byte @Nullable [] end, long done, Sink sink) {
+    if (node == null || node.commit <= done) {
+      return;
+    }
+    report(node.left, node.key, done, sink);
+    if (node.tombstone > done) {
+      byte[] to = end;
+      for (Node next = node.right; next != null; next = next.left) {
+        to = next.key;
+      }
+      sink.accept(node.key, to, node.tombstone);
+    }
+    report(node.right, end, done, sink);
   }
 }

@@ -1,7 +1,9 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
+import dev.varve.base.HeapLayout;
 import dev.varve.base.Varints;
+import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.kv.Limits;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,19 +19,41 @@ public final class RangeTombstones {
 
   private final List<RangeTombstone> tombstones;
 
-  /** For each tombstone the index of that up to it, itself included, which reaches furthest. */
+  /**
+   * The list is an implicit search tree whose root is the middle. This holds, for each subtree's
+   * root, the tombstone in the subtree that ends last.
+   */
   private final int[] furthest;
 
   RangeTombstones(List<RangeTombstone> tombstones) {
     this.tombstones = List.copyOf(tombstones);
     this.furthest = new int[tombstones.size()];
-    for (int i = 1; i < furthest.length; i++) {
-      int before = furthest[i - 1];
-      byte[] reached = tombstones.get(before).to();
-      byte[] to = tombstones.get(i).to();
-      boolean further = reached != null && (to == null || Bytes.compare(to, reached) > 0);
-      furthest[i] = further ? i : before;
+    int _ = index(0, furthest.length, 0);
+  }
+
+  /** Indexes a subtree; returns whichever ends last, one of its tombstones or {@code other}. */
+  private int index(int low, int high, int other) {
+    if (low == high) {
+      return other;
     }
+    int middle = (low + high) >>> 1;
+    furthest[middle] = index(low, middle, index(middle + 1, high, middle));
+    byte[] end = tombstones.get(furthest[middle]).to();
+    return end != null && reaches(tombstones.get(other), end, 0, end.length)
+        ? other
+        : furthest[middle];
+  }
+
+  long memoryBytes() {
+    long bytes = 0;
+    for (RangeTombstone tombstone : tombstones) {
+      byte[] to = tombstone.to();
+      bytes +=
+          HeapLayout.bytesOfObject(3, Long.BYTES + Integer.BYTES)
+              + HeapLayout.bytesOf(tombstone.from())
+              + (to == null ? 0 : HeapLayout.bytesOf(to));
+    }
+    return bytes;
   }
 
   /// All, ordered by their first key, then by sequence number, greatest first.
@@ -42,33 +66,59 @@ public final class RangeTombstones {
     return covering(key, 0, key.length, sequence);
   }
 
-  /// The greatest sequence number up to `sequence` of those that hide entries of a key; 0 when none
-  /// does. Takes the longer, the more of them overlap.
+  /// Returns the newest tombstone up to `sequence` that covers a key, or 0. Takes O(log n) for each
+  /// tombstone over the key, and a file has about one per snapshot that was open when it was
+  /// written.
   public long covering(byte[] key, int offset, int length, long sequence) {
-    int low = 0;
-    int high = furthest.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      byte[] from = tombstones.get(middle).from();
-      if (Bytes.compare(from, 0, from.length, key, offset, length) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
+    return furthest.length == 0 ? 0 : covering(key, offset, length, sequence, null);
+  }
+
+  /// Returns the same, and narrows `around` to the boundaries next to the key.
+  public long covering(
+      byte[] key, int offset, int length, long sequence, @Nullable Coverage around) {
+    return search(0, furthest.length, key, offset, length, sequence, around);
+  }
+
+  private long search(
+      int low,
+      int high,
+      byte[] key,
+      int offset,
+      int length,
+      long sequence,
+      @Nullable Coverage around) {
+    int middle = (low + high) >>> 1;
+    if (low == high
+        || isPassed(tombstones.get(furthest[middle]).to(), key, offset, length, around)) {
+      return 0;
     }
-    long found = 0;
-    for (int i = low - 1; i >= 0; i--) {
-      if (!reaches(tombstones.get(furthest[i]), key, offset, length)) {
-        break;
-      }
-      RangeTombstone tombstone = tombstones.get(i);
-      if (tombstone.sequence() <= sequence
-          && tombstone.sequence() > found
-          && reaches(tombstone, key, offset, length)) {
-        found = tombstone.sequence();
-      }
+    long found = search(low, middle, key, offset, length, sequence, around);
+    RangeTombstone tombstone = tombstones.get(middle);
+    if (!isPassed(tombstone.from(), key, offset, length, around)) {
+      return found;
     }
-    return found;
+    if (tombstone.sequence() <= sequence
+        && !isPassed(tombstone.to(), key, offset, length, around)) {
+      found = Math.max(found, tombstone.sequence());
+    }
+    return Math.max(found, search(middle + 1, high, key, offset, length, sequence, around));
+  }
+
+  /**
+   * Returns whether a bound is at or before the key, and narrows {@code around} to the key's side.
+   */
+  private static boolean isPassed(
+      byte @Nullable [] bound, byte[] key, int offset, int length, @Nullable Coverage around) {
+    if (bound == null) {
+      return false;
+    }
+    boolean passed = Bytes.compare(bound, 0, bound.length, key, offset, length) <= 0;
+    if (around != null && passed) {
+      around.beginAt(bound);
+    } else if (around != null) {
+      around.endAt(bound);
+    }
+    return passed;
   }
 
   private static boolean reaches(RangeTombstone tombstone, byte[] key, int offset, int length) {

@@ -62,7 +62,8 @@ public final class SstableReader {
     this.ingestedAt = ingestedAt;
     this.memoryBytes =
         (index == null ? 0 : index.memoryBytes() + blocks.numberData(index))
-            + (filter == null ? 0 : filter.memoryBytes());
+            + (filter == null ? 0 : filter.memoryBytes())
+            + tombstones.memoryBytes();
     environment.budget().keep(memoryBytes);
   }
 

@@ -227,10 +227,10 @@ final class CompactionPolicyTest {
     assertEquals(2, merge.outputLevel());
     Version bottom = version(3, sstable(1, "a", "z", 5, 100, 1));
     assertInstanceOf(
-        Nothing.class, CompactionPolicy.pick(bottom, OPTIONS, Surroundings.calm(5, LATER)));
+        Nothing.class, CompactionPolicy.pick(bottom, OPTIONS, Surroundings.calm(4, LATER)));
     Merge rewrite =
         assertInstanceOf(
-            Merge.class, CompactionPolicy.pick(bottom, OPTIONS, Surroundings.calm(6, LATER)));
+            Merge.class, CompactionPolicy.pick(bottom, OPTIONS, Surroundings.calm(5, LATER)));
     assertEquals(Reason.BOTTOM, rewrite.reason());
     assertEquals(3, rewrite.outputLevel());
     assertTrue(rewrite.isBottom(bottom));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Bytes;
@@ -318,7 +317,7 @@ final class MemtableTest {
   }
 
   @Test
-  void fragments_of_ranges_have_their_commits_newest_first() {
+  void only_ranges_that_readers_need_are_reported() {
     MemtableFixture f = new MemtableFixture();
     byte[] a = {1};
     byte[] b = {2};
@@ -328,14 +327,18 @@ final class MemtableTest {
     f.deleteRange(KeyRange.of(c, a)).commit();
     RangeTombstones ranges = f.memtable.rangeTombstones();
     assertEquals(2, ranges.count(), "an empty range is none");
-    assertEquals(3, ranges.fragmentCount());
-    assertArrayEquals(b, ranges.to(0));
-    assertEquals(2, ranges.sequenceCount(1));
-    assertEquals(2, ranges.sequence(1, 0));
-    assertEquals(1, ranges.sequence(1, 1));
-    assertArrayEquals(c, ranges.from(2));
-    assertNull(ranges.to(2));
-    assertEquals(1, ranges.sequenceCount(2));
+    assertEquals(List.of("[1][3]@1", "[2]null@2"), needed(ranges, 1, 3));
+    assertEquals(List.of("[1][3]@1", "[2]null@2"), needed(ranges, 0));
+    assertEquals(List.of("[1][2]@1", "[2]null@2"), needed(ranges, 3));
+  }
+
+  private static List<String> needed(RangeTombstones ranges, long... readable) {
+    List<String> found = new ArrayList<>();
+    ranges.forEachNeeded(
+        readable,
+        (from, to, sequence) ->
+            found.add(Arrays.toString(from) + Arrays.toString(to) + "@" + sequence));
+    return found;
   }
 
   @Test

@@ -1,0 +1,163 @@
+package dev.varve.engine.lsm;
+
+import dev.varve.engine.EngineContext;
+import dev.varve.engine.lsm.memtable.Memtable;
+import dev.varve.engine.lsm.memtable.MemtableStats;
+import dev.varve.engine.lsm.sstable.RangeTombstone;
+import dev.varve.engine.lsm.version.SstableMeta;
+import dev.varve.engine.lsm.version.SstableMeta.Counts;
+import dev.varve.kv.VarveException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Finds the tombstones that are worth a flush or a compaction for the disk space they free.
+///
+/// Tombstones are small, so sizes alone would never trigger either. The check runs in the
+/// background about once a second while deletes arrive or a snapshot holds deleted data back.
+///
+/// @threads safe
+final class SpaceReclaimer {
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  /** Checks that examine many range tombstones run less often. */
+  private static final long DELAY_NANOS_PER_RANGE = 20_000;
+
+  /** A compaction may read this many bytes for each byte that it frees. */
+  private static final int COST_FACTOR = 4;
+
+  private static final long FREED_BYTES_MIN = 256 << 10;
+
+  private final EngineContext context;
+  private final LsmState state;
+  private final long memtableBytes;
+  private final long freedBytesMin;
+  private final Runnable startWork;
+  private final AtomicBoolean requested = new AtomicBoolean();
+  private volatile Set<Long> wanted = Set.of();
+
+  /// @param startWork flushes sealed memtables and starts due compactions
+  SpaceReclaimer(EngineContext context, LsmSettings settings, LsmState state, Runnable startWork) {
+    this.context = context;
+    this.state = state;
+    this.memtableBytes = settings.memtableBytes();
+    this.freedBytesMin = Math.min(FREED_BYTES_MIN, memtableBytes);
+    this.startWork = startWork;
+  }
+
+  /// Returns the sstables whose tombstones should be compacted; some may no longer exist.
+  Set<Long> wanted() {
+    return wanted;
+  }
+
+  /// Schedules a check, unless one is pending.
+  void request() {
+    if (!requested.get()
+        && context.services().isStarted()
+        && requested.compareAndSet(false, true)) {
+      ReadState now = state.now();
+      long ranges =
+          now.active().rangeTombstones().count() + now.files().version().counts().rangeTombstones();
+      context.services().submitAfter(DELAY.plusNanos(ranges * DELAY_NANOS_PER_RANGE), this::check);
+    }
+  }
+
+  private void check() {
+    requested.set(false);
+    if (state.isClosed()) {
+      return;
+    }
+    try {
+      FileSet files = state.hold();
+      try {
+        wanted = worthCompacting(files);
+        boolean flush =
+            isWorthFlushing(state.now().active(), files)
+                && context.services().betweenCommits(state::seal);
+        if (flush || !wanted.isEmpty()) {
+          startWork.run();
+          request();
+        }
+      } finally {
+        files.release();
+      }
+    } catch (IOException | VarveException _) {
+      // Readers and verification report the unreadable file. The next delete or flush checks again.
+      return;
+    }
+  }
+
+  private boolean isWorthFlushing(Memtable memtable, FileSet files) throws IOException {
+    MemtableStats stats = memtable.stats();
+    Counts stored = files.version().counts();
+    List<RangeTombstone> ranges = new ArrayList<>();
+    memtable
+        .rangeTombstones()
+        .forEachNeeded(
+            new long[] {Long.MAX_VALUE},
+            (from, to, sequence) -> ranges.add(new RangeTombstone(from, to, sequence)));
+    // Deletes that are matched by puts need no help: the puts fill the memtable.
+    long netDeletes = Math.max(0, 2 * stats.tombstones() - stats.entries());
+    double share =
+        Math.min(1, (netDeletes + covered(ranges, files)) / Math.max(1, stored.entries()));
+    double freed = share * files.version().bytes();
+    return freed >= freedBytesMin && (share * COST_FACTOR >= 1 || freed >= memtableBytes);
+  }
+
+  private Set<Long> worthCompacting(FileSet files) throws IOException {
+    Set<Long> found = new HashSet<>();
+    double blobBytes = LsmEstimate.blobBytesPerValue(files.version());
+    SstableRun[] runs = files.runs();
+    for (int run = 0; run < runs.length; run++) {
+      for (int file = 0; file < runs[run].size(); file++) {
+        SstableMeta meta = runs[run].meta(file);
+        double deleted =
+            meta.counts().tombstones()
+                + covered(runs[run].reader(file).rangeTombstones().all(), files);
+        if (deleted > 0
+            && isWorthCompacting(
+                meta, deleted, blobBytes, Arrays.copyOfRange(runs, run, runs.length))) {
+          found.add(meta.number());
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Weighs the space of {@code deleted} entries against rewriting a file and those beneath it. */
+  private boolean isWorthCompacting(
+      SstableMeta file, double deleted, double blobBytes, SstableRun[] runs) {
+    double cost = 0;
+    double values = 0;
+    for (SstableRun run : runs) {
+      for (int i = run.firstBehind(file.from());
+          i < run.size() && run.meta(i).overlaps(file.from(), file.to());
+          i++) {
+        cost += run.meta(i).fileBytes();
+        values += run.meta(i).counts().entries() - run.meta(i).counts().tombstones();
+      }
+    }
+    double freed = Math.min(1, deleted / Math.max(1, values)) * (cost + values * blobBytes);
+    return freed >= freedBytesMin && freed * COST_FACTOR >= cost;
+  }
+
+  /** Estimates how many entries of the files the range tombstones hide. */
+  private static double covered(List<RangeTombstone> ranges, FileSet files) throws IOException {
+    double entries = 0;
+    for (RangeTombstone range : ranges) {
+      for (SstableRun run : files.runs()) {
+        entries +=
+            run.sum(
+                range.from(),
+                range.to(),
+                file -> file.smallestSequence() < range.sequence() ? file.counts().entries() : 0);
+      }
+    }
+    return entries;
+  }
+}
