@@ -30,6 +30,8 @@ final class Rows {
   /// All rows, in the order in which they are listed.
   static List<Row> all(Selection selection) {
     List<Row> rows = new ArrayList<>(withoutPeers());
+    rows.add(new KeyValueRow(false));
+    rows.add(new KeyValueRow(true));
     rows.add(peers(selection));
     rows.add(btree(selection));
     rows.add(new TransactionPeersRow(engines(selection.engines, kind -> kind != EngineKind.ARRAY)));

@@ -22,6 +22,10 @@ final class StoreMeasurement {
   private static final int BATCH = 1000;
   private static final int SEEK_NEXT = 10;
   private static final int SYNC_THREADS = 16;
+  private static final int LOG_CYCLES = 3;
+
+  /** About 30 MB, more than the synced puts write afterwards. */
+  private static final int BATCHES_PER_LOG = 250;
 
   /** How long synced puts are made, by one thread and then by many. */
   private static final long SYNC_NANOS = 2_000_000_000L;
@@ -119,7 +123,7 @@ final class StoreMeasurement {
     inStoreOfItsOwn(
         "sequential", settings, s -> time("sequential fill", overwrites, () -> ascend(s)));
     if (product.is(Trait.SYNCS)) {
-      inStoreOfItsOwn("synced", settings.withSync(), this::synced);
+      syncedPuts();
     }
     Path directory = run.fresh("store");
     try {
@@ -141,6 +145,48 @@ final class StoreMeasurement {
     }
     if (seen == 0) {
       throw new IllegalStateException("nothing was read");
+    }
+  }
+
+  /// Measures durable puts.
+  void syncedPuts() throws Exception {
+    inStoreOfItsOwn("synced", settings.withSync(), this::synced);
+  }
+
+  /// Measures fills, and then reads of an ordered store that is reopened before each kind of read.
+  void fillAndReopen() throws Exception {
+    inStoreOfItsOwn(
+        "batched", settings, s -> time("fill by batches of 1000", overwrites, () -> batches(s)));
+    Path directory = run.fresh("store");
+    try {
+      try (MeasuredStore store = product.open(directory, settings)) {
+        time("random fill", entries, () -> putAll(store));
+        store.flush();
+      }
+      scanThreeTimes(directory, "scan forward", true);
+      scanThreeTimes(directory, "scan backward", false);
+      try (OrderedStore store = (OrderedStore) product.open(directory, settings)) {
+        long seeks = Math.clamp(entries / 2, 1, SEEKS_MAX);
+        time("get, first pass", readCount(), () -> get(store, keys, readCount(), 0));
+        timeTwo("get hit", readCount(), (order, each) -> get(store, order, each, 0));
+        time("seek and 10 next", seeks, () -> seek(store, seeks));
+      }
+    } finally {
+      Run.remove(directory);
+    }
+  }
+
+  private void putAll(MeasuredStore store) {
+    for (long i = 0; i < entries; i++) {
+      store.put(keys.of(i), values.of(i, 0));
+    }
+  }
+
+  private void scanThreeTimes(Path directory, String metric, boolean forward) throws Exception {
+    try (OrderedStore store = (OrderedStore) product.open(directory, settings)) {
+      time(metric + ", first", entries, () -> scan(store, forward));
+      scan(store, forward);
+      time(metric + ", third", entries, () -> scan(store, forward));
     }
   }
 
@@ -187,6 +233,9 @@ final class StoreMeasurement {
 
   /** Puts that are on the device when they return, of one thread and of many. */
   private void synced(MeasuredStore store) throws Exception {
+    if (recorded) {
+      cycleLog(store);
+    }
     long nanos = recorded ? run.count(SYNC_NANOS) : run.count(SYNC_NANOS / 10);
     Histogram latencies = new Histogram(3);
     long begun = System.nanoTime();
@@ -219,6 +268,20 @@ final class StoreMeasurement {
         });
     double took = System.nanoTime() - together;
     record("put and sync, 16 threads", Unit.NANOS, took / Arrays.stream(counts).sum());
+  }
+
+  /** Writes and flushes a few logs, so that a product that recycles them has some to reuse. */
+  private void cycleLog(MeasuredStore store) {
+    byte[][] batchKeys = new byte[(int) Math.min(BATCH, entries)][];
+    byte[][] batchValues = new byte[batchKeys.length][];
+    Arrays.setAll(batchKeys, i -> keys.of(i).clone());
+    Arrays.setAll(batchValues, i -> values.of(i, 0).clone());
+    for (int log = 0; log < LOG_CYCLES; log++) {
+      for (long i = run.count(BATCHES_PER_LOG); i > 0; i--) {
+        store.putAll(batchKeys, batchValues);
+      }
+      store.flush();
+    }
   }
 
   private void fill(MeasuredStore store, Path directory) throws Exception {

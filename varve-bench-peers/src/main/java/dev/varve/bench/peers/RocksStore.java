@@ -33,7 +33,8 @@ import org.rocksdb.WriteOptions;
 /// - level 1 four times a memtable, four memtables: "RocksDB Tuning Guide";
 /// - memtables counted in the block cache, so that both stay below one limit: "Memory usage in
 ///   RocksDB" and "Write Buffer Manager";
-/// - the log is written with each write, and synced where the settings say so (`sync`).
+/// - the log is written with each write, and synced where the settings say so (`sync`). Synced
+///   stores recycle their log files, which spares each sync a metadata write.
 ///
 /// @threads as [OrderedStore]
 class RocksStore implements OrderedStore {
@@ -89,6 +90,7 @@ class RocksStore implements OrderedStore {
             .setCompactionPriority(CompactionPriority.MinOverlappingRatio)
             .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors()))
             .setBytesPerSync(BYTES_PER_SYNC)
+            .setRecycleLogFileNum(settings.synced() ? MEMTABLES_MAX : 0)
             .setCompressionType(compression)
             .setTableFormatConfig(table);
     try {
