@@ -51,7 +51,7 @@ final class DoctorCommand implements Callable<Integer> {
                 .put("diskBytes", stats.diskBytes())
                 .put("memoryBytesMax", stats.memoryBytesMax())
                 .put("advice", advice.size())
-                .put("useIsKnown", root.isPrompt()));
+                .put("useIsKnown", root.isLongRunning()));
         advice.forEach(each -> console.json(json(each)));
         return ExitCode.DONE;
       }
@@ -65,7 +65,7 @@ final class DoctorCommand implements Callable<Integer> {
       console.line("");
       console.line(
           advice.isEmpty() ? "no recommendations" : Amounts.count(advice.size(), "recommendation"));
-      if (!root.isPrompt()) {
+      if (!root.isLongRunning()) {
         console.note(UNKNOWN);
       }
     }

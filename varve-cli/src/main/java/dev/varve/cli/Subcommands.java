@@ -38,6 +38,7 @@ final class Subcommands {
           new Subcommand("inspect", InspectCommand::new),
           new Subcommand("salvage", SalvageCommand::new),
           new Subcommand("shell", ShellCommand::new),
+          new Subcommand("serve", ServeCommand::new),
           new Subcommand("bench", BenchCommand::new),
           new Subcommand(WriterCommand.NAME, WriterCommand::new),
           new Subcommand("completion", CompletionCommand::new),

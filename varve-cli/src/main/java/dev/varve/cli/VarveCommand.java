@@ -5,6 +5,7 @@ import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -63,6 +64,8 @@ final class VarveCommand implements Runnable {
       description = "Show the version.")
   private boolean version;
 
+  @Mixin private ServerChoice server = new ServerChoice();
+
   @Spec private @Nullable CommandSpec spec;
 
   /// @param shared the open store of a prompt, or null to open the one that is named
@@ -83,6 +86,7 @@ final class VarveCommand implements Runnable {
     if (shared != null && directory != null) {
       throw new UsageException("the shell already has a store open; omit -d");
     }
+    server.check(shared != null || directory != null);
     console.configure(json, quiet);
   }
 
@@ -91,6 +95,9 @@ final class VarveCommand implements Runnable {
   }
 
   @Nullable Path directory() {
+    if (server.isGiven()) {
+      throw new UsageException("this command works on a directory, not with --server");
+    }
     return directory;
   }
 
@@ -103,12 +110,17 @@ final class VarveCommand implements Runnable {
     return shared != null;
   }
 
+  /// Returns whether the store was open before this command, so that its counters show real use.
+  boolean isLongRunning() {
+    return isPrompt() || server.isGiven();
+  }
+
   /// How the store is come by that a command's argument names, or `-d` where it names none.
   StoreAccess access(@Nullable Path named) {
     if (named == null) {
       return access();
     }
-    if (shared != null || directory != null) {
+    if (shared != null || directory != null || server.isGiven()) {
       throw new UsageException("the store is already specified; omit the argument " + named);
     }
     return new DirectoryAccess(console, named);
@@ -116,6 +128,9 @@ final class VarveCommand implements Runnable {
 
   /// How the store is come by.
   StoreAccess access() {
+    if (server.isGiven()) {
+      return server.access(console);
+    }
     return shared != null ? shared : new DirectoryAccess(console, directory);
   }
 }

@@ -12,6 +12,7 @@ public final class Interruption {
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean asked;
+  private volatile boolean succeeded;
 
   /// Nobody has asked.
   public Interruption() {}
@@ -22,12 +23,13 @@ public final class Interruption {
         .addShutdownHook(
             new Thread(
                 () -> {
+                  boolean signalled = ended.getCount() > 0;
                   ask();
                   try {
                     boolean inTime = ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-                    if (!inTime) {
-                      // The log has what was acknowledged; an unclosed store loses nothing.
-                      return;
+                    // After a timeout the log still has every acknowledged write.
+                    if (inTime && signalled && succeeded) {
+                      Runtime.getRuntime().halt(0);
                     }
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
@@ -63,5 +65,10 @@ public final class Interruption {
   /// Says that all is closed.
   public void ended() {
     ended.countDown();
+  }
+
+  /// Makes the exit code after a signal 0, for a command that is meant to be stopped by one.
+  public void succeed() {
+    succeeded = true;
   }
 }

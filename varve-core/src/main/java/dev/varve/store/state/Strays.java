@@ -15,6 +15,9 @@ import java.util.function.IntPredicate;
 /// @param orphans files of keyspaces that there are, which these do not name
 public record Strays(
     List<String> foreign, List<String> unfinished, List<String> ofNobody, List<String> orphans) {
+  /// The default directory of the server's audit log.
+  private static final String AUDIT = "audit";
+
   /// None.
   public static final Strays NONE = new Strays(List.of(), List.of(), List.of(), List.of());
 
@@ -28,7 +31,7 @@ public record Strays(
     for (String name : names) {
       switch (StoreFileName.parse(name)) {
         case StoreFileName.Foreign _ -> {
-          if (!name.equals(NewDirectory.LOST_AND_FOUND)) {
+          if (!name.equals(NewDirectory.LOST_AND_FOUND) && !name.equals(AUDIT)) {
             found.foreign.add(name);
           }
         }

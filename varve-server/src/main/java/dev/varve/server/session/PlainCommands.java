@@ -95,6 +95,15 @@ final class PlainCommands {
         read,
         "Returns the cursor's next pairs of key and value; none at the end.",
         PlainCommands::next);
+    table.add(
+        "kv.close",
+        1,
+        "readonly fast",
+        "Closes the connection's cursor or change feed.",
+        (call, _) -> {
+          call.session.closePager();
+          return Reply.OK;
+        });
   }
 
   /// Decodes a keyspace's name. Those of internal keyspaces, such as the users', are rejected.

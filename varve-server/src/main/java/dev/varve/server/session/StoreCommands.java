@@ -9,6 +9,7 @@ import dev.varve.kv.Commit;
 import dev.varve.kv.FeedOptions;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.Store;
 import dev.varve.server.auth.Denial;
 import dev.varve.server.command.Args;
@@ -16,7 +17,9 @@ import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,6 +42,11 @@ final class StoreCommands {
         "keyspaces",
         "the statistics of each plain keyspace",
         store -> store.keyspaces().stream().map(Keyspace::stats).toList());
+    report(
+        table,
+        "layers",
+        "the statistics of internal keyspaces, by layer and name,",
+        StoreCommands::layers);
     table.add(
         "varve|options",
         2,
@@ -94,6 +102,18 @@ final class StoreCommands {
         (call, _) ->
             call.offload(
                 call.service.readWorkers, () -> Texts.json(source.apply(call.service.store()))));
+  }
+
+  private static Object layers(Store store) {
+    Map<String, Map<String, KeyspaceStats>> layers = new TreeMap<>();
+    for (String layer : store.layers()) {
+      store
+          .layerKeyspaces(layer)
+          .forEach(
+              (name, keyspace) ->
+                  layers.computeIfAbsent(layer, _ -> new TreeMap<>()).put(name, keyspace.stats()));
+    }
+    return layers;
   }
 
   private static Set<String> flags(Args args, int start, String... known) {
