@@ -1,0 +1,261 @@
+package dev.varve.server.datatype;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.kv.UsageException;
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Flag;
+import dev.varve.server.compat.CommandGenerator;
+import dev.varve.server.compat.ReplyText;
+import dev.varve.server.reply.Reply;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Expiry, cleanup, scans, limits and the store accesses of commands.
+class DatabasesTest {
+  private final MemoryShard shard = new MemoryShard();
+
+  private void repeat(int count, String command) {
+    for (int i = 1; i <= count; i++) {
+      assertFalse(shard.run(command.replace("#", "" + i)).startsWith("-"), command);
+    }
+  }
+
+  private void expect(String reply, String command) {
+    assertEquals(reply, shard.run(command), command);
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.varve.server.compat.CommandGenerator#sections")
+  void random_commands_change_only_declared_keys_and_leak_nothing(String section)
+      throws IOException {
+    CommandGenerator generator = new CommandGenerator(section, 1);
+    for (int i = 0; i < 1000; i++) {
+      Args args = Args.of(generator.next());
+      shard.writes = 0;
+      shard.call(args);
+      shard
+          .find(args)
+          .ifPresent(
+              command -> {
+                assertTrue(command.has(Flag.WRITE) || shard.writes == 0, command.name());
+                List<String> writable =
+                    command.keys().find(args).stream()
+                        .filter(use -> use.access().name().contains("WRITE"))
+                        .map(use -> args.text(use.index()))
+                        .toList();
+                assertTrue(writable.containsAll(shard.changedKeys), command.name());
+              });
+      if (i % 7 == 0) {
+        shard.discardLastCommand();
+      } else if (i % 50 == 0) {
+        shard.settle();
+      }
+    }
+    shard.selected = 9;
+    shard.run("set survivor 1");
+    IntStream.range(0, 9).forEach(shard.databases()::flush);
+    assertEquals(1, shard.settle());
+  }
+
+  @Test
+  void expired_keys_read_as_missing_before_they_are_removed() {
+    repeat(2000, "set k# v px 1500");
+    repeat(500, "hset h f# v");
+    expect("1", "pexpire h 1500");
+    expect("2", "ttl h");
+    expect("1", "persist k1");
+    expect("1", "expire k2 10");
+    shard.now += 1501;
+    expect("2", "exists k1 k2 k3 h");
+    expect("['k1']", "keys k1*");
+    expect("1", "rpush h fresh");
+    expect("-1", "ttl h");
+    assertEquals(4, shard.settle());
+    expect("3", "dbsize");
+    expect("8499", "pttl k2");
+  }
+
+  @Test
+  void expiry_follows_rename_swap_and_a_clock_that_steps_back() {
+    shard.run("set late v ex 1000");
+    shard.settle();
+    shard.now -= 60_000;
+    shard.run("set early v px 1");
+    shard.now += 2;
+    assertEquals(2, shard.settle());
+    shard.run("rename late other");
+    shard.run("swapdb 0 5");
+    shard.now += 2_000_000;
+    assertEquals(0, shard.settle());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hset k # v, hget k 7;hset k new v;hdel k 9;hrandfield k",
+    "sadd k #, sismember k 7;spop k;srandmember k",
+    "rpush k #, lindex k 9000;lset k 9000 x;lpush k x;rpop k",
+    "zadd k # #, zrank k 9000;zincrby k 5000 7;zrandmember k;zpopmin k;zcount k 5"
+        + " 19000;zrangebyscore k 0 inf limit 9000 1",
+    "xadd k # f v, xrange k 9000 9000;xdel k 9000;xadd k * f v;xgroup create k g 0;xreadgroup group"
+        + " g c count 1 streams k >;xack k g 1",
+    "setbit k #00 1, getbit k 900000;setbit k 900001 1;append k x;strlen k"
+  })
+  void large_values_need_few_accesses(String fill, String commands) {
+    repeat(20_000, fill);
+    for (String command : (commands + ";expire k 100;rename k other;del other").split(";", -1)) {
+      shard.reads = shard.writes = shard.writtenBytes = shard.scans = 0;
+      repeat(1, command);
+      assertTrue(
+          shard.scans == 0 && shard.reads <= 12 && shard.writes <= 9 && shard.writtenBytes < 12_000,
+          command + List.of(shard.scans, shard.reads, shard.writes, shard.writtenBytes));
+    }
+    assertEquals(0, shard.settle());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "set # v, del #, scan",
+    "set {tag}# v, del {tag}#, scan",
+    "sadd k #, srem k #, sscan k",
+    "hset k # v, hdel k #, hscan k",
+    "zadd k 0 #, zrem k #, zscan k"
+  })
+  void scan_returns_everything_that_exists_throughout(String add, String remove, String scan) {
+    repeat(1000, add);
+    Set<Integer> unseen = new HashSet<>(IntStream.rangeClosed(1, 1000).boxed().toList());
+    Random random = new Random(1);
+    String cursor = "0";
+    do {
+      List<Reply> page = ReplyText.items(shard.call(scan + " " + cursor));
+      cursor = new String(ReplyText.bytes(page.getFirst()), UTF_8);
+      assertTrue(ReplyText.items(page.get(1)).size() <= 20);
+      ReplyText.each(page.get(1))
+          .forEach(name -> unseen.remove(Integer.valueOf("0" + name.replaceAll("\\D", ""))));
+      for (int victim : random.ints(5, 1, 1000).toArray()) {
+        shard.run(remove.replace("#", "" + victim));
+        unseen.remove(victim);
+      }
+      shard.run(add.replace("#", "" + random.nextInt(2000, 9000)));
+    } while (!cursor.equals("0"));
+    assertEquals(Set.of(), unseen);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sadd k #, srandmember k, 200",
+    "hset k # v, hrandfield k, 200",
+    "zadd k # #, zrandmember k, 200",
+    "set # v, randomkey, 20",
+    "set {tag}# v, randomkey, 50"
+  })
+  void random_picks_reach_every_element(String add, String pick, int size) {
+    repeat(size, add);
+    assertEquals(
+        size, Stream.generate(() -> shard.run(pick)).limit(500_000).distinct().limit(size).count());
+  }
+
+  @Test
+  void pops_return_each_member_once() {
+    repeat(700, "sadd k #");
+    assertEquals(
+        700,
+        Stream.generate(() -> ReplyText.each(shard.call("spop k 7")))
+            .limit(100)
+            .flatMap(List::stream)
+            .distinct()
+            .count());
+    assertEquals(0, shard.settle());
+  }
+
+  @Test
+  void approximate_trimming_removes_whole_blocks() {
+    repeat(450, "xadd k # f v");
+    expect("100", "xtrim k maxlen ~ 10 limit 150");
+    expect("200", "xtrim k minid ~ 390");
+    expect("150", "xtrim k maxlen ~ 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "get sparse",
+        "bitop not x sparse",
+        "lrange list 0 -1",
+        "copy list x",
+        "dump list",
+        "srandmember set -9223372036854775807",
+        "lcs text text"
+      })
+  void oversized_results_are_rejected(String command) {
+    expect("0", "setbit sparse 4294967295 1");
+    repeat(50, "rpush list " + "x".repeat(100_000));
+    shard.run("sadd set a");
+    shard.run("setrange text 9000 x");
+    assertTrue(shard.run(command).startsWith("-OOM"));
+    expect("4", "dbsize");
+  }
+
+  @Test
+  void keys_have_a_length_limit_but_members_do_not() {
+    String longest = "k".repeat(Database.KEY_BYTES_MAX);
+    expect("+OK", "set " + longest + " v ex 5");
+    expect("-ERR key is longer than 65000 bytes", "rename " + longest + " x" + longest);
+    repeat(3, "zadd z 1 " + longest + longest + "#");
+    expect("1", "zrank z " + longest + longest + "2");
+  }
+
+  @Test
+  void newer_format_is_rejected() {
+    shard.run("set a b");
+    shard.tables.get("state").get(new byte[] {'h'})[7]++;
+    assertThrows(UsageException.class, () -> new Databases(shard, shard, 1));
+  }
+
+  /// A different checksum means that the stored format changed and may need a new version.
+  @Test
+  void stored_format_is_stable() {
+    for (String command :
+        List.of(
+            "set s# v ex #",
+            "setbit b #000 1",
+            "rpush l element#",
+            "sadd s #",
+            "hset h # v",
+            "zadd z # #",
+            "xadd x # f v")) {
+      repeat(300, command);
+    }
+    Stream.of("hset small f v", "xgroup create x g 0", "xreadgroup group g c streams x >", "del s")
+        .forEach(command -> repeat(1, command));
+    CRC32C checksum = new CRC32C();
+    shard
+        .tables
+        .values()
+        .forEach(
+            table ->
+                table.forEach((key, value) -> checksum.update(Packed.of(0, key, value).bytes())));
+    assertEquals(1317760700L, checksum.getValue());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"123456789, 12739", "foo, 12182", "a{foo}{b}, 12182", "'', 0"})
+  void slots_match_redis_cluster(String key, int slot) {
+    assertEquals(slot, Slots.of(key.getBytes(UTF_8)));
+  }
+}
