@@ -29,6 +29,8 @@ public final class ReaderEpochs {
   /** Counters of different stripes, and of the two parities, never share a cache line. */
   private static final int COUNTER_STRIDE = 16;
 
+  private static final long BUDGET_BYTES_PER_THREAD = 16 << 20;
+
   private static final VarHandle COUNTERS =
       MethodHandles.arrayElementVarHandle(long[].class).withInvokeExactBehavior();
 
@@ -53,6 +55,14 @@ public final class ReaderEpochs {
     int stripes = Integer.highestOneBit(Math.clamp(threads * 4L, 4, 64));
     this.stripeMask = stripes - 1;
     this.counters = new long[(stripes * 2 + 1) * COUNTER_STRIDE];
+  }
+
+  /// Creates epochs for one keyspace. A small memory budget gets fewer stripes than the processors
+  /// call for, because each of many keyspaces pays for them.
+  public static ReaderEpochs forBudget(long budgetBytes) {
+    return new ReaderEpochs(
+        Math.clamp(
+            budgetBytes / BUDGET_BYTES_PER_THREAD, 1, Runtime.getRuntime().availableProcessors()));
   }
 
   /// Begins a look at shared memory. Never blocks. The answer is for [#exit].

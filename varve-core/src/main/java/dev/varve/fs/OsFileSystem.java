@@ -1,7 +1,7 @@
 package dev.varve.fs;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -144,16 +144,16 @@ public final class OsFileSystem implements FileSystem {
       }
       return;
     }
-    UninterruptibleIo.run(
-        () -> {
-          try (FileChannel channel =
-              pool.open(
-                  directory, true, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
-            channel.force(true);
-          } catch (IOException e) {
-            throw OsFile.translated(e, directory, 0);
-          }
-        });
+    // Unlike a FileChannel, this one is not closed by an interrupt.
+    try (var channel =
+        pool.open(
+            directory,
+            true,
+            () -> AsynchronousFileChannel.open(directory, StandardOpenOption.READ))) {
+      channel.force(true);
+    } catch (IOException e) {
+      throw OsFile.translated(e, directory, 0);
+    }
   }
 
   @Override

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A [java.nio.channels.FileChannel] is closed, for every thread, when a thread inside one of its
 /// calls is interrupted; what the interrupted call had done by then is lost with it, the error of a
-/// failed sync included. The calls that go through here are rare: a directory's sync, a mapping.
+/// failed sync included. The calls that go through here are rare: mappings.
 ///
 /// @threads stateless
 final class UninterruptibleIo {

@@ -101,7 +101,7 @@ final class ReplayMemory {
       WriteBuffers buffers = core.writeBuffers();
       buffers.relieve(free);
       long reachable = budget.bytesMax() - budget.used() + buffers.drainingBytes() / 2;
-      buffers.awaitFree(Math.min(free, reachable), () -> !core.failure().isFailed());
+      boolean _ = buffers.awaitFree(Math.min(free, reachable), () -> !core.failure().isFailed());
       usedAtLastLook = budget.used();
     } else {
       usedAtLastLook = Math.min(usedAtLastLook, budget.used());

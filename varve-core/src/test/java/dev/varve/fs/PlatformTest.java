@@ -8,14 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.base.InlineBackground;
+import dev.varve.kv.BackupOptions;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.Cursor;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.store.StoreFixture;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,6 +82,67 @@ final class PlatformTest {
   void directories_are_synced_except_on_windows(String osName, boolean synced) throws IOException {
     List<String> forced = forced(() -> write(osName, Durability.SYNC));
     assertEquals(synced, forced.stream().map(Path::of).anyMatch(Files::isDirectory));
+  }
+
+  /** Windows neither deletes nor renames a file that is open. */
+  private static FileSystem withWindowsSharing(MemoryFileSystem disk) {
+    return new ForwardingFileSystem(disk) {
+      @Override
+      public void delete(Path path) throws IOException {
+        requireClosed(path);
+        super.delete(path);
+      }
+
+      @Override
+      public void rename(Path from, Path to) throws IOException {
+        requireClosed(from);
+        requireClosed(to);
+        super.rename(from, to);
+      }
+
+      private void requireClosed(Path path) throws IOException {
+        if (disk.openFiles().contains(path)) {
+          throw new FileSystemException(path.toString(), null, "used by another process");
+        }
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_store_works_where_open_files_cannot_be_deleted(EngineKind engine) throws IOException {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    StoreOptions options =
+        StoreOptions.defaults().withDefaultEngine(engine).withSegment(ByteSize.ofKibibytes(8));
+    try (Store store =
+        StoreFixture.openInline(withWindowsSharing(disk), options, new InlineBackground())) {
+      Keyspace data = store.keyspace("k");
+      for (int i = 0; i < 100; i++) {
+        data.put(new byte[] {(byte) (i % 7)}, new byte[1000]);
+        if (i % 10 == 9) {
+          store.flush();
+        }
+      }
+      store.compact(data, KeyRange.all(), ProgressListener.NONE);
+      assertTrue(
+          disk.list(StoreFixture.DIRECTORY).stream().filter(name -> name.startsWith("ks-")).count()
+              <= 2);
+      var _ = store.checkpoint(Path.of("/memory/checkpoint"));
+      var _ =
+          store.backup(Path.of("/memory/backups"), BackupOptions.defaults(), ProgressListener.NONE);
+      try (Cursor cursor = data.cursor()) {
+        assertTrue(cursor.seekToFirst());
+        store.dropKeyspace("k");
+        store.flush();
+      }
+      var _ = store.keyspace("empty");
+      store.flush();
+      assertEquals(
+          List.of(),
+          disk.list(StoreFixture.DIRECTORY).stream()
+              .filter(name -> name.startsWith("ks-"))
+              .toList());
+    }
   }
 
   @ParameterizedTest

@@ -20,15 +20,18 @@ import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.StoreIoException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +142,33 @@ final class RecoveryMemoryTest {
                 }))
         .close();
     assertTrue(changes.get() > 30, "recovery flushed");
+  }
+
+  @Test
+  void a_btree_whose_files_are_ahead_of_replay_is_left_alone() {
+    MemoryFileSystem fs =
+        killedAfter(
+            store -> {
+              Keyspace ahead = store.keyspace("ahead", KeyspaceOptions.of(EngineKind.BTREE));
+              fill(ahead, 0, 1);
+              store.flush();
+              fill(store.keyspace("behind"), 0, 2000);
+              fill(ahead, 1, 100);
+              try {
+                var _ =
+                    Objects.requireNonNull(((OpenStore) store).core().keyspaceTable().find("ahead"))
+                        .engine()
+                        .flush(store.lastSequence(), ProgressListener.NONE);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
+    try (Store store = openSmall(fs)) {
+      assertEquals(
+          0, Objects.requireNonNull(store.keyspace("ahead").stats().btree()).writtenBytes());
+      assertFilled(store.keyspace("ahead"), 100);
+      assertFilled(store.keyspace("behind"), 2000);
+    }
   }
 
   @Test

@@ -44,7 +44,7 @@ public final class BtreeEngine implements Engine {
   private final EngineContext context;
   private final EmptyRanges emptyRanges;
   private final BtreeSettings settings;
-  private final ReaderEpochs epochs = new ReaderEpochs(Runtime.getRuntime().availableProcessors());
+  private final ReaderEpochs epochs;
   private volatile @Nullable Parts parts;
 
   /** What there is once it is known what is on the device. */
@@ -69,6 +69,7 @@ public final class BtreeEngine implements Engine {
 
   private BtreeEngine(EngineContext context, BtreeSettings settings) {
     this.context = context;
+    this.epochs = ReaderEpochs.forBudget(context.budget().bytesMax());
     this.emptyRanges = new EmptyRanges(context.visibility(), context.budget());
     this.settings = settings;
     this.parts = null;

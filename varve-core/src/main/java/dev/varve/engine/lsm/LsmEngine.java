@@ -62,7 +62,7 @@ public final class LsmEngine implements Engine {
 
   private final EngineContext context;
   private final EmptyRanges emptyRanges;
-  private final ReaderEpochs epochs = new ReaderEpochs(Runtime.getRuntime().availableProcessors());
+  private final ReaderEpochs epochs;
   private final LsmState state;
   private final LsmFiles files;
   private final LsmCompaction compaction;
@@ -81,6 +81,7 @@ public final class LsmEngine implements Engine {
 
   private LsmEngine(EngineContext context, LsmSettings settings) {
     this.context = context;
+    this.epochs = ReaderEpochs.forBudget(context.budget().bytesMax());
     this.emptyRanges = new EmptyRanges(context.visibility(), context.budget());
     this.settings = settings;
     this.state = new LsmState(context.budget(), epochs, context.services());

@@ -55,6 +55,9 @@ public final class CommitPipeline {
   /** Write buffers are measured each time this part of the budget was written. */
   private static final int TRIM_SHIFT = 6;
 
+  /** Reclaiming visits every keyspace, so it runs at an average of this many per commit. */
+  private static final int KEYSPACES_PER_COMMIT = 8;
+
   /** How often a commit looks for its turn before it lets others run. */
   private static final int SPINS = 200;
 
@@ -99,6 +102,7 @@ public final class CommitPipeline {
 
   private volatile boolean closed;
   private volatile long nextTrim;
+  private volatile long nextReclaim;
 
   /** Created under all lanes by the first read-modify-write; until then commits skip it. */
   private volatile @Nullable ReadGuards guards;
@@ -158,8 +162,8 @@ public final class CommitPipeline {
   /// Flushes write buffers and waits until `bytes` fit in the budget, if that can make them fit.
   /// The caller holds no lane.
   public void awaitMemory(long bytes) {
-    if (!budget.fits(bytes)) {
-      buffers.awaitFree(bytes, () -> !closed && !failure.isFailed());
+    if (!budget.fits(bytes) && !buffers.awaitFree(bytes, () -> !closed && !failure.isFailed())) {
+      nextReclaim = 0;
     }
   }
 
@@ -262,9 +266,10 @@ public final class CommitPipeline {
       nextTrim = acceptedBytes + (budget.bytesMax() >> TRIM_SHIFT);
       buffers.trim();
     }
-    if (budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT)) {
+    if (commits < nextReclaim || budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT)) {
       return;
     }
+    nextReclaim = commits + buffers.keyspaces() / KEYSPACES_PER_COMMIT;
     buffers.relieve(budget.bytesMax() >> RECLAIM_SHIFT);
     lockLanes();
     try {

@@ -34,6 +34,8 @@ public final class Flusher {
   /** For how long nothing is written before the log counts as idle. */
   private static final Duration REST_AFTER = Duration.ofMillis(500);
 
+  private static final Duration RETRY_AFTER = Duration.ofMillis(50);
+
   /** The catalog names a keyspace's first files after this part of the budget was written. */
   private static final int UNNAMED_SHIFT = 3;
 
@@ -46,6 +48,9 @@ public final class Flusher {
 
   private final CatalogFile catalog;
   private volatile long flushedThrough;
+
+  /** Whether [#whileStill] holds the lock. */
+  private volatile boolean still;
 
   /** The bytes accepted when the catalog last named files that engines wrote. Under the lock. */
   private long namedAt;
@@ -108,6 +113,11 @@ public final class Flusher {
   }
 
   private void flushInBackground() {
+    if (!lock.isHeldByCurrentThread() && still) {
+      // Waiting for a verification or backup would take a thread from the flushes that free memory.
+      store.background().submitAfter(RETRY_AFTER, this::flushInBackground);
+      return;
+    }
     try {
       if (!failure.isFailed()) {
         flush(ProgressListener.NONE);
@@ -532,9 +542,11 @@ public final class Flusher {
   /// @throws IOException when `work` does
   public <T> T whileStill(StillWork<T> work) throws IOException {
     lock.lock();
+    still = true;
     try {
       return work.run(catalog.newest());
     } finally {
+      still = false;
       lock.unlock();
     }
   }

@@ -38,7 +38,10 @@ public final class ObsoleteFiles {
         inCare.add(keyspace.files());
       }
     }
-    delete(store, among(names, inCare, nextId, needed));
+    // Windows cannot delete a file that a cursor still has open. That must not fail the flush.
+    for (String name : among(names, inCare, nextId, needed)) {
+      deleteIfPossible(store, List.of(name));
+    }
   }
 
   /// Removes what a flush wrote of engines in memory that did not come to write a catalog: it was

@@ -3,6 +3,8 @@ package dev.varve.store.state;
 import dev.varve.base.Nap;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
+import dev.varve.events.Recording;
+import dev.varve.events.StallEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +28,8 @@ public final class WriteBuffers {
 
   /** A writer gives up after ten seconds in which no flush completed. */
   private static final int NAPS_MAX = 2_500;
+
+  private static final int NAPS_PER_SCAN = 8;
 
   private record Buffer(Engine engine, long bytes) {}
 
@@ -66,26 +70,48 @@ public final class WriteBuffers {
     }
   }
 
-  /// Waits until `bytes` fit. Returns early if flushes cannot free enough, or make no progress.
+  /// Waits until `bytes` fit. Returns false if flushes cannot free enough, or make no progress.
   ///
   /// @param wanted returns false when the caller no longer needs the memory
-  public void awaitFree(long bytes, BooleanSupplier wanted) {
+  public boolean awaitFree(long bytes, BooleanSupplier wanted) {
+    StallEvent event = Recording.isOn() ? new StallEvent() : null;
+    if (event != null) {
+      event.begin();
+    }
     long seen = flushes.get();
-    for (int naps = 0; naps < NAPS_MAX && !budget.fits(bytes) && wanted.getAsBoolean(); naps++) {
-      List<Buffer> buffers = buffers();
-      if (!budget.fitsSoon(bytes - total(buffers) - drainingBytes())) {
-        return;
-      }
-      flushLargest(buffers, missing(bytes));
-      // An engine whose flushes fail has nothing draining.
-      if (budget.fits(bytes) || !budget.fitsSoon(bytes - drainingBytes())) {
-        return;
+    int naps = 0;
+    while (naps < NAPS_MAX && wanted.getAsBoolean() && !budget.fitsAsIs(bytes)) {
+      if (naps % NAPS_PER_SCAN == 0 && !flushFor(bytes)) {
+        break;
       }
       Nap.of(this, NAP_NANOS);
       long now = flushes.get();
-      naps = now == seen ? naps : 0;
+      naps = now == seen ? naps + 1 : 0;
       seen = now;
     }
+    if (event != null) {
+      event.stopped = true;
+      event.commit();
+    }
+    return budget.fits(bytes);
+  }
+
+  /** Requests the flushes that make `bytes` fit; returns whether there are any to wait for. */
+  private boolean flushFor(long bytes) {
+    if (budget.fits(bytes)) {
+      return false;
+    }
+    List<Buffer> buffers = buffers();
+    if (!budget.fitsSoon(bytes - total(buffers) - drainingBytes())) {
+      return false;
+    }
+    flushLargest(buffers, missing(bytes));
+    return !budget.fits(bytes);
+  }
+
+  /// Returns the number of keyspaces in all stores.
+  public int keyspaces() {
+    return stores.stream().mapToInt(store -> store.all().size()).sum();
   }
 
   /// Returns about how much memory the flushes and compactions under way will free.

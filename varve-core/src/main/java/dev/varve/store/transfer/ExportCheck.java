@@ -4,11 +4,9 @@ import dev.varve.base.Clock;
 import dev.varve.export.ExportReader;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.kv.ExportReport;
-import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreIoException;
-import dev.varve.store.state.StoredOptions;
 import dev.varve.store.state.ThrottledListener;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,9 +76,7 @@ public final class ExportCheck {
   ExportReport run(InputStream source, Receiver receiver) {
     try {
       ExportReader reader = new ExportReader(source, name);
-      for (ExportedKeyspace each : reader.keyspaces()) {
-        KeyspaceOptions _ = StoredOptions.parse(name, each.options(), KeyspaceOptions::parse);
-      }
+
       receiver.begin(reader.keyspaces());
       List<ExportReport.Keyspace> reported = new ArrayList<>();
       for (ExportedKeyspace each : reader.keyspaces()) {

@@ -13,6 +13,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.LayerName;
 import dev.varve.store.state.OwnKeyspaces;
+import dev.varve.store.state.StoredOptions;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ public final class StoreImport implements ExportCheck.Receiver {
       if (LayerName.parse(each.name()) == null) {
         OwnKeyspaces.checkUsers(each.name());
       }
-      options.add(KeyspaceOptions.parse(each.options()));
+      options.add(StoredOptions.parse(name, each.options(), KeyspaceOptions::parse));
       Optional<Keyspace> existing = find(each.name());
       if (mode == ImportMode.INTO_EMPTY && existing.isPresent() && !existing.get().isEmpty()) {
         throw new UsageException(
