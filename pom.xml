@@ -305,6 +305,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
+            <!-- Other modules need the core's test jar to resolve, even with -Dmaven.test.skip. -->
+            <skip>false</skip>
             <archive>
               <manifestEntries>
                 <Implementation-Title>${project.artifactId}</Implementation-Title>

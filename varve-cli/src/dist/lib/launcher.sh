@@ -64,7 +64,7 @@ find_subcommand() {
   subcommand=help
   while [ $# -gt 0 ]; do
     case $1 in
-      -d | --dir | --server) [ $# -lt 2 ] || shift ;;
+      -d | --dir | --server | --user | --tls-ca) [ $# -lt 2 ] || shift ;;
       -*) ;;
       *) subcommand=$1 && return ;;
     esac

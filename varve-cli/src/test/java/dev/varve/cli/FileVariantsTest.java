@@ -95,6 +95,16 @@ final class FileVariantsTest {
   }
 
   @Test
+  void irregular_rows_never_displace_the_header() throws IOException {
+    assertEquals(2, rows(load("csv", "word\nx\ny;z\n")).size());
+    says(1, "line 2", load("csv", "a,b\n1,2,3\n4,5\n\n6,7,8,9\n7,8,9,0\n"));
+    says(2, "--skip", load("csv", "a,b\nc,d\ne,f\n\n" + "w,x,y\n".repeat(5)));
+    says(2, "--skip 1", load("csv", "Extract of May\n" + CLEAN.replace(',', ';')));
+    says(1, "line 3", load("csv", "a,b\n1,\"x,y\"\n2,\"x\n3,\"z\"\n"));
+    assertEquals(2, stored().size());
+  }
+
+  @Test
   void options_override_detection() throws IOException {
     assertEquals(
         ROWS,

@@ -146,6 +146,16 @@ final class RocksExactnessTest {
   }
 
   @Test
+  void values_in_blob_files_are_imported() throws Exception {
+    options.setEnableBlobFiles(true);
+    try (RocksDB db = open()) {
+      db.put(bytes("k"), bytes("v"));
+      db.compactRange();
+    }
+    assertEquals(new Imported(Map.of("k", "v"), ""), imported());
+  }
+
+  @Test
   void ttl_timestamps_are_removed() throws Exception {
     merge(" ", true);
     assertEquals(Map.of("k", "a b"), imported().entries());

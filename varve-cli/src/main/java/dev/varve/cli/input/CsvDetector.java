@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// first data row.
 final class CsvDetector {
   private static final int SAMPLE_ROWS = 100;
+  private static final int TITLE_ROWS_MAX = 2;
   private static final int SAMPLE_CHARS = 1 << 20;
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"])\"?");
@@ -178,7 +179,8 @@ final class CsvDetector {
     }
     long above = header.line() - 1;
     boolean afterGap =
-        rows.get(index - 1).line() + rows.get(index - 1).text().lines().count() <= above;
+        index <= TITLE_ROWS_MAX
+            && rows.get(index - 1).line() + rows.get(index - 1).text().lines().count() <= above;
     if (!hasExpected(header)
         && !afterGap
         && !rows.stream().limit(index).allMatch(CsvDetector::isComment)) {
