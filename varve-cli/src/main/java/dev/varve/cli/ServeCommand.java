@@ -57,6 +57,15 @@ final class ServeCommand implements Callable<Integer> {
   }
 
   @Option(
+      names = "--http-port",
+      paramLabel = "N",
+      description =
+          "The port of the admin page and metrics, or 'off'. Default: 9090 if it is free.")
+  void httpPort(String value) {
+    flags.put("http-port", value);
+  }
+
+  @Option(
       names = "--bind",
       paramLabel = "ADDR",
       description =
@@ -128,10 +137,14 @@ final class ServeCommand implements Callable<Integer> {
     String bind = config.text(Setting.BIND);
     boolean tls = config.path(Setting.TLS_CERT) != null;
     if (console.isJson()) {
-      console.json(new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls));
+      JsonLine line = new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls);
+      server.httpPort().ifPresent(port -> line.put("httpPort", port));
+      console.json(line);
     } else {
       console.line(
           "serving " + directory + " on " + bind + ":" + server.port() + (tls ? " with TLS" : ""));
+      String site = (tls ? "https://" : "http://") + (bind.contains(":") ? "[" + bind + "]" : bind);
+      server.httpPort().ifPresent(port -> console.line("admin page: " + site + ":" + port + "/"));
     }
     if (!tls && !config.bindAddress().isLoopbackAddress()) {
       console.note("passwords and data cross the network unencrypted; set tls-cert and tls-key");

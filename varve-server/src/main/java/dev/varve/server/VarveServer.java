@@ -3,6 +3,8 @@ package dev.varve.server;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.http.HttpListener;
 import dev.varve.server.resp.RespListener;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
@@ -10,6 +12,7 @@ import dev.varve.server.shard.LocalCommitter;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,6 +29,7 @@ public final class VarveServer implements AutoCloseable {
 
   private final Service service;
   private final InetSocketAddress address;
+  private final OptionalInt httpPort;
 
   private VarveServer(
       Store store, ServerConfig config, Committer committer, Deque<Runnable> closers) {
@@ -36,6 +40,13 @@ public final class VarveServer implements AutoCloseable {
     RespListener resp = new RespListener(service);
     closers.push(resp::close);
     address = resp.address();
+    httpPort = config.text(Setting.HTTP_PORT).equals("off") ? OptionalInt.empty() : startHttp();
+  }
+
+  private OptionalInt startHttp() {
+    HttpListener http = new HttpListener(service);
+    closers.push(http::close);
+    return OptionalInt.of(http.port());
   }
 
   /// Starts a standalone server and returns once it accepts connections.
@@ -74,6 +85,11 @@ public final class VarveServer implements AutoCloseable {
   /// Returns the port of the Redis protocol, which is useful after setting `port` to 0.
   public int port() {
     return address.getPort();
+  }
+
+  /// Returns the port of the admin page, metrics and health checks, unless HTTP is off.
+  public OptionalInt httpPort() {
+    return httpPort;
   }
 
   /// Returns false once the server has begun to stop.

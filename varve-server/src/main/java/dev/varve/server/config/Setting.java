@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 public enum Setting {
   BIND(Kind.TEXT, "127.0.0.1"),
   PORT(Kind.PORT, "6379"),
+  HTTP_PORT(Kind.OPTIONAL_PORT, "auto"),
+  HTTP_HOSTS(Kind.TEXT, ""),
   PASSWORD(Kind.TEXT, ""),
   PASSWORD_ITERATIONS(Kind.COUNT, "600000"),
   RESET_DEFAULT_USER(Kind.BOOLEAN, "false"),
@@ -43,6 +45,7 @@ public enum Setting {
     TEXT("text", 0, 0),
     BOOLEAN("true or false", 0, 1),
     PORT("a port from 0 to 65535", 0, 65_535),
+    OPTIONAL_PORT("auto, off or a port from 0 to 65535", 0, 65_535),
     COUNT("a positive integer", 1, Integer.MAX_VALUE),
     LENGTH("an integer from 0 to 10000", 0, 10_000),
     INTEGER("an integer of at least -1", -1, Integer.MAX_VALUE),
@@ -116,6 +119,7 @@ public enum Setting {
       case TEXT -> 0;
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
       case PORT, COUNT, LENGTH, INTEGER -> Long.parseLong(text);
+      case OPTIONAL_PORT -> text.matches("auto|off") ? 0 : Long.parseLong(text);
       case BYTES -> typed(text).getBytes(key());
       case DURATION ->
           typed(text.matches("[\\d.]+") ? text + "s" : text)

@@ -102,17 +102,19 @@ public final class ConsumerGroup {
 
   /// Returns the number of entries after the read position, unless deletions hide it.
   public OptionalLong lag() {
-    long read =
-        stream.added() > 0 && isCountExact(lastDelivered)
-            ? entriesRead
-            : stream.addedThrough(lastDelivered);
+    if (stream.size() == 0) {
+      return OptionalLong.of(0);
+    }
+    long read = isCountExact() ? entriesRead : stream.addedThrough(lastDelivered);
     return read == StreamValue.UNKNOWN
         ? OptionalLong.empty()
         : OptionalLong.of(stream.added() - read);
   }
 
-  private boolean isCountExact(StreamId from) {
-    return entriesRead != StreamValue.UNKNOWN && !stream.hasGapsFrom(from);
+  private boolean isCountExact() {
+    return entriesRead != StreamValue.UNKNOWN
+        && !lastDelivered.isBefore(stream.firstId())
+        && !stream.hasGapsFrom(lastDelivered);
   }
 
   public void seek(StreamId id, long read) {
@@ -122,7 +124,7 @@ public final class ConsumerGroup {
 
   /// Moves the read position to `id`, which is the next entry of the stream.
   public void advance(StreamId id) {
-    seek(id, isCountExact(id) ? entriesRead + 1 : stream.addedThrough(id));
+    seek(id, isCountExact() ? entriesRead + 1 : stream.addedThrough(id));
   }
 
   public long consumerCount() {

@@ -154,7 +154,7 @@ final class StreamGroupCommands {
       }
     }
     StreamValue stream = stream(context, args, makeStream);
-    read = Math.min(read, stream.added());
+
     ConsumerGroup group = create ? stream.newGroup(args.get(3)) : named(stream, args);
     if (args.is(4, "$")) {
       group.seek(stream.lastId(), read);

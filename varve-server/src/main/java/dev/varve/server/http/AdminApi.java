@@ -1,0 +1,81 @@
+package dev.varve.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.kv.StoreStats;
+import dev.varve.server.command.Args;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.session.LatencyHistogram;
+import dev.varve.server.session.ServerStats;
+import dev.varve.server.session.Service;
+import dev.varve.server.wire.InlineWords;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/// The JSON requests of the admin page. They are not a stable interface.
+final class AdminApi {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private AdminApi() {}
+
+  static Response status(Service service, Health health) {
+    ServerStats stats = service.stats();
+    StoreStats store = service.store().stats();
+    Runtime runtime = Runtime.getRuntime();
+    Optional<Health.Counts> counts = health.counts();
+    Map<String, Object> status = new LinkedHashMap<>();
+    status.put("time", System.nanoTime() / 1e9);
+    status.put("problems", health.notReadyReasons(counts));
+    status.put("keys", counts.map(Health.Counts::keys).orElse(List.of()));
+    status.put("calls", stats.calls());
+    status.put("clients", stats.connectedClients.get());
+    status.put("latencyCounts", Metrics.counts(stats.latency()));
+    status.put(
+        "latencyBounds", Arrays.copyOf(Metrics.boundSeconds(), LatencyHistogram.BUCKETS - 1));
+    status.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
+    status.put("store", store);
+    status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
+    return json(status);
+  }
+
+  /// Runs `{"db": 0, "lines": ["GET key"]}` in a new session and returns an array of replies.
+  static Response commands(Peer peer, Request request) {
+    // A browser sends this type to another origin only after a preflight, which is never granted.
+    if (!request.header("Content-Type").startsWith("application/json")) {
+      throw new Rejection(415, "the content type must be application/json");
+    }
+    List<Args> commands = new ArrayList<>();
+    int db;
+    try {
+      JsonNode body = JSON.readTree(request.body());
+      db = body.path("db").asInt();
+      for (JsonNode line : body.required("lines")) {
+        commands.add(
+            new Args(InlineWords.split(line.asString().getBytes(UTF_8)).toArray(byte[][]::new)));
+      }
+    } catch (JacksonException e) {
+      throw new Rejection(400, "expected a JSON object with 'db' and 'lines'");
+    } catch (CommandException e) {
+      throw new Rejection(400, String.valueOf(e.getMessage()));
+    }
+    return peer.withSession(
+        request,
+        run -> {
+          if (db != 0) {
+            Peer.require(run.apply(Args.of("SELECT", "" + db)), 400);
+          }
+          return json(commands.stream().map(run).map(new ReplyJson()::convert).toList());
+        });
+  }
+
+  private static Response json(Object value) {
+    return new Response(200, "application/json", JSON.writeValueAsBytes(value));
+  }
+}

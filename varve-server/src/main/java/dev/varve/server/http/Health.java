@@ -1,0 +1,71 @@
+package dev.varve.server.http;
+
+import dev.varve.server.datatype.Database;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.session.Service;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Determines liveness and readiness, and reads the key counts from the shard.
+final class Health {
+  private static final int SHARD_SECONDS = 5;
+
+  private final Service service;
+
+  /// Shared by concurrent requests, so that they cannot pile up tasks on a stalled shard.
+  private @Nullable CompletableFuture<Counts> reading;
+
+  /// The number of keys in each database, and the progress of expiry and cleanup.
+  record Counts(List<Long> keys, List<Long> expiring, long expired, long cleanupBacklog) {
+    static Counts of(Databases databases) {
+      List<Database> all = IntStream.range(0, Databases.COUNT).mapToObj(databases::get).toList();
+      return new Counts(
+          all.stream().map(Database::size).toList(),
+          all.stream().map(Database::expiring).toList(),
+          databases.expiredKeys(),
+          databases.cleanupBacklog());
+    }
+  }
+
+  Health(Service service) {
+    this.service = service;
+  }
+
+  /// Returns the problems that only a restart solves.
+  List<String> notLiveReasons() {
+    return service.store().stats().failed()
+        ? List.of("the store has failed; restart the server")
+        : List.of();
+  }
+
+  List<String> notReadyReasons() {
+    return notReadyReasons(counts());
+  }
+
+  List<String> notReadyReasons(Optional<Counts> counts) {
+    List<String> reasons = service.notReadyReasons();
+    return reasons.isEmpty() && counts.isEmpty()
+        ? List.of("commands fail or take more than " + SHARD_SECONDS + " seconds")
+        : reasons;
+  }
+
+  /// Returns the counts, unless the shard fails or does not respond in time.
+  Optional<Counts> counts() {
+    return read()
+        .thenApply(Optional::of)
+        .orTimeout(SHARD_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(_ -> Optional.empty())
+        .join();
+  }
+
+  private synchronized CompletableFuture<Counts> read() {
+    if (reading == null || reading.isDone()) {
+      reading = service.readDatabases(Counts::of);
+    }
+    return reading;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.varve.server.http;
+
+import dev.varve.kv.UsageException;
+import dev.varve.server.auth.Tls;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.session.Service;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Accepts HTTP connections on an event loop of its own, so that they cannot delay Redis clients.
+public final class HttpListener implements AutoCloseable {
+  private static final int DEFAULT_PORT = 9090;
+  private static final int CONNECTIONS_MAX = 128;
+  private static final int CONNECTIONS_PER_ADDRESS_MAX = 32;
+  private static final int BODY_BYTES_MAX = 64 << 10;
+
+  private final Routes routes;
+  private final EventLoopGroup loop;
+  private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
+  private final int port;
+
+  /// The address of each open connection. Only the event loop uses it.
+  private final List<InetAddress> peers = new ArrayList<>();
+
+  /// Binds the configured address, or throws [UsageException].
+  public HttpListener(Service service) {
+    SslContext tls = Tls.serverContext(service.config());
+    routes = new Routes(service);
+    loop =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("varve-http"), NioIoHandler.newFactory());
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel, tls);
+                  }
+                });
+    port = bind(bootstrap, service.config());
+  }
+
+  private int bind(ServerBootstrap bootstrap, ServerConfig config) {
+    boolean automatic = config.text(Setting.HTTP_PORT).equals("auto");
+    int wanted =
+        automatic && config.number(Setting.PORT) != 0
+            ? DEFAULT_PORT
+            : (int) config.number(Setting.HTTP_PORT);
+    ChannelFuture bound = bootstrap.bind(config.bindAddress(), wanted).awaitUninterruptibly();
+    if (!bound.isSuccess() && automatic) {
+      System.getLogger(HttpListener.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "port "
+                  + wanted
+                  + " is in use, so HTTP takes a free port; set http-port to choose one");
+      bound = bootstrap.bind(config.bindAddress(), 0).awaitUninterruptibly();
+    }
+    if (!bound.isSuccess()) {
+      close();
+      throw new UsageException(
+          "cannot listen on %s:%d: %s; set http-port to another port or to 'off'"
+              .formatted(config.text(Setting.BIND), wanted, bound.cause().getMessage()));
+    }
+    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  private void accept(SocketChannel channel, @Nullable SslContext tls) {
+    InetAddress address = channel.remoteAddress().getAddress();
+    if (peers.size() >= CONNECTIONS_MAX
+        || Collections.frequency(peers, address) >= CONNECTIONS_PER_ADDRESS_MAX) {
+      var _ = channel.close();
+      return;
+    }
+    peers.add(address);
+    var _ = channel.closeFuture().addListener(_ -> peers.remove(address));
+    if (tls != null) {
+      channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+    }
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(),
+            new HttpObjectAggregator(BODY_BYTES_MAX, true),
+            new HttpConnection(routes, workers, channel.remoteAddress()));
+  }
+
+  public int port() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    workers.close();
+  }
+}

@@ -1,0 +1,5 @@
+/// The HTTP port: metrics, health checks and the admin page. See `docs/monitoring.md`.
+@NullMarked
+package dev.varve.server.http;
+
+import org.jspecify.annotations.NullMarked;
