@@ -1,0 +1,137 @@
+package dev.varve.sql.exec;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.exec.operator.Correlation;
+import dev.varve.sql.exec.operator.OperatorBuilder;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles the per-row work of `INSERT`, `UPDATE`, `DELETE` and `FOR UPDATE`.
+///
+/// The expressions read the source row as outer columns. A stored row replaces the target's columns
+/// there, which is how `RETURNING` and `ON CONFLICT` see it.
+final class Changes {
+  private final Environment environment;
+  private final OperatorBuilder builder;
+  private final Command command;
+
+  Changes(Environment environment, OperatorBuilder builder, Command command) {
+    this.environment = environment;
+    this.builder = builder;
+    this.command = command;
+  }
+
+  /// Returns an action that applies the change to the current row and says whether the row counts.
+  BooleanSupplier compile(Command.Change change) {
+    return switch (change) {
+      case Command.Insert c -> insert(c, c.values());
+      case Command.Update c -> {
+        Predicate<byte[]> update = update(c.target(), c.row());
+        Environment.Slot key = keyOf(c.target());
+        yield () -> update.test((byte[]) requireNonNull(key.value));
+      }
+      case Command.Delete c -> {
+        Environment.Slot key = keyOf(c.target());
+        yield () -> writer(c.target()).delete((byte[]) requireNonNull(key.value));
+      }
+      case Command.Lock c -> () -> lock(c.targets());
+    };
+  }
+
+  private Environment.Slot keyOf(Rel.Scan target) {
+    return environment.slot(target.columns().getLast());
+  }
+
+  private TableWriter writer(Rel.Scan target) {
+    return environment.statement().writer(target.table());
+  }
+
+  private Correlation returning(Rel.Scan target) {
+    return new Correlation(environment, Scalars.columns(command.outputs()), target.columns());
+  }
+
+  private boolean lock(List<Rel.Scan> targets) {
+    for (Rel.Scan target : targets) {
+      if (keyOf(target).value instanceof byte[] key) {
+        writer(target).lock(key);
+      }
+    }
+    return true;
+  }
+
+  private Predicate<byte[]> update(Rel.Scan target, List<Scalar> newRow) {
+    Evaluator[] values = builder.constants(newRow);
+    Correlation stored = returning(target);
+    return key -> {
+      @Nullable Object[] row = Evaluator.values(values);
+      boolean changed = writer(target).update(key, row);
+      stored.bind(row);
+      return changed;
+    };
+  }
+
+  /// Compiles an insert of the given values.
+  BooleanSupplier insert(Command.Insert insert, List<? extends Scalar> given) {
+    Rel.Scan target = insert.target();
+    List<Scalar> all =
+        new ArrayList<>(
+            Collections.nCopies(
+                target.table().columns().size(),
+                new Scalar.Constant(TableWriter.DEFAULT, SqlType.NULL)));
+    for (int i = 0; i < given.size(); i++) {
+      all.set(insert.ordinals().get(i), given.get(i));
+    }
+    Evaluator[] values = builder.constants(all);
+    if (insert.upsert() != null) {
+      return upsert(target, insert.upsert(), values);
+    }
+    Correlation stored = returning(target);
+    return () -> {
+      @Nullable Object[] row = Evaluator.values(values);
+      writer(target).insert(row);
+      stored.bind(row);
+      return true;
+    };
+  }
+
+  private BooleanSupplier upsert(Rel.Scan target, Command.Upsert upsert, Evaluator[] values) {
+    Set<Var> read = Scalars.columns(command.expressions());
+    Correlation stored = new Correlation(environment, read, target.columns());
+    Correlation excluded = new Correlation(environment, read, upsert.excluded());
+    Evaluator condition = builder.constants(List.of(upsert.condition()))[0];
+    Predicate<byte[]> update = update(target, upsert.row());
+    return () -> {
+      @Nullable Object[] row = Evaluator.values(values);
+      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiter());
+      stored.bind(conflict == null ? row : conflict.row());
+      if (conflict == null || upsert.row().isEmpty()) {
+        return conflict == null;
+      }
+      if (conflict.writtenByThisStatement()) {
+        throw new SqlException(
+            SqlState.CARDINALITY_VIOLATION,
+            "ON CONFLICT DO UPDATE cannot change a row twice; remove duplicate keys from the"
+                + " inserted rows");
+      }
+      excluded.bind(row);
+      return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
+    };
+  }
+}

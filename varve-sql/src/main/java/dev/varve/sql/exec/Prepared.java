@@ -1,0 +1,179 @@
+package dev.varve.sql.exec;
+
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.operator.Measurement;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.PlanText;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.optimize.Optimizer;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A planned query, `INSERT`, `UPDATE`, `DELETE` or `EXPLAIN`. It can run any number of times, with
+/// several results open at once.
+///
+/// @threads one at a time
+public final class Prepared {
+  private static final List<ResultColumn> PLAN_COLUMNS =
+      List.of(new ResultColumn("plan", SqlType.TEXT, "", false));
+
+  /// A plan is replaced when a table has grown or shrunk by this factor.
+  private static final int DRIFT = 3;
+
+  private record Size(Table table, long rows) {}
+
+  private final Schema schema;
+  private final Command command;
+  private final Statement.@Nullable Explain explain;
+  private final Set<String> dependencies;
+  private final List<SqlType> parameterTypes;
+  private final List<Size> sizes = new ArrayList<>();
+  private final IdentityHashMap<Rel, Double> estimates;
+  private @Nullable Execution reusable;
+
+  private Prepared(Statement statement, StatementContext context, Binder binder) {
+    schema = context.schema();
+    explain = statement instanceof Statement.Explain e ? e : null;
+    Optimizer optimizer = new Optimizer(context);
+    command = optimizer.optimize(binder.bind(explain == null ? statement : explain.statement()));
+    dependencies = binder.dependencies();
+    parameterTypes = binder.parameterTypes();
+    estimates = explain == null ? new IdentityHashMap<>(0) : optimizer.estimatedRows();
+    if (explain != null
+        || !(command.source() instanceof Rel.Scan scan && scan.access() instanceof Access.Lookup)) {
+      optimizer.tableRows().forEach((table, rows) -> sizes.add(new Size(table, rows)));
+    }
+    reusable = explain == null ? instantiate() : null;
+  }
+
+  /// Plans a statement for parameters of the given types. [SqlType#NULL] stands for an unknown
+  /// type.
+  public static Prepared prepare(
+      Statement statement,
+      StatementContext context,
+      FunctionRegistry functions,
+      List<SqlType> parameterTypes) {
+    try {
+      return new Prepared(
+          statement, context, new Binder(context.schema(), functions, parameterTypes));
+    } catch (StackOverflowError _) {
+      // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
+      // small.
+      throw new SqlException(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "the statement is too deeply nested for this thread's stack");
+    }
+  }
+
+  /// Returns the columns of the result.
+  public List<ResultColumn> columns() {
+    return explain == null ? command.columns() : PLAN_COLUMNS;
+  }
+
+  /// Returns whether the statement has result columns.
+  public boolean returnsRows() {
+    return !columns().isEmpty();
+  }
+
+  /// Returns whether the statement changes or locks rows.
+  public boolean writes() {
+    return command.change() != null && (explain == null || explain.analyze());
+  }
+
+  /// Returns the tables and views that the statement uses, also through views.
+  public Set<String> dependencies() {
+    return dependencies;
+  }
+
+  /// Returns the parameter types, with unknown ones inferred where the context allows.
+  public List<SqlType> parameterTypes() {
+    return parameterTypes;
+  }
+
+  /// Returns whether the schema is unchanged and the tables have about the sizes that the plan
+  /// assumes.
+  public boolean isCurrent(StatementContext context) {
+    if (context.schema() != schema) {
+      return false;
+    }
+    for (int i = 0; i < sizes.size(); i++) {
+      long then = sizes.get(i).rows;
+      long now = context.rowCount(sizes.get(i).table);
+      if (Math.max(then, now) > DRIFT * (Math.min(then, now) + 16)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Runs the statement. Changes are complete on return; a query's rows are computed as they are
+  /// read. The parameters must not change until the result is closed.
+  public Result execute(StatementContext context, @Nullable Object[] parameters) {
+    if (explain != null) {
+      return explain(context, parameters, explain.analyze());
+    }
+    if (reusable == null || !reusable.isIdle()) {
+      reusable = instantiate();
+    }
+    return reusable.run(context, parameters);
+  }
+
+  private Execution instantiate() {
+    return new Execution(command, null, () -> reusable = null);
+  }
+
+  private Result explain(StatementContext context, @Nullable Object[] parameters, boolean analyze) {
+    IdentityHashMap<Rel, Measurement> measured = new IdentityHashMap<>();
+    List<String> totals = analyze ? List.of(measure(context, parameters, measured)) : List.of();
+    List<String> plan =
+        PlanText.lines(
+            command,
+            rel ->
+                "  (rows="
+                    + Math.round(estimates.getOrDefault(rel, 1.0))
+                    + (measured.containsKey(rel) ? ", " + measured.get(rel) : "")
+                    + ")");
+    Batch lines = new Batch(List.of(SqlType.TEXT));
+    Rels.concat(plan, totals).forEach(line -> lines.appendValues(new Object[] {line}));
+    return new StreamResult(lines.read(), -1, _ -> {});
+  }
+
+  private String measure(
+      StatementContext context,
+      @Nullable Object[] parameters,
+      IdentityHashMap<Rel, Measurement> measured) {
+    Execution execution = new Execution(command, measured, () -> {});
+    long start = System.nanoTime();
+    try (Result result = execution.run(context, parameters)) {
+      long rows = 0;
+      while (result.next() != null) {
+        rows++;
+      }
+      Workspace used = execution.environment.workspace;
+      return String.format(
+          Locale.ROOT,
+          "Total: rows=%d time=%.2f ms memory=%d KiB spilled=%d KiB",
+          Math.max(rows, result.updateCount()),
+          (System.nanoTime() - start) / 1e6,
+          used.peakBytes() >> 10,
+          used.spilledBytes() >> 10);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package dev.varve.sql.exec;
+
+import org.jspecify.annotations.Nullable;
+
+/// The outcome of a statement.
+///
+/// @threads one at a time
+/// @lifetime until [#close], which must come before its statement context is closed
+public interface Result extends AutoCloseable {
+  /// Returns the next row in a new array, or null at the end.
+  @Nullable Object @Nullable [] next();
+
+  /// Returns the number of rows changed, or -1 for a query.
+  long updateCount();
+
+  /// Releases cursors, memory and temporary files. A second call does nothing.
+  @Override
+  void close();
+}

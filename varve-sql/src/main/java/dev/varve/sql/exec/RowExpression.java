@@ -1,0 +1,84 @@
+package dev.varve.sql.exec;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.exec.operator.Correlation;
+import dev.varve.sql.exec.operator.OperatorBuilder;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A `DEFAULT` or `CHECK` expression over one row.
+///
+/// @threads safe
+public final class RowExpression {
+  private record Instance(Environment environment, Correlation row, Evaluator evaluator) {}
+
+  private final List<Var> layout;
+  private final Scalar value;
+  private final Set<Var> read;
+  private final AtomicReference<@Nullable Instance> idle = new AtomicReference<>();
+
+  private RowExpression(List<Var> layout, Scalar value) {
+    this.layout = layout;
+    this.value = value;
+    read = Scalars.columns(List.of(value));
+  }
+
+  /// Parses and binds an expression that may read the given columns.
+  public static RowExpression compile(
+      String sql, List<Column> columns, FunctionRegistry functions) {
+    List<Var> layout =
+        columns.stream().map(column -> new Var(column.name(), column.type())).toList();
+    return new RowExpression(
+        layout, new Binder(null, functions, List.of()).bind(Parser.parseExpression(sql), layout));
+  }
+
+  /// Returns the type of the result.
+  public SqlType type() {
+    return value.type();
+  }
+
+  /// Returns whether the value can differ between two evaluations in one statement.
+  public boolean isVolatile() {
+    return Scalars.isVolatile(value);
+  }
+
+  /// Returns the positions of the columns that the expression reads.
+  public Set<Integer> columns() {
+    return read.stream().map(layout::indexOf).collect(Collectors.toSet());
+  }
+
+  /// Evaluates the expression.
+  public @Nullable Object evaluate(FunctionContext context, @Nullable Object[] row) {
+    if (value instanceof Scalar.Constant constant) {
+      return constant.value();
+    }
+    Instance instance = idle.getAndSet(null);
+    if (instance == null) {
+      Environment environment = new Environment();
+      instance =
+          new Instance(
+              environment,
+              new Correlation(environment, read, layout),
+              new OperatorBuilder(environment, null).constants(List.of(value))[0]);
+    }
+    instance.environment.start(context, new Object[0]);
+    instance.row.bind(row);
+    Object result = instance.evaluator.value();
+    instance.environment.finish();
+    idle.set(instance);
+    return result;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Rows stored by column. Operators exchange small batches, and keep their state in growing ones.
+public final class Batch {
+  /// The most rows that operators exchange at a time.
+  public static final int MAX_ROWS = 1024;
+
+  /// The size at which a batch of wide rows ends early.
+  public static final int TARGET_BYTES = 256 << 10;
+
+  private static final int[] ALL = IntStream.range(0, MAX_ROWS).toArray();
+
+  public final ColumnVector[] columns;
+  public int size;
+  private int capacity = 1;
+
+  /// Creates an empty batch.
+  public Batch(List<SqlType> types) {
+    columns = new ColumnVector[types.size()];
+    for (int i = 0; i < columns.length; i++) {
+      columns[i] = new ColumnVector(types.get(i), capacity);
+    }
+  }
+
+  /// Creates a view whose creator fills in vectors that others own.
+  public Batch(int width) {
+    columns = new ColumnVector[width];
+  }
+
+  /// Returns the row numbers 0, 1, 2 and so on. The caller must not change them.
+  public static int[] allRows() {
+    return ALL;
+  }
+
+  /// Returns `array` if it has `length` elements, or else a new array.
+  public static int[] fit(int[] array, int length) {
+    return array.length >= length
+        ? array
+        : new int[Math.max(length, Math.min(MAX_ROWS, 2 * length))];
+  }
+
+  /// Removes all rows.
+  public Batch clear() {
+    size = 0;
+    for (ColumnVector column : columns) {
+      column.clearNulls();
+    }
+    return this;
+  }
+
+  /// Grows the vectors so that `more` rows can be appended.
+  public void reserve(int more) {
+    if (size + more > capacity) {
+      capacity = Math.max(size + more, capacity + capacity / 2);
+      for (int i = 0; i < columns.length; i++) {
+        ColumnVector larger = new ColumnVector(columns[i].type, capacity);
+        Vectors.copy(columns[i], 0, larger, 0, size);
+        columns[i] = larger;
+      }
+    }
+  }
+
+  /// Appends consecutive rows. Here and below, the source may have extra columns at its end.
+  public Batch append(Batch from, int start, int count) {
+    reserve(count);
+    for (int i = 0; i < columns.length; i++) {
+      Vectors.copy(from.columns[i], start, columns[i], size, count);
+    }
+    size += count;
+    return this;
+  }
+
+  /// Appends the rows whose numbers are in `rows`, from index `start` on.
+  public Batch gather(Batch from, int[] rows, int start, int count) {
+    reserve(count);
+    for (int i = 0; i < columns.length; i++) {
+      Vectors.gather(from.columns[i], rows, start, count, columns[i], size);
+    }
+    size += count;
+    return this;
+  }
+
+  /// Appends one row.
+  public void appendRow(Batch from, int row) {
+    reserve(1);
+    for (int i = 0; i < columns.length; i++) {
+      Vectors.copyValue(from.columns[i], row, columns[i], size);
+    }
+    size++;
+  }
+
+  /// Appends one row of boxed values.
+  public Batch appendValues(@Nullable Object[] values) {
+    reserve(1);
+    for (int i = 0; i < columns.length; i++) {
+      columns[i].set(size, values[i]);
+    }
+    size++;
+    return this;
+  }
+
+  /// Returns whether any value of a row is null.
+  public boolean hasNull(int row) {
+    for (ColumnVector column : columns) {
+      if (column.nulls[row]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Estimates the heap that rows occupy in a growing batch, including its spare capacity.
+  public long bytes(int start, int end) {
+    long bytes = (end - start) * (1 + 14L * columns.length);
+    for (ColumnVector column : columns) {
+      for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
+        Object value = column.nulls[row] ? null : column.objects[row];
+        bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
+      }
+    }
+    return bytes;
+  }
+
+  /// Returns a stream of copies of the rows.
+  public Source read() {
+    Batch out = new Batch(Arrays.stream(columns).map(column -> column.type).toList());
+    return new Source() {
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        int count = Math.min(MAX_ROWS, size - at);
+        at += count;
+        return count == 0 ? null : out.clear().append(Batch.this, at - count, count);
+      }
+    };
+  }
+}

@@ -1,0 +1,178 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A stable external merge sort. With a limit it discards rows that cannot be among the first.
+public final class Sorter {
+  private static final int SORT_BYTES_PER_ROW = 24;
+  private static final int MAX_MERGE_WIDTH = 256;
+
+  private final Workspace workspace;
+  private final Workspace.Account memory;
+  private final List<SqlType> types;
+  private final RowOrder order;
+  private final long limit;
+  private List<BlockFile.Run> runs = new ArrayList<>();
+  private @Nullable BlockFile file;
+  private Batch rows;
+  private long bytes;
+  private long largestRunBytes;
+  private long blockBytes = BlockFile.BLOCK_BYTES;
+
+  /// The last row within the limit so far.
+  private @Nullable Batch threshold;
+
+  /// Creates a sorter of whose result only the first `limit` rows, at least one, will be read.
+  public Sorter(Workspace workspace, List<SqlType> types, RowOrder order, long limit) {
+    this.workspace = workspace;
+    this.types = types;
+    this.order = order;
+    this.limit = limit;
+    memory = workspace.account();
+    rows = new Batch(types);
+  }
+
+  /// Adds rows.
+  public void add(Batch batch) {
+    int before = rows.size;
+    if (threshold == null) {
+      rows.append(batch, 0, batch.size);
+    } else {
+      for (int row = 0; row < batch.size; row++) {
+        if (order.compare(batch, row, threshold, 0) < 0) {
+          rows.appendRow(batch, row);
+        }
+      }
+    }
+    count(before);
+    if (rows.size / 2 > limit) {
+      rows = new Batch(types).gather(rows, order.sort(rows), 0, (int) limit);
+      threshold = new Batch(types).append(rows, rows.size - 1, 1);
+      bytes = 0;
+      count(0);
+    }
+    if (!memory.resize(bytes)) {
+      spill();
+    }
+  }
+
+  private void count(int from) {
+    bytes += rows.bytes(from, rows.size) + (long) SORT_BYTES_PER_ROW * (rows.size - from);
+  }
+
+  private void spill() {
+    if (file == null) {
+      file = new BlockFile(workspace, types);
+    }
+    runs.add(file.newRun().addAll(sortedInMemory()));
+    largestRunBytes = Math.max(largestRunBytes, bytes);
+    blockBytes = Math.max(blockBytes, bytes / Math.max(1, rows.size));
+    rows = new Batch(types);
+    bytes = 0;
+  }
+
+  /// Ends the input and returns the rows in order.
+  public Source sorted() {
+    if (file == null) {
+      return sortedInMemory();
+    }
+    spill();
+    int width = Math.clamp(largestRunBytes / blockBytes, 2, MAX_MERGE_WIDTH);
+    while (runs.size() > width) {
+      BlockFile target = new BlockFile(workspace, types);
+      List<BlockFile.Run> merged = new ArrayList<>();
+      for (int i = 0; i < runs.size(); i += width) {
+        merged.add(
+            target.newRun().addAll(new Merge(runs.subList(i, Math.min(i + width, runs.size())))));
+      }
+      file.close();
+      file = target;
+      runs = merged;
+    }
+    memory.release();
+    memory.resize(runs.size() * blockBytes);
+    return new Merge(runs);
+  }
+
+  private Source sortedInMemory() {
+    int[] sorted = order.sort(rows);
+    Batch out = new Batch(types);
+    return new Source() {
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        int count = Math.min(Batch.MAX_ROWS, sorted.length - at);
+        at += count;
+        return count == 0 ? null : out.clear().gather(rows, sorted, at - count, count);
+      }
+    };
+  }
+
+  /// Releases the memory and the file.
+  public void close() {
+    memory.release();
+    if (file != null) {
+      file.close();
+    }
+  }
+
+  /// Merges runs with a tournament tree, in which node `n` holds the winner of `2n` and `2n + 1`.
+  private final class Merge implements Source {
+    private final List<Source> sources;
+    private final @Nullable Batch[] blocks;
+    private final int[] positions;
+    private final int[] winners;
+    private final Batch out = new Batch(types);
+
+    Merge(List<BlockFile.Run> inputs) {
+      sources = inputs.stream().map(BlockFile.Run::read).toList();
+      blocks = new Batch[sources.size()];
+      positions = new int[blocks.length];
+      winners = new int[2 * blocks.length];
+      for (int i = 0; i < blocks.length; i++) {
+        blocks[i] = sources.get(i).next();
+        winners[blocks.length + i] = i;
+      }
+      for (int node = blocks.length - 1; node > 0; node--) {
+        play(node);
+      }
+    }
+
+    private void play(int node) {
+      int a = Math.min(winners[2 * node], winners[2 * node + 1]);
+      int b = Math.max(winners[2 * node], winners[2 * node + 1]);
+      Batch x = blocks[a];
+      Batch y = blocks[b];
+      winners[node] =
+          (y == null || (x != null && order.compare(x, positions[a], y, positions[b]) <= 0))
+              ? a
+              : b;
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      out.clear();
+      for (long loaded = 0; out.size < Batch.MAX_ROWS && loaded < Batch.TARGET_BYTES; ) {
+        int run = winners[1];
+        Batch block = blocks[run];
+        if (block == null) {
+          break;
+        }
+        out.appendRow(block, positions[run]++);
+        if (positions[run] == block.size) {
+          blocks[run] = sources.get(run).next();
+          positions[run] = 0;
+          loaded += blockBytes;
+        }
+        for (int node = (blocks.length + run) / 2; node > 0; node /= 2) {
+          play(node);
+        }
+      }
+      return out.size == 0 ? null : out;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Rows that are written once and then read any number of times, in memory while they fit.
+public final class Spool {
+  private final Workspace workspace;
+  private final Workspace.Account memory;
+  private final List<SqlType> types;
+  private Batch rows;
+  private long bytes;
+  private @Nullable BlockFile file;
+  private BlockFile.@Nullable Run run;
+
+  public Spool(Workspace workspace, List<SqlType> types) {
+    this.workspace = workspace;
+    this.types = types;
+    memory = workspace.account();
+    rows = new Batch(types);
+  }
+
+  /// Appends one row.
+  public void add(Batch batch, int row) {
+    if (run != null) {
+      run.add(batch, row);
+      return;
+    }
+    rows.appendRow(batch, row);
+    bytes += batch.bytes(row, row + 1);
+    if (!memory.resize(bytes)) {
+      file = new BlockFile(workspace, types);
+      run = file.newRun().addAll(rows.read());
+      rows = new Batch(types);
+      memory.release();
+    }
+  }
+
+  /// Appends the rest of a stream.
+  public Spool addAll(Source source) {
+    for (Batch batch = source.next(); batch != null; batch = source.next()) {
+      for (int row = 0; row < batch.size; row++) {
+        add(batch, row);
+      }
+    }
+    return this;
+  }
+
+  public boolean isEmpty() {
+    return bytes == 0;
+  }
+
+  /// Reads from the start.
+  public Source read() {
+    return run == null ? rows.read() : run.read();
+  }
+
+  /// Releases the memory and the file.
+  public void close() {
+    memory.release();
+    if (file != null) {
+      file.close();
+    }
+  }
+}

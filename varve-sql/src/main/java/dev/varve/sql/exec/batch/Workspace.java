@@ -1,0 +1,141 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.SpillFile;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The memory and temporary files of a running statement.
+///
+/// Memory is charged to the store's budget. It is on the heap, which can be smaller than the
+/// budget, so all statements of the process together also stay within a third of the heap.
+public final class Workspace {
+  /// What each operator may use when the budget is exhausted.
+  private static final long MINIMUM_BYTES = 512 << 10;
+
+  private static final long STEP_BYTES = 64 << 10;
+  private static final long HEAP_LIMIT = Runtime.getRuntime().maxMemory() / 3;
+  private static final long OPERATOR_LIMIT = Math.min(HEAP_LIMIT / 3 * 2, 2L << 30);
+  private static final AtomicLong HEAP_USED = new AtomicLong();
+
+  private final Supplier<StatementContext> context;
+  private final Set<SpillFile> files = new HashSet<>();
+  private @Nullable MemoryReservation reservation;
+  private long reserved;
+  private long peakBytes;
+  private long spilledBytes;
+
+  public Workspace(Supplier<StatementContext> context) {
+    this.context = context;
+  }
+
+  /// The memory of one data structure.
+  public final class Account {
+    private long held;
+
+    /// Records the structure's size, and returns false if it must stop growing.
+    public boolean resize(long bytes) {
+      if (bytes < held + STEP_BYTES) {
+        return true;
+      }
+      if (bytes > OPERATOR_LIMIT || !reserve(bytes - held, bytes <= MINIMUM_BYTES)) {
+        return false;
+      }
+      held = bytes;
+      return true;
+    }
+
+    /// Like [#resize], for a structure that cannot spill.
+    public void require(long bytes, String what) {
+      if (!resize(bytes)) {
+        throw new SqlException(
+            SqlState.OUT_OF_MEMORY,
+            what
+                + " needs more than "
+                + (held >> 10)
+                + " KiB of memory; raise the store's memory budget and the heap size, or select"
+                + " fewer rows");
+      }
+    }
+
+    /// Returns the memory.
+    public void release() {
+      if (held > 0 && reservation != null) {
+        reservation.release(held);
+        charge(-held);
+      }
+      held = 0;
+    }
+  }
+
+  /// Opens an empty account.
+  public Account account() {
+    return new Account();
+  }
+
+  private boolean reserve(long bytes, boolean force) {
+    if (reservation == null) {
+      reservation = context.get().store().memoryReservation();
+    }
+    if (force) {
+      reservation.reserve(bytes);
+    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !reservation.tryReserve(bytes)) {
+      return false;
+    }
+    charge(bytes);
+    return true;
+  }
+
+  private void charge(long bytes) {
+    HEAP_USED.addAndGet(bytes);
+    reserved += bytes;
+    peakBytes = Math.max(peakBytes, reserved);
+  }
+
+  SpillFile createFile() {
+    SpillFile file = context.get().store().createSpillFile();
+    files.add(file);
+    return file;
+  }
+
+  void delete(SpillFile file) {
+    if (files.remove(file)) {
+      spilledBytes += file.size();
+      file.close();
+    }
+  }
+
+  /// Throws if the statement was cancelled or has timed out.
+  public void checkCancelled() {
+    context.get().checkCancelled();
+  }
+
+  /// Returns the most memory that was reserved at one time.
+  public long peakBytes() {
+    return peakBytes;
+  }
+
+  /// Returns the total size of the temporary files deleted so far.
+  public long spilledBytes() {
+    return spilledBytes;
+  }
+
+  /// Releases whatever a failed or abandoned statement still holds.
+  public void release() {
+    if (!files.isEmpty()) {
+      List.copyOf(files).forEach(this::delete);
+    }
+    if (reservation != null) {
+      reservation.close();
+      reservation = null;
+      charge(-reserved);
+    }
+  }
+}

@@ -1,0 +1,296 @@
+package dev.varve.sql.exec.eval;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.plan.SetFunction;
+import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The aggregate functions that take their input in any order.
+final class Accumulators {
+  private Accumulators() {}
+
+  /// `sum` and `avg`. An exact sum stays in a `long` and carries its overflow into a decimal.
+  static final class Sum extends Accumulator {
+    private final SqlType input;
+    private final SqlType output;
+    private final boolean average;
+    private long[] longs = {};
+    private double[] doubles = {};
+    private @Nullable Object[] boxed = {};
+
+    Sum(int[] args, SqlType input, SqlType output, boolean average) {
+      super(args);
+      this.input = input;
+      this.output = output;
+      this.average = average;
+    }
+
+    @Override
+    void grow(int groups) {
+      if (input.isFloat()) {
+        doubles = Arrays.copyOf(doubles, groups);
+      } else {
+        longs = Arrays.copyOf(longs, groups);
+        boxed = Arrays.copyOf(boxed, groups);
+        valueBytes = input.layout() == SqlType.Layout.OBJECT ? 40L * groups : 0;
+      }
+    }
+
+    @Override
+    public void addAll(Batch batch, int[] groups) {
+      ColumnVector column = batch.columns[args[0]];
+      for (int row = 0; row < batch.size; row++) {
+        if (groups[row] >= 0 && !column.nulls[row]) {
+          addValue(column, row, groups[row]);
+          counts[groups[row]]++;
+        }
+      }
+    }
+
+    @Override
+    void accept(Batch batch, int row, int group) {
+      addValue(batch.columns[args[0]], row, group);
+    }
+
+    private void addValue(ColumnVector column, int row, int group) {
+      if (column.layout == SqlType.Layout.LONG) {
+        addLong(group, column.longs[row]);
+      } else if (column.layout == SqlType.Layout.DOUBLE) {
+        doubles[group] = Arithmetic.doubles('+', doubles[group], column.doubles[row]);
+      } else {
+        addBoxed(group, column.objects[row]);
+      }
+    }
+
+    private void addLong(int group, long value) {
+      long sum = longs[group] + value;
+      if (((longs[group] ^ sum) & (value ^ sum)) < 0) {
+        addBoxed(group, BigDecimal.valueOf(longs[group], input.scale()));
+        sum = value;
+      }
+      longs[group] = sum;
+    }
+
+    private void addBoxed(int group, @Nullable Object value) {
+      Object sum = boxed[group];
+      if (value != null) {
+        boxed[group] =
+            sum == null
+                ? value
+                : sum instanceof BigDecimal decimal
+                    ? decimal.add((BigDecimal) value)
+                    : Arithmetic.apply('+', sum, value, output);
+      }
+    }
+
+    @Override
+    void combine(int into, int from) {
+      if (input.isFloat()) {
+        doubles[into] = Arithmetic.doubles('+', doubles[into], doubles[from]);
+      } else {
+        addLong(into, longs[from]);
+        addBoxed(into, boxed[from]);
+      }
+    }
+
+    @Override
+    public void clear(int group) {
+      super.clear(group);
+      if (input.isFloat()) {
+        doubles[group] = 0;
+      } else {
+        longs[group] = 0;
+        boxed[group] = null;
+      }
+    }
+
+    @Override
+    public @Nullable Object result(int group) {
+      if (counts[group] == 0) {
+        return null;
+      }
+      return average ? Arithmetic.apply('/', total(group), counts[group], output) : total(group);
+    }
+
+    private Object total(int group) {
+      if (input.isFloat()) {
+        return doubles[group];
+      }
+      Object carried = boxed[group];
+      if (carried == null) {
+        return output.isInteger()
+            ? (Object) longs[group]
+            : BigDecimal.valueOf(longs[group], input.scale());
+      }
+      return carried instanceof BigDecimal decimal
+          ? Casts.convert(decimal.add(BigDecimal.valueOf(longs[group], input.scale())), output)
+          : carried;
+    }
+  }
+
+  /// `min` and `max`.
+  static final class Extreme extends Accumulator {
+    private final int sign;
+    private ColumnVector best;
+
+    Extreme(int[] args, SqlType type, int sign) {
+      super(args);
+      this.sign = sign;
+      best = new ColumnVector(type, 0);
+    }
+
+    @Override
+    void grow(int groups) {
+      ColumnVector larger = new ColumnVector(best.type, groups);
+      Vectors.copy(best, 0, larger, 0, best.capacity());
+      best = larger;
+    }
+
+    @Override
+    void accept(Batch batch, int row, int group) {
+      offer(batch.columns[args[0]], row, group);
+    }
+
+    @Override
+    void combine(int into, int from) {
+      offer(best, from, into);
+    }
+
+    private void offer(ColumnVector column, int row, int group) {
+      if (counts[group] == 0 || sign * Vectors.compare(column, row, best, group) > 0) {
+        if (best.layout == SqlType.Layout.OBJECT) {
+          valueBytes +=
+              Values.memoryBytes(column.objects[row]) - Values.memoryBytes(best.objects[group]);
+        }
+        Vectors.copyValue(column, row, best, group);
+      }
+    }
+
+    @Override
+    public @Nullable Object result(int group) {
+      return counts[group] == 0 ? null : best.get(group);
+    }
+  }
+
+  /// Variance and standard deviation by Welford's method, which stays accurate for large means.
+  static final class Variance extends Accumulator {
+    private final SetFunction function;
+    private double[] means = {};
+    private double[] squares = {};
+
+    Variance(int[] args, SetFunction function) {
+      super(args);
+      this.function = function;
+    }
+
+    @Override
+    void grow(int groups) {
+      means = Arrays.copyOf(means, groups);
+      squares = Arrays.copyOf(squares, groups);
+    }
+
+    @Override
+    void accept(Batch batch, int row, int group) {
+      include(group, 1, batch.columns[args[0]].doubles[row], 0);
+    }
+
+    @Override
+    void combine(int into, int from) {
+      include(into, counts[from], means[from], squares[from]);
+    }
+
+    private void include(int group, long count, double mean, double sumOfSquares) {
+      double delta = mean - means[group];
+      double share = (double) count / (counts[group] + count);
+      means[group] += delta * share;
+      squares[group] += sumOfSquares + counts[group] * share * delta * delta;
+    }
+
+    @Override
+    public void clear(int group) {
+      super.clear(group);
+      means[group] = 0;
+      squares[group] = 0;
+    }
+
+    @Override
+    public @Nullable Object result(int group) {
+      long divisor =
+          counts[group]
+              - (function == SetFunction.VAR_SAMP || function == SetFunction.STDDEV_SAMP ? 1 : 0);
+      if (divisor <= 0) {
+        return null;
+      }
+      double variance = squares[group] / divisor;
+      return function == SetFunction.VAR_SAMP || function == SetFunction.VAR_POP
+          ? variance
+          : Math.sqrt(variance);
+    }
+  }
+
+  /// `string_agg`. Each value is stored after its separator, and the first separator is cut off.
+  static final class Concatenation extends Accumulator {
+    private @Nullable StringBuilder[] texts = {};
+    private int[] starts = {};
+
+    Concatenation(int[] args) {
+      super(args);
+    }
+
+    @Override
+    void grow(int groups) {
+      texts = Arrays.copyOf(texts, groups);
+      starts = Arrays.copyOf(starts, groups);
+    }
+
+    @Override
+    void accept(Batch batch, int row, int group) {
+      String separator = Objects.toString(batch.columns[args[1]].get(row), "");
+      append(group, separator + batch.columns[args[0]].get(row), separator.length());
+    }
+
+    @Override
+    void combine(int into, int from) {
+      append(into, requireNonNull(texts[from]), starts[from]);
+    }
+
+    private void append(int group, CharSequence more, int start) {
+      if (counts[group] == 0) {
+        texts[group] = new StringBuilder();
+        starts[group] = start;
+      }
+      StringBuilder text = requireNonNull(texts[group]);
+      if (text.length() + more.length() > SqlType.VALUE_BYTES_MAX) {
+        throw new SqlException(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "the result of string_agg exceeds " + SqlType.VALUE_BYTES_MAX + " characters");
+      }
+      text.append(more);
+      valueBytes += 3L * more.length();
+    }
+
+    @Override
+    public void clear(int group) {
+      valueBytes -= counts[group] == 0 ? 0 : 3L * requireNonNull(texts[group]).length();
+      texts[group] = null;
+      super.clear(group);
+    }
+
+    @Override
+    public @Nullable Object result(int group) {
+      return counts[group] == 0 ? null : requireNonNull(texts[group]).substring(starts[group]);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.varve.sql.exec.eval;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
+
+/// The operators `+ - * / %`.
+final class Calculation extends Evaluator {
+  private final char op;
+  private final Evaluator left;
+  private final Evaluator right;
+
+  Calculation(Op op, SqlType type, Evaluator left, Evaluator right) {
+    super(type);
+    this.op = op.symbol().charAt(0);
+    this.left = left;
+    this.right = right;
+  }
+
+  @Override
+  public @Nullable Object value(Batch batch, int row) {
+    Object a = left.value(batch, row);
+    Object b = right.value(batch, row);
+    return a == null || b == null ? null : Arithmetic.apply(op, a, b, type);
+  }
+
+  @Override
+  public ColumnVector vector(Batch batch, int[] rows, int count) {
+    boolean integers = left.type.isInteger() && right.type.isInteger();
+    if (invariant || !(integers || type.kind() == SqlType.Kind.DOUBLE)) {
+      return super.vector(batch, rows, count);
+    }
+    ColumnVector a = left.vector(batch, rows, count);
+    ColumnVector b = right.vector(batch, rows, count);
+    ColumnVector out = result(batch);
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      if (a.nulls[row] || b.nulls[row]) {
+        out.set(row, null);
+      } else if (integers) {
+        out.longs[row] = Arithmetic.integers(op, a.longs[row], b.longs[row], type);
+      } else {
+        out.doubles[row] = Arithmetic.doubles(op, asDouble(a, row), asDouble(b, row));
+      }
+    }
+    return out;
+  }
+
+  private static double asDouble(ColumnVector column, int row) {
+    if (column.layout == SqlType.Layout.DOUBLE) {
+      return column.doubles[row];
+    }
+    return column.type.isInteger()
+        ? (double) column.longs[row]
+        : ((Number) requireNonNull(column.get(row))).doubleValue();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.varve.sql.exec.eval;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
+
+/// `AND` and `OR` in three-valued logic. Evaluation stops at the first operand that decides.
+final class Junction extends Evaluator {
+  private final boolean or;
+  private final Evaluator[] operands;
+  private int[] undecided = {};
+  private int[] hits = {};
+
+  Junction(Op op, Evaluator[] operands) {
+    super(SqlType.BOOLEAN);
+    or = op == Op.OR;
+    this.operands = operands;
+  }
+
+  @Override
+  public @Nullable Object value(Batch batch, int row) {
+    boolean unknown = false;
+    for (Evaluator operand : operands) {
+      if (!(operand.value(batch, row) instanceof Boolean holds)) {
+        unknown = true;
+      } else if (holds == or) {
+        return or;
+      }
+    }
+    return unknown ? null : !or;
+  }
+
+  @Override
+  public int select(Batch batch, int[] rows, int count, int[] selected) {
+    int left = count;
+    if (!or) {
+      for (int i = 0; i < operands.length && left > 0; i++) {
+        left = operands[i].select(batch, i == 0 ? rows : selected, left, selected);
+      }
+      return left;
+    }
+    undecided = Batch.fit(undecided, count);
+    hits = Batch.fit(hits, count);
+    for (int i = 0; i < operands.length && left > 0; i++) {
+      int[] open = i == 0 ? rows : undecided;
+      left = subtract(open, left, hits, operands[i].select(batch, open, left, hits), undecided);
+    }
+    return subtract(rows, count, undecided, left, selected);
+  }
+
+  private static int subtract(int[] rows, int count, int[] removed, int removedCount, int[] rest) {
+    int kept = 0;
+    for (int i = 0, next = 0; i < count; i++) {
+      if (next < removedCount && removed[next] == rows[i]) {
+        next++;
+      } else {
+        rest[kept++] = rows[i];
+      }
+    }
+    return kept;
+  }
+}

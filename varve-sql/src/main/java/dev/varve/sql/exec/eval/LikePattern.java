@@ -1,0 +1,124 @@
+package dev.varve.sql.exec.eval;
+
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// A `LIKE` pattern: the pieces between its `%` signs, matched from left to right without
+/// backtracking.
+final class LikePattern {
+  private static final int ANY = -1;
+
+  /// Code points or [#ANY]; `literal` is set if there is no wildcard.
+  private record Piece(int[] points, @Nullable String literal) {
+    static Piece of(int[] points) {
+      return new Piece(
+          points,
+          Arrays.stream(points).anyMatch(c -> c == ANY)
+              ? null
+              : new String(points, 0, points.length));
+    }
+
+    /// Returns the end of a match at `start`, or -1.
+    int match(String text, int start) {
+      int at = start;
+      for (int point : points) {
+        if (at >= text.length() || (point != ANY && point != text.codePointAt(at))) {
+          return -1;
+        }
+        at += Character.charCount(text.codePointAt(at));
+      }
+      return at;
+    }
+
+    /// Returns the end of the first match from `start` on, or -1.
+    int find(String text, int start, FunctionContext context) {
+      if (literal != null && literal.length() < 256) {
+        int at = text.indexOf(literal, start);
+        return at < 0 ? -1 : at + literal.length();
+      }
+      for (int at = start; at < text.length(); at++) {
+        int end = match(text, at);
+        if (end >= 0) {
+          return end;
+        }
+        if ((at & 1023) == 1023) {
+          context.checkCancelled();
+        }
+      }
+      return -1;
+    }
+  }
+
+  private final boolean ignoreCase;
+  private final List<Piece> pieces = new ArrayList<>();
+  private @Nullable String pattern;
+  private @Nullable String escape;
+
+  LikePattern(boolean ignoreCase) {
+    this.ignoreCase = ignoreCase;
+  }
+
+  /// Compiles a pattern unless it is the current one.
+  LikePattern use(String newPattern, String newEscape) {
+    if (newPattern.equals(pattern) && newEscape.equals(escape)) {
+      return this;
+    }
+    if (newEscape.codePoints().count() > 1) {
+      throw new SqlException(SqlState.INVALID_ESCAPE_SEQUENCE, "ESCAPE takes one character");
+    }
+    pieces.clear();
+    IntStream.Builder piece = IntStream.builder();
+    boolean escaped = false;
+    for (int point : newPattern.codePoints().toArray()) {
+      if (!escaped && newEscape.indexOf(point) == 0) {
+        escaped = true;
+      } else if (!escaped && point == '%') {
+        pieces.add(Piece.of(piece.build().toArray()));
+        piece = IntStream.builder();
+      } else {
+        piece.add(
+            !escaped && point == '_' ? ANY : ignoreCase ? Character.toLowerCase(point) : point);
+        escaped = false;
+      }
+    }
+    if (escaped) {
+      throw new SqlException(
+          SqlState.INVALID_ESCAPE_SEQUENCE,
+          "a LIKE pattern must not end with the escape character");
+    }
+    pieces.add(Piece.of(piece.build().toArray()));
+    pattern = newPattern;
+    escape = newEscape;
+    return this;
+  }
+
+  boolean matches(String original, FunctionContext context) {
+    String text = ignoreCase ? lowerCase(original) : original;
+    int at = pieces.getFirst().match(text, 0);
+    if (pieces.size() == 1) {
+      return at == text.length();
+    }
+    for (int i = 1; at >= 0 && i < pieces.size() - 1; i++) {
+      at = pieces.get(i).find(text, at, context);
+    }
+    Piece last = pieces.getLast();
+    return at >= 0
+        && text.codePointCount(at, text.length()) >= last.points.length
+        && last.match(text, text.offsetByCodePoints(text.length(), -last.points.length)) >= 0;
+  }
+
+  /// Unlike `toLowerCase`, keeps the number of characters, which `_` depends on.
+  private static String lowerCase(String text) {
+    StringBuilder lower = new StringBuilder(text.length());
+    for (int at = 0; at < text.length(); at = lower.length()) {
+      lower.appendCodePoint(Character.toLowerCase(text.codePointAt(at)));
+    }
+    return lower.toString();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.varve.sql.exec.eval;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.KeyTable;
+import dev.varve.sql.exec.batch.RowOrder;
+import dev.varve.sql.exec.batch.Sorter;
+import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.plan.SetFunction;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An aggregate whose state has no fixed size: `DISTINCT`, an order, a percentile or `string_agg`.
+/// Its input goes through an external sort, and the groups are computed one after the other.
+final class SortingAccumulator extends Accumulator {
+  /// The size of the table that removes frequent duplicates before the sort.
+  private static final int SEEN_BYTES = 1 << 20;
+
+  private final SetCall call;
+  private final RowOrder order;
+  private final Sorter sorter;
+  private final Workspace.Account memory;
+  private final KeyTable seen;
+
+  /// The inputs of the call followed by the group.
+  private final Batch view;
+
+  private final Batch kept;
+  private final @Nullable Accumulator function;
+  private int[] rows = {};
+  private @Nullable Source sorted;
+  private Batch current = new Batch(0);
+  private int at;
+
+  SortingAccumulator(SetCall call, int[] inputs, Workspace workspace) {
+    super(inputs);
+    this.call = call;
+    List<SqlType> types =
+        Rels.concat(call.inputs().stream().map(Var::type).toList(), List.of(SqlType.INTEGER));
+    List<RowOrder.Key> keys =
+        new ArrayList<>(List.of(new RowOrder.Key(inputs.length, false, false)));
+    call.order()
+        .forEach(
+            key ->
+                keys.add(
+                    new RowOrder.Key(
+                        call.inputs().indexOf(key.column()), key.descending(), key.nullsFirst())));
+    for (int i = 0; call.distinct() && i < call.args().size(); i++) {
+      keys.add(new RowOrder.Key(i, false, false));
+    }
+    order = new RowOrder(keys);
+    sorter = new Sorter(workspace, types, order, Long.MAX_VALUE);
+    memory = workspace.account();
+    seen = new KeyTable(types);
+    view = new Batch(types);
+    kept = new Batch(types);
+    function =
+        call.function().isPercentile()
+            ? null
+            : streaming(call, Arrays.copyOf(Batch.allRows(), call.args().size()));
+  }
+
+  @Override
+  public void addAll(Batch batch, int[] groups) {
+    rows = Batch.fit(rows, batch.size);
+    if (view.columns[args.length].capacity() < batch.size) {
+      view.columns[args.length] = new ColumnVector(SqlType.INTEGER, rows.length);
+    }
+    for (int i = 0; i < args.length; i++) {
+      view.columns[i] = batch.columns[args[i]];
+    }
+    for (int row = 0; row < batch.size; row++) {
+      view.columns[args.length].longs[row] = groups[row];
+    }
+    view.size = batch.size;
+    int known = seen.keys().size;
+    if (call.distinct()) {
+      seen.find(view, rows, seen.bytes() < SEEN_BYTES && memory.resize(seen.bytes()));
+    }
+    int count = 0;
+    for (int row = 0; row < batch.size; row++) {
+      if (groups[row] >= 0
+          && !view.columns[0].nulls[row]
+          && (rows[row] < 0 || rows[row] >= known)) {
+        counts[groups[row]]++;
+        rows[count++] = row;
+      }
+    }
+    sorter.add(kept.clear().gather(view, rows, 0, count));
+  }
+
+  private void advance() {
+    if (sorted == null) {
+      sorted = sorter.sorted();
+    }
+    if (++at >= current.size) {
+      current = requireNonNull(sorted.next());
+      at = 0;
+    }
+  }
+
+  @Override
+  public @Nullable Object result(int group) {
+    if (function == null) {
+      return counts[group] == 0 ? null : percentile(counts[group]);
+    }
+    function.reserve(1);
+    function.clear(0);
+    for (long i = 0; i < counts[group]; i++) {
+      advance();
+      if (i == 0 || !call.distinct() || order.compare(current, at, kept, 0) != 0) {
+        function.add(current, at, 0);
+        memory.require(function.bytes(), "one result of an aggregate");
+        kept.size = 0;
+        kept.appendRow(current, at);
+      }
+    }
+    return function.result(0);
+  }
+
+  private @Nullable Object percentile(long count) {
+    Object result = null;
+    for (long i = 0; i < count; i++) {
+      advance();
+      double position =
+          current.columns[1].nulls[at] ? -1 : position(current.columns[1].doubles[at], count);
+      if (i == (long) position) {
+        result = current.columns[0].get(at);
+      } else if (i == (long) Math.ceil(position) && result instanceof Double lower) {
+        result =
+            lower + (position - Math.floor(position)) * (current.columns[0].doubles[at] - lower);
+      }
+    }
+    return result;
+  }
+
+  private double position(double fraction, long count) {
+    if (!(fraction >= 0 && fraction <= 1)) {
+      throw new SqlException(
+          SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+          "a percentile must be between 0 and 1, not " + fraction);
+    }
+    return call.function() == SetFunction.PERCENTILE_DISC
+        ? Math.max(0, Math.ceil(fraction * count) - 1)
+        : fraction * (count - 1);
+  }
+
+  @Override
+  public void close() {
+    sorter.close();
+    memory.release();
+  }
+}

@@ -1,0 +1,357 @@
+package dev.varve.sql.exec.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.exec.batch.RowOrder;
+import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.exec.batch.Spool;
+import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Compiler;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Instantiates an optimized plan. The columns that are needed travel down, so that no other column
+/// is decoded, computed or copied.
+public final class OperatorBuilder {
+  /// An operator and the columns of its batches.
+  public record Node(Operator operator, List<Var> layout) {}
+
+  private final Environment environment;
+  private final Workspace workspace;
+  private final @Nullable IdentityHashMap<Rel, Measurement> measurements;
+  private final Map<CommonTable, StoredTable> commonTables = new HashMap<>();
+  private final Map<Subquery, Operator> subqueries = new HashMap<>();
+
+  /// Creates a builder. If `measurements` is given, every operator reports to it.
+  public OperatorBuilder(
+      Environment environment, @Nullable IdentityHashMap<Rel, Measurement> measurements) {
+    this.environment = environment;
+    this.measurements = measurements;
+    workspace = environment.workspace;
+  }
+
+  /// Returns a compiler for batches with these columns.
+  public Compiler compiler(List<Var> layout) {
+    return new Compiler(
+        environment,
+        layout,
+        subquery ->
+            new SubqueryEvaluator(
+                environment,
+                subquery,
+                planOf(subquery),
+                new Correlation(environment, subquery.correlation(), layout),
+                compiler(layout).compileAll(subquery.args())));
+  }
+
+  /// A subquery that the optimizer put in several places has one instance, which is open only
+  /// briefly.
+  private Operator planOf(Subquery subquery) {
+    Operator plan = subqueries.get(subquery);
+    if (plan == null) {
+      plan = select(subquery.plan(), subquery.columns());
+      subqueries.put(subquery, plan);
+    }
+    return plan;
+  }
+
+  /// Compiles expressions that read no batch.
+  public Evaluator[] constants(List<? extends Scalar> values) {
+    return compiler(List.of()).compileAll(values);
+  }
+
+  /// Returns an operator that yields exactly these values.
+  public Operator select(Rel rel, List<? extends Scalar> values) {
+    return project(build(rel, plus(Set.of(), values)), values);
+  }
+
+  private Operator project(Node node, List<? extends Scalar> values) {
+    return node.layout.equals(values)
+        ? node.operator
+        : new Pipes.Project(node.operator, compiler(node.layout).compileAll(values));
+  }
+
+  /// Returns an operator that yields at least those of the needed columns that the plan has.
+  public Node build(Rel rel, Set<Var> needed) {
+    return measured(
+        rel,
+        switch (rel) {
+          case Rel.Scan r ->
+              new Node(
+                  new TableScan(
+                      environment, r, among(r.columns(), needed), constants(r.access().operands())),
+                  among(r.columns(), needed));
+          case Rel.Filter r -> filter(r, needed);
+          case Rel.Compute r -> compute(r, needed);
+          case Rel.Rows r ->
+              new Node(
+                  Sources.rows(
+                      environment,
+                      types(r.columns()),
+                      r.rows().stream().map(this::constants).toList()),
+                  r.columns());
+          case Rel.Series r ->
+              new Node(
+                  Sources.series(environment, r.column().type(), constants(Rels.expressions(r))),
+                  List.of(r.column()));
+          case Rel.Aggregate r -> aggregate(r, needed);
+          case Rel.Sort r -> sort(r, needed, false);
+          case Rel.Limit r -> limit(r, needed);
+          case Rel.Window r -> window(r, needed);
+          case Rel.HashJoin r -> hashJoin(r, needed);
+          case Rel.LoopJoin r -> loopJoin(r, needed);
+          case Rel.HashLookup r -> hashLookup(r, needed);
+          case Rel.Union r -> union(r, needed);
+          case Rel.CommonScan r -> replay(r.columns(), stored(r.table())::read);
+          case Rel.WorkScan r ->
+              replay(
+                  r.columns(),
+                  () -> ((Spool) requireNonNull(environment.slot(r.iteration()).value)).read());
+          case Rel.Recursive r ->
+              new Node(
+                  new Recursion(
+                      workspace,
+                      select(r.seed().plan(), r.seed().columns()),
+                      select(r.step().plan(), r.step().columns()),
+                      environment.slot(r.iteration()),
+                      r.distinct()),
+                  r.columns());
+          case Rel.Join _ -> throw new IllegalArgumentException("not optimized");
+        });
+  }
+
+  private Node measured(Rel rel, Node node) {
+    return measurements == null
+        ? node
+        : new Node(
+            measurements.computeIfAbsent(rel, _ -> new Measurement()).wrap(node.operator),
+            node.layout);
+  }
+
+  private static Set<Var> plus(Set<Var> needed, List<? extends Scalar> read) {
+    Set<Var> all = Scalars.columns(List.copyOf(read));
+    all.addAll(needed);
+    return all;
+  }
+
+  private static List<Var> among(List<Var> columns, Set<Var> needed) {
+    List<Var> kept = new ArrayList<>(columns);
+    kept.retainAll(needed);
+    return kept;
+  }
+
+  private static List<SqlType> types(List<Var> columns) {
+    return columns.stream().map(Var::type).toList();
+  }
+
+  private static int[] positions(List<Var> wanted, List<Var> all) {
+    return wanted.stream().mapToInt(all::indexOf).toArray();
+  }
+
+  /// Like [#build], without surplus columns.
+  private Node narrow(Rel rel, Set<Var> needed) {
+    Node node = build(rel, needed);
+    List<Var> layout = among(node.layout, needed);
+    return new Node(project(node, layout), layout);
+  }
+
+  /// Returns an operator that yields the keys, followed by the node's layout.
+  private Node keyed(Rel rel, List<Scalar> keys, Set<Var> needed) {
+    Node node = build(rel, plus(needed, keys));
+    List<Var> carried = among(node.layout, needed);
+    return new Node(project(node, Rels.<Scalar>concat(keys, carried)), carried);
+  }
+
+  private Node replay(List<Var> columns, Supplier<Source> opener) {
+    return new Node(new Sources.Replay(environment, types(columns), opener), columns);
+  }
+
+  private Node filter(Rel.Filter filter, Set<Var> needed) {
+    Node input = build(filter.input(), plus(needed, filter.conditions()));
+    List<Var> layout = among(input.layout, needed);
+    Evaluator condition = compiler(input.layout).compile(Scalars.join(Op.AND, filter.conditions()));
+    return new Node(
+        new Pipes.Filter(input.operator, condition, positions(layout, input.layout)), layout);
+  }
+
+  private Node compute(Rel.Compute compute, Set<Var> needed) {
+    List<Var> columns = among(compute.columns(), needed);
+    Node node =
+        keyed(
+            compute.input(),
+            Arrays.stream(positions(columns, compute.columns()))
+                .mapToObj(compute.values()::get)
+                .toList(),
+            needed);
+    return new Node(node.operator, Rels.concat(columns, node.layout));
+  }
+
+  private Node aggregate(Rel.Aggregate aggregate, Set<Var> needed) {
+    List<SetCall> calls =
+        aggregate.calls().stream().filter(call -> needed.contains(call.result())).toList();
+    List<Var> inputs =
+        Rels.concat(
+            aggregate.keys(),
+            calls.stream().flatMap(call -> call.inputs().stream()).distinct().toList());
+    List<int[]> arguments = calls.stream().map(call -> positions(call.inputs(), inputs)).toList();
+    return new Node(
+        new HashAggregate(
+            workspace,
+            select(aggregate.input(), inputs),
+            aggregate.keys().size(),
+            calls,
+            arguments),
+        Rels.concat(aggregate.keys(), Rels.results(calls)));
+  }
+
+  private Node sort(Rel.Sort sort, Set<Var> needed, boolean limited) {
+    Node input = narrow(sort.input(), plus(needed, SortKey.columns(sort.keys())));
+    return new Node(
+        new Pipes.Sort(workspace, input.operator, RowOrder.of(sort.keys(), input.layout), limited),
+        input.layout);
+  }
+
+  private Node limit(Rel.Limit limit, Set<Var> needed) {
+    Node input =
+        limit.input() instanceof Rel.Sort sort
+            ? measured(sort, sort(sort, needed, true))
+            : build(limit.input(), needed);
+    Evaluator[] counts = constants(List.of(limit.count(), limit.offset()));
+    return new Node(new Pipes.Limit(input.operator, counts[0], counts[1]), input.layout);
+  }
+
+  private Node window(Rel.Window window, Set<Var> needed) {
+    Rel.WindowSpec spec = window.spec();
+    List<Var> read = Rels.concat(spec.partition(), SortKey.columns(spec.order()));
+    window.calls().forEach(call -> read.addAll(call.args()));
+    Node input = narrow(window.input(), plus(needed, read));
+    Evaluator[] offsets =
+        constants(
+            Stream.of(spec.start(), spec.end())
+                .map(bound -> Objects.requireNonNullElse(bound.offset(), Scalars.ZERO))
+                .toList());
+    return new Node(
+        new Window(workspace, input.operator, input.layout, window, offsets),
+        Rels.concat(input.layout, Rels.results(window.calls())));
+  }
+
+  private Node hashJoin(Rel.HashJoin join, Set<Var> needed) {
+    Set<Var> carried = plus(needed, join.conditions());
+    Node left = keyed(join.left(), join.leftKeys(), carried);
+    Node right = keyed(join.right(), join.rightKeys(), carried);
+    List<Var> layout = Rels.concat(left.layout, right.layout);
+    Evaluator condition =
+        join.conditions().isEmpty()
+            ? null
+            : compiler(layout).compile(Scalars.join(Op.AND, join.conditions()));
+    return new Node(
+        new HashJoin(
+            environment,
+            join.type(),
+            left.operator,
+            right.operator,
+            join.leftKeys().size(),
+            condition),
+        layout);
+  }
+
+  private Node loopJoin(Rel.LoopJoin join, Set<Var> needed) {
+    List<Var> passed = List.copyOf(Rels.correlation(join.right()));
+    Node left = narrow(join.left(), plus(needed, passed));
+    Node right = narrow(join.right(), needed);
+    return new Node(
+        new LoopJoin(
+            join.type(),
+            left.operator,
+            right.operator,
+            new Correlation(environment, passed, left.layout)),
+        Rels.concat(left.layout, right.layout));
+  }
+
+  private Node hashLookup(Rel.HashLookup lookup, Set<Var> needed) {
+    Node input = keyed(lookup.input(), lookup.keys(), needed);
+    List<Var> keys = lookup.keys().stream().map(key -> new Var("key", key.type())).toList();
+    return new Node(
+        new HashLookup(environment, input.operator, constants(lookup.values())),
+        Rels.concat(keys, input.layout));
+  }
+
+  private Node union(Rel.Union union, Set<Var> needed) {
+    List<Var> layout = among(union.columns(), needed);
+    List<Operator> inputs = new ArrayList<>();
+    for (Rel.Branch branch : union.branches()) {
+      inputs.add(
+          select(
+              branch.plan(),
+              Arrays.stream(positions(layout, union.columns()))
+                  .mapToObj(branch.columns()::get)
+                  .toList()));
+    }
+    return new Node(new Sources.Append(types(layout), inputs), layout);
+  }
+
+  private StoredTable stored(CommonTable table) {
+    StoredTable stored = commonTables.get(table);
+    if (stored == null) {
+      stored =
+          new StoredTable(
+              planOf(table.query()),
+              new Correlation(environment, table.query().correlation(), List.of()));
+      environment.onFinish(stored::reset);
+      commonTables.put(table, stored);
+    }
+    return stored;
+  }
+
+  /// The rows of a `WITH` query, computed for its first reader.
+  private final class StoredTable {
+    private final Operator plan;
+    private final Correlation correlation;
+    private @Nullable Spool rows;
+
+    StoredTable(Operator plan, Correlation correlation) {
+      this.plan = plan;
+      this.correlation = correlation;
+    }
+
+    Source read() {
+      if (correlation.changed() || rows == null) {
+        reset();
+        plan.open(Operator.ALL_ROWS);
+        rows = new Spool(workspace, plan.types).addAll(plan);
+        plan.close();
+      }
+      return rows.read();
+    }
+
+    void reset() {
+      plan.close();
+      if (rows != null) {
+        rows.close();
+      }
+      rows = null;
+    }
+  }
+}

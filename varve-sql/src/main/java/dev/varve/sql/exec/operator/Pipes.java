@@ -1,0 +1,164 @@
+package dev.varve.sql.exec.operator;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.RowOrder;
+import dev.varve.sql.exec.batch.Sorter;
+import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The simple operators with one input.
+final class Pipes {
+  private Pipes() {}
+
+  /// Computes columns. Those that it passes through are not copied.
+  static final class Project extends Operator.Pipe {
+    private final Evaluator[] values;
+    private final Batch out;
+
+    Project(Operator input, Evaluator[] values) {
+      super(input, Arrays.stream(values).map(value -> value.type).toList());
+      this.values = values;
+      out = new Batch(values.length);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      Batch batch = input.next();
+      if (batch == null) {
+        return null;
+      }
+      for (int i = 0; i < values.length; i++) {
+        out.columns[i] = values[i].vector(batch, Batch.allRows(), batch.size);
+      }
+      out.size = batch.size;
+      return out;
+    }
+  }
+
+  /// Keeps the matching rows of some columns.
+  static final class Filter extends Operator.Pipe {
+    private final Evaluator condition;
+    private final int[] kept;
+    private final Batch view;
+    private final Batch out;
+    private int[] selected = {};
+
+    Filter(Operator input, Evaluator condition, int[] kept) {
+      super(input, Arrays.stream(kept).mapToObj(input.types::get).toList());
+      this.condition = condition;
+      this.kept = kept;
+      view = new Batch(kept.length);
+      out = new Batch(types);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      for (Batch batch = input.next(); batch != null; batch = input.next()) {
+        selected = Batch.fit(selected, batch.size);
+        int count = condition.select(batch, Batch.allRows(), batch.size, selected);
+        if (count > 0) {
+          for (int i = 0; i < kept.length; i++) {
+            view.columns[i] = batch.columns[kept[i]];
+          }
+          view.size = batch.size;
+          return count == batch.size ? view : out.clear().gather(view, selected, 0, count);
+        }
+      }
+      return null;
+    }
+  }
+
+  /// `LIMIT` and `OFFSET`.
+  static final class Limit extends Operator.Pipe {
+    private final Evaluator count;
+    private final Evaluator offset;
+    private final Batch out;
+    private long toSkip;
+    private long remaining;
+
+    Limit(Operator input, Evaluator count, Evaluator offset) {
+      super(input, input.types);
+      this.count = count;
+      this.offset = offset;
+      out = new Batch(types);
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      remaining = count.value() instanceof Long rows ? rows : ALL_ROWS;
+      toSkip = offset.value() instanceof Long rows ? rows : 0;
+      if (remaining < 0) {
+        throw new SqlException(
+            SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE, "LIMIT must not be negative");
+      }
+      if (toSkip < 0) {
+        throw new SqlException(
+            SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE, "OFFSET must not be negative");
+      }
+      if (remaining > 0) {
+        input.open(remaining + Math.min(toSkip, ALL_ROWS - remaining));
+      }
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      Batch batch;
+      while (remaining > 0 && (batch = input.next()) != null) {
+        int skipped = (int) Math.min(toSkip, batch.size);
+        int taken = (int) Math.min(remaining, batch.size - skipped);
+        toSkip -= skipped;
+        remaining -= taken;
+        if (taken > 0) {
+          return taken == batch.size ? batch : out.clear().append(batch, skipped, taken);
+        }
+      }
+      return null;
+    }
+  }
+
+  /// Sorts. Directly below a [Limit], the expected row count is exact and it keeps no more.
+  static final class Sort extends Operator.Pipe {
+    private final Workspace workspace;
+    private final RowOrder order;
+    private final boolean limited;
+    private @Nullable Sorter sorter;
+    private Source sorted = EMPTY;
+
+    Sort(Workspace workspace, Operator input, RowOrder order, boolean limited) {
+      super(input, input.types);
+      this.workspace = workspace;
+      this.order = order;
+      this.limited = limited;
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      sorter = new Sorter(workspace, types, order, limited ? expectedRows : ALL_ROWS);
+      input.open(ALL_ROWS);
+      input.forEach(sorter::add);
+      input.close();
+      sorted = sorter.sorted();
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      workspace.checkCancelled();
+      return sorted.next();
+    }
+
+    @Override
+    public void close() {
+      super.close();
+      if (sorter != null) {
+        sorter.close();
+      }
+      sorter = null;
+      sorted = EMPTY;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package dev.varve.sql.exec.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import org.jspecify.annotations.Nullable;
+
+/// The current row of a window, its peers and its frame. All positions only move forward, and each
+/// is found when it is first asked for. Ends are exclusive.
+final class WindowFrame {
+  /// More rows than any input has, and small enough to add to a position.
+  static final long FAR = Long.MAX_VALUE / 4;
+
+  final WindowRows rows;
+  long partitionStart;
+  long current = -1;
+  long peersStart;
+  long denseRank;
+  private final Rel.WindowSpec spec;
+  private final int orderColumn;
+  private final @Nullable Object[] offsets;
+  private long peersEnd;
+  private long start;
+  private long end;
+
+  /// `offsets` holds the values of the start's and the end's offset.
+  WindowFrame(WindowRows rows, Rel.WindowSpec spec, int orderColumn, @Nullable Object[] offsets) {
+    this.rows = rows;
+    this.spec = spec;
+    this.orderColumn = orderColumn;
+    this.offsets = offsets;
+    for (Object offset : offsets) {
+      if (offset == null
+          || Values.compare(
+                  offset, offset instanceof Interval ? new Interval(0, 0, 0) : (Object) 0L)
+              < 0) {
+        throw new SqlException(
+            SqlState.INVALID_PARAMETER_VALUE, "a frame offset must not be null or negative");
+      }
+    }
+  }
+
+  /// Moves to the next row, or returns false at the end of the input.
+  boolean advance() {
+    if (!rows.has(current + 1)) {
+      if (!rows.nextPartition() || !rows.has(current + 1)) {
+        return false;
+      }
+      partitionStart = current + 1;
+      start = partitionStart;
+      end = partitionStart;
+      denseRank = 0;
+    }
+    current++;
+    if (denseRank == 0 || rows.peerGroup(current) != rows.peerGroup(current - 1)) {
+      peersStart = current;
+      denseRank++;
+    }
+    return true;
+  }
+
+  long partitionSize() {
+    return rows.limit(FAR) - partitionStart;
+  }
+
+  long peersEnd() {
+    peersEnd = Math.max(peersEnd, current + 1);
+    while (rows.has(peersEnd) && rows.peerGroup(peersEnd) == rows.peerGroup(current)) {
+      peersEnd++;
+    }
+    return peersEnd;
+  }
+
+  long start() {
+    start = locate(spec.start(), start, 0);
+    return start;
+  }
+
+  long end() {
+    end = locate(spec.end(), end, 1);
+    return end;
+  }
+
+  boolean startsAtPartition() {
+    return spec.start().direction() < 0 && spec.start().offset() == null;
+  }
+
+  /// Finds the first row at the bound (`side` 0) or after it (`side` 1).
+  private long locate(Rel.FrameBound bound, long from, int side) {
+    if (bound.offset() == null && bound.direction() != 0) {
+      return side == 0 ? partitionStart : rows.limit(FAR);
+    }
+    Object offset = requireNonNull(offsets[side]);
+    long steps = offset instanceof Long count ? bound.direction() * Math.min(count, FAR) : 0;
+    if (spec.unit() == Expr.FrameUnit.ROWS) {
+      return rows.limit(Math.max(partitionStart, current + steps + side));
+    }
+    Object key =
+        spec.unit() == Expr.FrameUnit.RANGE && bound.direction() != 0
+            ? rows.value(current, orderColumn)
+            : null;
+    Object target = key == null ? null : shift(key, offset, bound.direction());
+    long group = rows.peerGroup(current) + steps;
+    long row = from;
+    while (rows.has(row)
+        && (target == null ? Long.compare(rows.peerGroup(row), group) : compare(row, target))
+            < side) {
+      row++;
+    }
+    return row;
+  }
+
+  private Object shift(Object key, Object offset, int direction) {
+    char op = (direction > 0) == spec.order().getFirst().descending() ? '-' : '+';
+    return Arithmetic.apply(
+        op, key, offset, Arithmetic.resultType(op, Values.typeOf(key), Values.typeOf(offset)));
+  }
+
+  private int compare(long row, Object target) {
+    SortKey key = spec.order().getFirst();
+    Object value = rows.value(row, orderColumn);
+    if (value == null) {
+      return key.nullsFirst() ? -1 : 1;
+    }
+    return key.descending() ? Values.compare(target, value) : Values.compare(value, target);
+  }
+}

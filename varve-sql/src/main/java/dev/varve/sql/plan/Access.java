@@ -1,0 +1,52 @@
+package dev.varve.sql.plan;
+
+import dev.varve.sql.catalog.Index;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a scan finds its rows.
+public sealed interface Access {
+  /// Returns the expressions that are evaluated when the scan opens.
+  default List<Scalar> operands() {
+    return List.of();
+  }
+
+  /// Reads the whole table.
+  record Full() implements Access {}
+
+  /// Reads at most one row by its primary key.
+  record Lookup(List<Scalar> operands) implements Access {}
+
+  /// Reads ranges of an ordered index.
+  ///
+  /// @param prefix the allowed values of each leading column; an empty list means `IS NULL`
+  /// @param optional whether a full scan may replace a range that turns out to be large
+  record Range(
+      Index index,
+      List<List<Scalar>> prefix,
+      @Nullable Bound low,
+      @Nullable Bound high,
+      boolean reverse,
+      boolean optional)
+      implements Access {
+    @Override
+    public List<Scalar> operands() {
+      List<Scalar> all = new ArrayList<>();
+      prefix.forEach(all::addAll);
+      if (low != null) {
+        all.add(low.value());
+      }
+      if (high != null) {
+        all.add(high.value());
+      }
+      return all;
+    }
+  }
+
+  /// An end of a range on the column after the prefix.
+  record Bound(Scalar value, boolean inclusive) {}
+
+  /// Asks a plug-in index for rows that may satisfy `function(column, operands...)`.
+  record Search(Index index, String function, List<Scalar> operands) implements Access {}
+}

@@ -1,0 +1,37 @@
+package dev.varve.sql.plan;
+
+import java.util.List;
+
+/// The definition of a `WITH` query. It is inlined if it is read once, and otherwise stored.
+public final class CommonTable {
+  private final String name;
+  private final Subquery query;
+  private int references;
+
+  public CommonTable(String name, Rel plan, List<Var> columns) {
+    this.name = name;
+    query = new Subquery(Subquery.Kind.VALUE, plan, columns, Op.EQ, List.of());
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public Subquery query() {
+    return query;
+  }
+
+  /// Adds a reader. The first gets the definition's own columns, so that it can be inlined.
+  public Rel.CommonScan reference() {
+    return new Rel.CommonScan(
+        this,
+        references++ == 0
+            ? query.columns()
+            : query.columns().stream().map(c -> new Var(c.toString(), c.type())).toList());
+  }
+
+  /// Returns whether the definition can replace its reader.
+  public boolean canInline() {
+    return references == 1 && !query.isVolatile();
+  }
+}

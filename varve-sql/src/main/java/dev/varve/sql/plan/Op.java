@@ -1,0 +1,89 @@
+package dev.varve.sql.plan;
+
+/// The operators that the planner understands. All others are functions in the registry.
+public enum Op {
+  AND("AND"),
+  OR("OR"),
+  NOT("NOT"),
+  EQ("="),
+  NE("<>"),
+  LT("<"),
+  LE("<="),
+  GT(">"),
+  GE(">="),
+  SAME("IS NOT DISTINCT FROM"),
+  IS_NULL("IS NULL"),
+  /// The tested value, then the list.
+  IN("IN"),
+  /// Text, pattern and escape character.
+  LIKE("LIKE"),
+  ILIKE("ILIKE"),
+  ADD("+"),
+  SUBTRACT("-"),
+  MULTIPLY("*"),
+  DIVIDE("/"),
+  REMAINDER("%"),
+  NEGATE("NEGATE"),
+  CAST("CAST"),
+  /// An operand, pairs of a value to match and a result, then the default result.
+  CASE("CASE"),
+  COALESCE("COALESCE");
+
+  private final String symbol;
+
+  Op(String symbol) {
+    this.symbol = symbol;
+  }
+
+  /// Returns the operator with this symbol, in either case.
+  public static Op of(String symbol) {
+    for (Op op : values()) {
+      if (op.symbol.equalsIgnoreCase(symbol)) {
+        return op;
+      }
+    }
+    throw new IllegalArgumentException(symbol);
+  }
+
+  /// Returns the spelling in SQL.
+  public String symbol() {
+    return symbol;
+  }
+
+  /// Returns whether this is one of `= <> < <= > >=`.
+  public boolean isComparison() {
+    return compareTo(EQ) >= 0 && compareTo(GE) <= 0;
+  }
+
+  /// Returns the same comparison for swapped operands.
+  public Op mirrored() {
+    return switch (this) {
+      case LT -> GT;
+      case LE -> GE;
+      case GT -> LT;
+      case GE -> LE;
+      default -> this;
+    };
+  }
+
+  /// Returns the opposite comparison.
+  public Op negated() {
+    return switch (this) {
+      case EQ -> NE;
+      case NE -> EQ;
+      case LT -> GE;
+      case LE -> GT;
+      case GT -> LE;
+      case GE -> LT;
+      default -> throw new IllegalStateException(symbol);
+    };
+  }
+
+  /// Returns whether this comparison holds for a result of `compare`.
+  public boolean holds(int order) {
+    if (order == 0) {
+      return this == EQ || this == LE || this == GE;
+    }
+    return this == NE || (order < 0 ? this == LT || this == LE : this == GT || this == GE);
+  }
+}

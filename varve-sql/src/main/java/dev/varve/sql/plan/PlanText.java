@@ -1,0 +1,181 @@
+package dev.varve.sql.plan;
+
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Renders plans and expressions for `EXPLAIN`.
+public final class PlanText {
+  private static final int MAX_LISTED = 12;
+
+  private final Function<Rel, String> annotation;
+  private final List<String> lines = new ArrayList<>();
+  private final Set<Subquery> shown = new HashSet<>();
+
+  private PlanText(Function<Rel, String> annotation) {
+    this.annotation = annotation;
+  }
+
+  /// Returns one line for each operator of an optimized command, with inputs indented.
+  public static List<String> lines(Command command, Function<Rel, String> annotation) {
+    PlanText text = new PlanText(annotation);
+    switch (command.change()) {
+      case null -> {}
+      case Command.Insert c -> text.lines.add("Insert into " + c.target().table().name());
+      case Command.Update c -> text.lines.add("Update " + c.target().table().name());
+      case Command.Delete c -> text.lines.add("Delete from " + c.target().table().name());
+      case Command.Lock _ -> text.lines.add("Lock rows");
+    }
+    text.add(command.source(), command.change() == null ? "" : "  ", false);
+    text.addSubqueries(command.expressions(), "  ");
+    return text.lines;
+  }
+
+  private void add(Rel rel, String indent, boolean limited) {
+    lines.add(
+        indent
+            + (limited && rel instanceof Rel.Sort ? "Top-K " : "")
+            + title(rel)
+            + annotation.apply(rel));
+    for (Rel input : Rels.inputs(rel)) {
+      add(input, indent + "  ", rel instanceof Rel.Limit);
+    }
+    addSubqueries(Rels.expressions(rel), indent + "  ");
+  }
+
+  private void addSubqueries(List<Scalar> expressions, String indent) {
+    for (Subquery subquery : Scalars.subqueries(expressions)) {
+      if (shown.add(subquery)) {
+        lines.add(
+            indent
+                + (subquery.correlation().isEmpty()
+                    ? "Subquery, run once"
+                    : "Subquery for each " + list(subquery.correlation(), ", ")));
+        add(subquery.plan(), indent + "  ", false);
+      }
+    }
+  }
+
+  private static String title(Rel rel) {
+    return switch (rel) {
+      case Rel.Scan r -> scan(r);
+      case Rel.Rows _ -> "Values";
+      case Rel.Series r -> "Series from " + of(r.start()) + " to " + of(r.stop());
+      case Rel.CommonScan r -> "CTE Scan on " + r.table().name();
+      case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
+      case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
+      case Rel.Compute r -> "Compute " + list(r.values(), ", ");
+      case Rel.Aggregate r ->
+          (r.calls().isEmpty() ? "Distinct" : "Aggregate " + list(Rels.results(r.calls()), ", "))
+              + (r.keys().isEmpty() ? "" : " by " + list(r.keys(), ", "));
+      case Rel.Window r -> "Window " + list(Rels.results(r.calls()), ", ");
+      case Rel.Sort r ->
+          "Sort by " + r.keys().stream().map(SortKey::toString).collect(Collectors.joining(", "));
+      case Rel.Limit r ->
+          "Limit "
+              + of(r.count())
+              + (r.offset() == Scalars.NULL ? "" : " offset " + of(r.offset()));
+      case Rel.HashLookup r -> "Hash Lookup" + on(r.keys(), r.values(), List.of());
+      case Rel.Join r -> "Join " + r.type();
+      case Rel.HashJoin r ->
+          (r.leftKeys().isEmpty() ? "Block Loop Join " : "Hash Join ")
+              + r.type()
+              + on(r.leftKeys(), r.rightKeys(), r.conditions());
+      case Rel.LoopJoin r -> "Nested Loop Join " + r.type();
+      case Rel.Union _ -> "Append";
+      case Rel.Recursive r -> "Recursive Union " + r.iteration();
+    };
+  }
+
+  private static String on(List<Scalar> left, List<Scalar> right, List<Scalar> more) {
+    List<Scalar> all =
+        Rels.concat(
+            IntStream.range(0, left.size())
+                .mapToObj(i -> Scalars.test(Op.EQ, left.get(i), right.get(i)))
+                .toList(),
+            more);
+    return all.isEmpty() ? "" : " on " + list(all, " AND ");
+  }
+
+  private static String scan(Rel.Scan scan) {
+    String name = scan.table().name();
+    String table = " on " + name + (name.equals(scan.alias()) ? "" : " " + scan.alias());
+    return switch (scan.access()) {
+      case Access.Full _ -> "Table Scan" + table;
+      case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
+      case Access.Search a ->
+          "Index Search" + table + " using " + a.index().name() + " for " + a.function();
+      case Access.Range a ->
+          "Index Scan"
+              + table
+              + " using "
+              + a.index().name()
+              + bounds(a)
+              + (a.reverse() ? " backward" : "");
+    };
+  }
+
+  private static String bounds(Access.Range range) {
+    StringJoiner text = new StringJoiner(", ", " [", "]").setEmptyValue("");
+    range.prefix().forEach(values -> text.add(values.isEmpty() ? "NULL" : list(values, " or ")));
+    if (range.low() != null) {
+      text.add((range.low().inclusive() ? ">= " : "> ") + of(range.low().value()));
+    }
+    if (range.high() != null) {
+      text.add((range.high().inclusive() ? "<= " : "< ") + of(range.high().value()));
+    }
+    return text.toString();
+  }
+
+  /// Returns a short name for a computed column.
+  public static String label(Scalar scalar) {
+    String text = of(scalar);
+    return text.length() > 80 ? text.substring(0, 77) + "..." : text;
+  }
+
+  /// Renders expressions with a separator, shortening a long list.
+  public static String list(Collection<? extends Scalar> scalars, String separator) {
+    StringJoiner text = new StringJoiner(separator);
+    int count = 0;
+    for (Scalar scalar : scalars) {
+      if (count++ == MAX_LISTED) {
+        return text.add("...").toString();
+      }
+      text.add(of(scalar));
+    }
+    return text.toString();
+  }
+
+  private static String of(Scalar scalar) {
+    return switch (scalar) {
+      case Var s -> s.toString();
+      case Scalar.Constant s -> Values.describe(s.value());
+      case Scalar.Parameter s -> "$" + (s.index() + 1);
+      case Scalar.Call s -> s.name() + "(" + list(s.args(), ", ") + ")";
+      case Subquery s ->
+          switch (s.kind()) {
+            case VALUE -> "(subquery)";
+            case EXISTS -> "EXISTS (subquery)";
+            case ANY -> list(s.args(), ", ") + " " + s.op().symbol() + " ANY (subquery)";
+          };
+      case Scalar.Apply s ->
+          switch (s.op()) {
+            case CAST -> of(s.arg(0)) + "::" + s.type();
+            case IS_NULL -> of(s.arg(0)) + " IS NULL";
+            case NEGATE -> "-" + of(s.arg(0));
+            case IN ->
+                of(s.arg(0)) + " IN (" + list(s.args().subList(1, s.args().size()), ", ") + ")";
+            case LIKE, ILIKE -> of(s.arg(0)) + " " + s.op() + " " + of(s.arg(1));
+            case NOT, CASE, COALESCE -> s.op() + "(" + list(s.args(), ", ") + ")";
+            default -> "(" + list(s.args(), " " + s.op().symbol() + " ") + ")";
+          };
+    };
+  }
+}

@@ -1,0 +1,96 @@
+package dev.varve.sql.plan;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Expr;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A relational operator. Columns are [Var]s, so their order does not matter and no operator drops
+/// them: the executor computes only those that are read.
+public sealed interface Rel {
+  /// An operator with one input.
+  sealed interface Unary extends Rel {
+    Rel input();
+  }
+
+  /// An operator with two inputs.
+  sealed interface Binary extends Rel {
+    Rel left();
+
+    Rel right();
+  }
+
+  /// Reads a table. The columns are the table's, followed by the row key.
+  record Scan(Table table, String alias, List<Var> columns, Access access) implements Rel {}
+
+  /// Rows of expressions.
+  record Rows(List<Var> columns, List<List<Scalar>> rows) implements Rel {}
+
+  /// The values from `start` to `stop`.
+  record Series(Var column, Scalar start, Scalar stop, Scalar step) implements Rel {}
+
+  /// Reads a `WITH` query.
+  record CommonScan(CommonTable table, List<Var> columns) implements Rel {}
+
+  /// Reads the previous iteration of a [Recursive], which it receives like an outer column.
+  record WorkScan(Var iteration, List<Var> columns) implements Rel {}
+
+  /// Keeps the rows for which all conditions are true.
+  record Filter(Rel input, List<Scalar> conditions) implements Unary {}
+
+  /// Adds columns.
+  record Compute(Rel input, List<Var> columns, List<Scalar> values) implements Unary {}
+
+  /// Returns one row for each group, or exactly one row if there are no keys.
+  record Aggregate(Rel input, List<Var> keys, List<SetCall> calls) implements Unary {}
+
+  /// Adds window functions to an input that is sorted by partition and order.
+  record Window(Rel input, WindowSpec spec, List<SetCall> calls) implements Unary {}
+
+  /// A window with its frame.
+  record WindowSpec(
+      List<Var> partition,
+      List<SortKey> order,
+      Expr.FrameUnit unit,
+      FrameBound start,
+      FrameBound end) {}
+
+  /// An end of a frame, as in [Expr.FrameBound].
+  record FrameBound(int direction, @Nullable Scalar offset) {}
+
+  /// Sorts. Directly below a [Limit] it keeps only the first rows.
+  record Sort(Rel input, List<SortKey> keys) implements Unary {}
+
+  /// Skips `offset` rows and returns `count` rows. A null value means no restriction.
+  record Limit(Rel input, Scalar count, Scalar offset) implements Unary {}
+
+  /// Returns the rows whose keys equal values of the enclosing query. When it runs repeatedly, it
+  /// builds a hash table of its input.
+  record HashLookup(Rel input, List<Scalar> keys, List<Scalar> values) implements Unary {}
+
+  /// A join for which no algorithm has been chosen. Its type is never one of the right-hand ones.
+  record Join(JoinType type, Rel left, Rel right, List<Scalar> conditions) implements Binary {}
+
+  /// Builds a hash table of the right input and probes it with the left.
+  record HashJoin(
+      JoinType type,
+      Rel left,
+      Rel right,
+      List<Scalar> leftKeys,
+      List<Scalar> rightKeys,
+      List<Scalar> conditions)
+      implements Binary {}
+
+  /// Runs the right input for each left row, whose columns it may read. Keeps the left order.
+  record LoopJoin(JoinType type, Rel left, Rel right) implements Binary {}
+
+  /// A plan with the columns that its consumer reads, in order.
+  record Branch(Rel plan, List<Var> columns) {}
+
+  /// Concatenates its branches.
+  record Union(List<Branch> branches, List<Var> columns) implements Rel {}
+
+  /// Returns the seed, then runs the step on the latest rows until there are none.
+  record Recursive(Branch seed, Branch step, Var iteration, boolean distinct, List<Var> columns)
+      implements Rel {}
+}

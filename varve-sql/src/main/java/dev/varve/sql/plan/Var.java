@@ -1,0 +1,76 @@
+package dev.varve.sql.plan;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
+
+/// A column in a plan, compared by identity. An operator reads it from its input or, if the input
+/// lacks it, from the current row of an enclosing query.
+public final class Var implements Scalar {
+  private final String name;
+  private final SqlType type;
+  private final @Nullable Table table;
+  private final int ordinal;
+  private boolean nullable;
+  private boolean used;
+
+  /// Creates a computed column.
+  public Var(String name, SqlType type) {
+    this.name = name;
+    this.type = type;
+    table = null;
+    ordinal = 0;
+    nullable = true;
+  }
+
+  /// Creates a column of a table scan, or its [Table#ROW_KEY].
+  public Var(Table table, String alias, int ordinal) {
+    Column column = ordinal == Table.ROW_KEY ? null : table.columns().get(ordinal);
+    this.table = table;
+    this.ordinal = ordinal;
+    name = alias + "." + (column == null ? "row_key" : column.name());
+    type = column == null ? SqlType.BYTES : column.type();
+    nullable = column != null && !column.notNull();
+  }
+
+  @Override
+  public SqlType type() {
+    return type;
+  }
+
+  /// Returns the table that stores this column, if any.
+  public @Nullable Table table() {
+    return table;
+  }
+
+  /// Returns the position in [#table].
+  public int ordinal() {
+    return ordinal;
+  }
+
+  /// Returns false if the column is never null.
+  public boolean nullable() {
+    return nullable;
+  }
+
+  /// Records that an outer join can produce nulls in this column.
+  public void markNullable() {
+    nullable = true;
+  }
+
+  /// Returns whether the statement mentions the column, which decides whether an index covers it.
+  public boolean used() {
+    return used;
+  }
+
+  /// Records a mention of the column.
+  public void markUsed() {
+    used = true;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

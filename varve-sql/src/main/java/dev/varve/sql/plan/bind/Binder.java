@@ -1,0 +1,151 @@
+package dev.varve.sql.plan.bind;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Binds one statement, and enforces the limits that apply once views are expanded.
+public final class Binder {
+  /// The deepest nesting of subqueries and views.
+  public static final int MAX_QUERY_DEPTH = 64;
+
+  /// The most entries in all `FROM` clauses.
+  public static final int MAX_TABLES = 1000;
+
+  /// The most columns of a query.
+  public static final int MAX_COLUMNS = 4096;
+
+  /// The most operators and operands.
+  public static final int MAX_EXPRESSIONS = 1_000_000;
+
+  final FunctionRegistry functions;
+  final Coercion types;
+  final Set<String> dependencies = new LinkedHashSet<>();
+  private final @Nullable Schema schema;
+  private final List<SqlType> parameterTypes;
+  private final QueryBinder queries = new QueryBinder(this);
+  private int expressions;
+  private int tables;
+
+  /// Creates a binder. Without a schema it accepts no queries.
+  public Binder(@Nullable Schema schema, FunctionRegistry functions, List<SqlType> parameterTypes) {
+    this.schema = schema;
+    this.functions = functions;
+    this.parameterTypes = parameterTypes;
+    types = new Coercion(parameterTypes);
+  }
+
+  /// Binds a query or a statement that changes rows.
+  public Command bind(Statement statement) {
+    if (statement instanceof Statement.Dml dml) {
+      return new DmlBinder(this, dml).bind();
+    }
+    Query query = (Query) statement;
+    Relation rows = queries.bindOutermost(query, Scope.empty());
+    SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
+    return new Command(
+        rows.plan(), query.forUpdate() ? lock(rows.plan()) : null, list.values(), list.describe());
+  }
+
+  /// Binds an expression over the given columns, which are found by their names.
+  public Scalar bind(Expr expr, List<Var> columns) {
+    return new ExprBinder(
+            this,
+            new Scope(
+                null,
+                columns.stream().map(c -> new Scope.Field("", c.toString(), c, false)).toList()))
+        .bind(expr);
+  }
+
+  private static Command.Lock lock(Rel plan) {
+    List<Rel.Scan> targets = new ArrayList<>();
+    Rels.visit(
+        plan,
+        rel -> {
+          if (rel instanceof Rel.Aggregate
+              || rel instanceof Rel.Union
+              || rel instanceof Rel.Window) {
+            throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "FOR UPDATE cannot be combined with grouping, DISTINCT, windows or set operations");
+          }
+          if (rel instanceof Rel.Scan scan) {
+            targets.add(scan);
+          }
+        });
+    return new Command.Lock(targets);
+  }
+
+  /// Returns the tables and views that the statement uses, also through views.
+  public Set<String> dependencies() {
+    return Collections.unmodifiableSet(dependencies);
+  }
+
+  /// Returns the parameter types, with unknown ones inferred where the context allows.
+  public List<SqlType> parameterTypes() {
+    return List.copyOf(types.inferred);
+  }
+
+  Schema schema() {
+    return requireNonNull(schema);
+  }
+
+  QueryBinder queries() {
+    if (schema == null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "a subquery is not allowed in DEFAULT or CHECK");
+    }
+    return queries;
+  }
+
+  Scalar parameter(int index) {
+    if (index >= parameterTypes.size()) {
+      throw new SqlException(
+          SqlState.UNDEFINED_PARAMETER, "parameter " + (index + 1) + " has no value");
+    }
+    return new Scalar.Parameter(index, parameterTypes.get(index));
+  }
+
+  void countExpression() {
+    if (++expressions > MAX_EXPRESSIONS) {
+      throw new SqlException(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "the statement expands to more than " + MAX_EXPRESSIONS + " expressions");
+    }
+  }
+
+  void countTable(int position) {
+    if (++tables > MAX_TABLES) {
+      throw new SqlException(
+              SqlState.STATEMENT_TOO_COMPLEX,
+              "the statement reads more than " + MAX_TABLES + " tables and subqueries")
+          .at(position);
+    }
+  }
+
+  static void checkWidth(int columns, int position) {
+    if (columns > MAX_COLUMNS) {
+      throw new SqlException(
+              SqlState.TOO_MANY_COLUMNS, "a query may have at most " + MAX_COLUMNS + " columns")
+          .at(position);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
+final class Coercion {
+  /// The given parameter types; unknown ones are filled in from their context.
+  final List<SqlType> inferred;
+
+  Coercion(List<SqlType> parameterTypes) {
+    inferred = new ArrayList<>(parameterTypes);
+  }
+
+  static boolean isUntyped(Scalar value) {
+    SqlType.Kind kind = value.type().kind();
+    return kind == SqlType.Kind.NULL
+        || (kind == SqlType.Kind.TEXT
+            && (value instanceof Scalar.Constant || value instanceof Scalar.Parameter));
+  }
+
+  /// Notes the type that the context expects of a value, in case it is a parameter.
+  void expect(Scalar value, SqlType type) {
+    if (value instanceof Scalar.Parameter parameter
+        && inferred.get(parameter.index()).kind() == SqlType.Kind.NULL) {
+      inferred.set(parameter.index(), type);
+    }
+  }
+
+  /// Gives an untyped value the kind of `type`, and leaves any other value alone.
+  Scalar adopt(Scalar value, SqlType type) {
+    return isUntyped(value) && type.kind() != SqlType.Kind.NULL
+        ? cast(value, SqlType.of(type.kind()))
+        : value;
+  }
+
+  Scalar cast(Scalar value, SqlType type) {
+    expect(value, type);
+    if (value instanceof Scalar.Constant constant && isUntyped(value)) {
+      return new Scalar.Constant(Casts.cast(constant.value(), type), type);
+    }
+    return Scalars.cast(value, type);
+  }
+
+  /// Converts a value that must be of the same family as `type`.
+  Scalar require(Scalar value, SqlType type, String what) {
+    if (!isUntyped(value) && SqlType.common(value.type(), type) == null) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH, what + " must be of type " + type + ", not " + value.type());
+    }
+    return value.type().kind() == type.kind() ? value : cast(value, type);
+  }
+
+  /// Returns the type to which all values convert.
+  static SqlType common(List<Scalar> values, String what) {
+    SqlType common = SqlType.NULL;
+    boolean untyped = false;
+    boolean text = false;
+    for (Scalar value : values) {
+      if (isUntyped(value)) {
+        untyped = true;
+        text |= value.type().kind() == SqlType.Kind.TEXT;
+        continue;
+      }
+      SqlType wider = SqlType.common(common, value.type());
+      if (wider == null) {
+        throw new SqlException(
+            SqlState.DATATYPE_MISMATCH,
+            what + " cannot combine the types " + common + " and " + value.type() + "; add a cast");
+      }
+      common = wider;
+    }
+    if (text && common.kind() == SqlType.Kind.NULL) {
+      return SqlType.TEXT;
+    }
+    return untyped ? SqlType.of(common.kind()) : common;
+  }
+
+  /// Converts all values to their common type.
+  List<Scalar> unify(List<Scalar> values, String what) {
+    SqlType type = common(values, what);
+    return values.stream().map(value -> cast(value, type)).toList();
+  }
+
+  /// Checks that values can be compared. Typed values stay as they are, so that indexes apply. An
+  /// integer compared with a timestamp counts microseconds.
+  List<Scalar> comparable(List<Scalar> values, String what) {
+    List<Scalar> result = new ArrayList<>(values);
+    for (Scalar value : values) {
+      if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {
+        result.replaceAll(other -> other.type().isInteger() ? cast(other, value.type()) : other);
+        break;
+      }
+    }
+    SqlType type = common(result, what);
+    result.replaceAll(value -> adopt(value, type));
+    return result;
+  }
+
+  Scalar compare(Op op, Scalar left, Scalar right) {
+    return new Scalar.Apply(op, comparable(List.of(left, right), "a comparison"), SqlType.BOOLEAN);
+  }
+
+  Scalar arithmetic(Op op, Scalar left, Scalar right) {
+    Scalar a = adopt(left, partner(op, right.type(), left));
+    Scalar b = adopt(right, partner(op, left.type(), right));
+    return new Scalar.Apply(
+        op, List.of(a, b), Arithmetic.resultType(op.symbol().charAt(0), a.type(), b.type()));
+  }
+
+  private static SqlType partner(Op op, SqlType known, Scalar untyped) {
+    if (known.isDateTime() || known.kind() == SqlType.Kind.TIME) {
+      boolean duration =
+          untyped instanceof Scalar.Constant(String text, SqlType _)
+              && text.matches("\\d+ ?[a-zA-Z].*");
+      return op == Op.ADD || duration ? SqlType.INTERVAL : known;
+    }
+    return known.kind() == SqlType.Kind.INTERVAL && op != Op.ADD && op != Op.SUBTRACT
+        ? SqlType.DOUBLE
+        : known;
+  }
+}

@@ -1,0 +1,225 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.bind.Scope.Field;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Query.JoinKind;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Binds one `FROM` clause.
+final class FromBinder {
+  /// A plan and the names that it makes visible.
+  record Source(Rel plan, List<Field> fields) {}
+
+  private final Binder binder;
+  private final Set<String> aliases = new HashSet<>();
+
+  FromBinder(Binder binder) {
+    this.binder = binder;
+  }
+
+  /// Binds an entry; `preceding` holds the columns that a lateral entry may read.
+  Source bind(Query.From from, Scope outer, List<Field> preceding) {
+    return switch (from) {
+      case Query.Named f -> source(f.alias(), named(f, outer).renamed(f.columns()));
+      case Query.Derived f ->
+          source(
+              f.alias(),
+              binder
+                  .queries()
+                  .bind(f.query(), f.lateral() ? new Scope(outer, preceding) : outer)
+                  .renamed(f.columns()));
+      case Query.TableCall f ->
+          source(f.alias(), series(f, new Scope(outer, preceding)).renamed(f.columns()));
+      case Query.Join f -> join(f, outer, preceding);
+    };
+  }
+
+  Source source(Name alias, Relation relation) {
+    binder.countTable(alias.position());
+    if (!alias.text().isEmpty() && !aliases.add(alias.text())) {
+      throw new SqlException(
+              SqlState.DUPLICATE_ALIAS,
+              "table name " + Names.quote(alias.text()) + " is used twice; give one use an alias")
+          .at(alias.position());
+    }
+    return new Source(relation.plan(), Scope.fields(alias.text(), relation));
+  }
+
+  private Relation named(Query.Named from, Scope outer) {
+    String name = from.name().text();
+    for (Scope scope : outer.chain()) {
+      Supplier<Relation> commonTable = scope.commonTables.get(name);
+      if (commonTable != null) {
+        return commonTable.get();
+      }
+    }
+    View view = binder.schema().findView(name);
+    return view == null ? table(from) : view(view, from.name().position());
+  }
+
+  Relation table(Query.Named from) {
+    Table table;
+    try {
+      table = binder.schema().table(from.name().text());
+    } catch (SqlException e) {
+      throw e.at(from.name().position());
+    }
+    binder.dependencies.add(table.name());
+    List<Var> columns = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (Column column : table.columns()) {
+      columns.add(new Var(table, from.alias().text(), names.size()));
+      names.add(column.name());
+    }
+    List<Var> all =
+        Rels.concat(columns, List.of(new Var(table, from.alias().text(), Table.ROW_KEY)));
+    return new Relation(
+        new Rel.Scan(table, from.alias().text(), all, new Access.Full()), columns, names);
+  }
+
+  private Relation view(View view, int position) {
+    binder.dependencies.add(view.name());
+    try {
+      Relation rows =
+          binder.queries().bind((Query) Parser.parse(view.sql()).statement(), Scope.empty());
+      int width = view.columns().size();
+      if (width > rows.columns().size()) {
+        throw new SqlException(
+            SqlState.UNDEFINED_COLUMN,
+            "a column of view " + Names.quote(view.name()) + " no longer exists");
+      }
+      return width == 0
+          ? rows
+          : new Relation(rows.plan(), rows.columns().subList(0, width), view.columns());
+    } catch (SqlException e) {
+      // The error's own position is in the view's text.
+      throw new SqlException(e.state(), e.reason()).at(position);
+    }
+  }
+
+  private Relation series(Query.TableCall from, Scope scope) {
+    Expr.Call call = from.call();
+    List<Scalar> args = new ExprBinder(binder, scope).bindAll(call.arguments());
+    if (!call.name().equals("generate_series") || args.size() < 2 || args.size() > 3) {
+      throw new SqlException(
+              SqlState.UNDEFINED_FUNCTION,
+              "the only function allowed in FROM is generate_series(start, stop [, step])")
+          .at(call.position());
+    }
+    SqlType ends = Coercion.common(args.subList(0, 2), call.name());
+    Scalar step = args.size() == 3 ? args.get(2) : new Scalar.Constant(1L, SqlType.INTEGER);
+    boolean temporal = ends.isDateTime() || step.type().kind() == SqlType.Kind.INTERVAL;
+    SqlType type =
+        temporal
+            ? (ends.kind() == SqlType.Kind.TIMESTAMPTZ ? ends : SqlType.TIMESTAMP)
+            : Coercion.common(
+                List.of(new Scalar.Constant(0L, SqlType.INTEGER), args.get(0), args.get(1), step),
+                call.name());
+    Var column = new Var(from.alias().text(), type);
+    Coercion types = binder.types;
+    Rel plan =
+        new Rel.Series(
+            column,
+            types.require(args.get(0), type, "the start"),
+            types.require(args.get(1), type, "the end"),
+            types.require(step, temporal ? SqlType.INTERVAL : type, "the step"));
+    return new Relation(plan, List.of(column), List.of(from.alias().text()));
+  }
+
+  private Source join(Query.Join join, Scope outer, List<Field> preceding) {
+    boolean keepsRight = join.kind() == JoinKind.RIGHT || join.kind() == JoinKind.FULL;
+    Source left = bind(join.left(), outer, preceding);
+    Source right =
+        bind(join.right(), outer, keepsRight ? preceding : Rels.concat(preceding, left.fields));
+    if (keepsRight) {
+      left.fields.forEach(field -> field.column().markNullable());
+    }
+    if (join.kind() == JoinKind.LEFT || join.kind() == JoinKind.FULL) {
+      right.fields.forEach(field -> field.column().markNullable());
+    }
+    if (join.natural() || !join.using().isEmpty()) {
+      return using(join, left, right);
+    }
+    List<Field> fields = Rels.concat(left.fields, right.fields);
+    return new Source(
+        plan(
+            join.kind(),
+            left.plan,
+            right.plan,
+            new ExprBinder(binder, new Scope(outer, fields)).conditions(join.on())),
+        fields);
+  }
+
+  private static Rel plan(JoinKind kind, Rel left, Rel right, List<Scalar> conditions) {
+    if (kind == JoinKind.RIGHT) {
+      return new Rel.Join(JoinType.LEFT, /* left= */ right, /* right= */ left, conditions);
+    }
+    JoinType type = JoinType.valueOf(kind.name());
+    boolean lateral =
+        !(right instanceof Rel.Scan)
+            && !Collections.disjoint(Rels.correlation(right), Rels.columns(left));
+    return lateral
+        ? new Rel.LoopJoin(type, left, Rels.filter(right, conditions))
+        : new Rel.Join(type, left, right, conditions);
+  }
+
+  private Source using(Query.Join join, Source left, Source right) {
+    List<Name> names = join.natural() ? commonNames(left, right, join.position()) : join.using();
+    List<Scalar> conditions = new ArrayList<>();
+    for (Name name : names) {
+      Expr.ColumnName column = new Expr.ColumnName(null, name.text(), name.position());
+      conditions.add(
+          binder.types.compare(
+              Op.EQ,
+              new Scope(null, left.fields).resolve(column),
+              new Scope(null, right.fields).resolve(column)));
+    }
+    Rel plan = plan(join.kind(), left.plan, right.plan, conditions);
+    Projection merged = new Projection(plan);
+    List<Field> fields = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      List<Scalar> sides = binder.types.unify(conditions.get(i).args(), "USING");
+      Scalar value =
+          join.kind() == JoinKind.FULL
+              ? new Scalar.Apply(Op.COALESCE, sides, sides.getFirst().type())
+              : conditions.get(i).arg(join.kind() == JoinKind.RIGHT ? 1 : 0);
+      fields.add(new Field("", names.get(i).text(), merged.add(value), false));
+    }
+    for (Field field : Rels.concat(left.fields, right.fields)) {
+      fields.add(
+          names.stream().anyMatch(name -> name.text().equals(field.name())) ? field.hide() : field);
+    }
+    return new Source(merged.over(plan), fields);
+  }
+
+  private static List<Name> commonNames(Source left, Source right, int position) {
+    Set<String> other = right.fields.stream().map(Field::name).collect(Collectors.toSet());
+    return left.fields.stream()
+        .filter(f -> !f.hidden() && other.contains(f.name()))
+        .map(f -> new Name(f.name(), position))
+        .toList();
+  }
+}

@@ -1,0 +1,305 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.plan.SetFunction;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Binds `WITH`, `VALUES`, set operations and row limits.
+final class QueryBinder {
+  private final Binder binder;
+  private int depth;
+
+  QueryBinder(Binder binder) {
+    this.binder = binder;
+  }
+
+  Relation bind(Query query, Scope outer) {
+    if (query.forUpdate()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "FOR UPDATE is supported only on the outermost SELECT");
+    }
+    return bindOutermost(query, outer);
+  }
+
+  Relation bindOutermost(Query query, Scope outer) {
+    if (++depth > Binder.MAX_QUERY_DEPTH) {
+      throw new SqlException(
+          SqlState.STATEMENT_TOO_COMPLEX,
+          "subqueries and views are nested more than " + Binder.MAX_QUERY_DEPTH + " levels deep");
+    }
+    Scope scope = with(query.with(), outer);
+    Relation rows = body(query.body(), query.order(), scope);
+    if (query.limit() != null || query.offset() != null) {
+      rows =
+          rows.withPlan(
+              new Rel.Limit(
+                  rows.plan(), count(query.limit(), scope), count(query.offset(), scope)));
+    }
+    depth--;
+    return rows;
+  }
+
+  private Scalar count(@Nullable Expr expr, Scope scope) {
+    if (expr instanceof Expr.Literal(Long count, int _)) {
+      return new Scalar.Constant(count, SqlType.BIGINT);
+    }
+    return expr == null
+        ? Scalars.NULL
+        : new ExprBinder(binder, scope).typed(expr, SqlType.BIGINT, "a row count");
+  }
+
+  Scope with(List<Query.CommonTable> tables, Scope outer) {
+    Scope scope = new Scope(outer, List.of());
+    for (Query.CommonTable table : tables) {
+      String name = table.name().text();
+      Relation rows =
+          table.recursive()
+                  && table.query().body() instanceof Query.SetOperation union
+                  && union.kind() == Query.SetKind.UNION
+              ? recursive(table, union, scope)
+              : bind(table.query(), scope).renamed(table.columns());
+      CommonTable definition = new CommonTable(name, rows.plan(), rows.columns());
+      Supplier<Relation> reader =
+          () -> {
+            Rel.CommonScan scan = definition.reference();
+            return new Relation(scan, scan.columns(), rows.names());
+          };
+      if (scope.commonTables.put(name, reader) != null) {
+        throw new SqlException(
+                SqlState.DUPLICATE_ALIAS, "WITH defines " + Names.quote(name) + " twice")
+            .at(table.name().position());
+      }
+    }
+    return scope;
+  }
+
+  private Relation recursive(Query.CommonTable table, Query.SetOperation union, Scope outer) {
+    Query query = table.query();
+    Scope scope = with(query.with(), outer);
+    Relation seed = body(union.left(), List.of(), scope).renamed(table.columns());
+    Var iteration = new Var(table.name().text(), SqlType.NULL);
+    List<SqlType> types = seed.columns().stream().map(Var::type).toList();
+    // The step is bound again until its column types stop widening.
+    while (true) {
+      Relation step =
+          body(
+              union.right(),
+              List.of(),
+              workScope(scope, iteration, seed.names(), types, union.position()));
+      if (!Rels.correlation(step.plan()).contains(iteration)) {
+        return bind(query, outer).renamed(table.columns());
+      }
+      if (!query.order().isEmpty() || query.limit() != null || query.offset() != null) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "a recursive query cannot have ORDER BY or LIMIT; put them on the query that reads"
+                    + " it")
+            .at(union.position());
+      }
+      List<SqlType> wider = commonTypes(seed.cast(types), step, union);
+      if (wider.equals(types)) {
+        List<Var> columns = fresh(seed.names(), types);
+        return new Relation(
+            new Rel.Recursive(
+                seed.cast(types).branch(),
+                step.cast(types).branch(),
+                iteration,
+                !union.all(),
+                columns),
+            columns,
+            seed.names());
+      }
+      types = wider;
+    }
+  }
+
+  private static Scope workScope(
+      Scope outer, Var iteration, List<String> names, List<SqlType> types, int position) {
+    Scope scope = new Scope(outer, List.of());
+    List<Var> columns = new ArrayList<>();
+    scope.commonTables.put(
+        iteration.toString(),
+        () -> {
+          if (!columns.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_RECURSION, "a recursive query may refer to itself only once")
+                .at(position);
+          }
+          columns.addAll(fresh(names, types));
+          return new Relation(new Rel.WorkScan(iteration, columns), columns, names);
+        });
+    return scope;
+  }
+
+  private Relation body(Query.Body body, List<Query.Order> order, Scope scope) {
+    return switch (body) {
+      case Query.Select b -> new SelectBinder(binder, b, scope).bind(order);
+      case Query.Nested b -> sorted(bind(b.query(), scope), order, scope);
+      case Query.ValueRows b -> sorted(values(b, scope), order, scope);
+      case Query.SetOperation b -> sorted(setOperation(b, scope), order, scope);
+    };
+  }
+
+  private Relation sorted(Relation rows, List<Query.Order> order, Scope outer) {
+    if (order.isEmpty()) {
+      return rows;
+    }
+    SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
+    ExprBinder exprs = new ExprBinder(binder, new Scope(outer, Scope.fields("", rows)));
+    Projection projection = new Projection(rows.plan());
+    List<SortKey> keys = new ArrayList<>();
+    for (Query.Order key : order) {
+      int index = list.indexOf(key.expr());
+      keys.add(
+          new SortKey(
+              index < 0 ? projection.add(exprs.bind(key.expr())) : rows.columns().get(index),
+              key.descending(),
+              key.nullsFirst()));
+    }
+    return rows.withPlan(new Rel.Sort(projection.over(rows.plan()), keys));
+  }
+
+  private Relation values(Query.ValueRows values, Scope scope) {
+    int width = values.rows().getFirst().size();
+    Binder.checkWidth(width, values.position());
+    List<List<Scalar>> rows = new ArrayList<>();
+    for (List<Expr> row : values.rows()) {
+      if (row.size() != width) {
+        throw new SqlException(SqlState.SYNTAX_ERROR, "the rows of VALUES have different lengths")
+            .at(row.getFirst().position());
+      }
+      rows.add(new ExprBinder(binder, scope).bindAll(row));
+    }
+    List<Var> columns = new ArrayList<>();
+    for (int i = 0; i < width; i++) {
+      int column = i;
+      SqlType type = Coercion.common(rows.stream().map(row -> row.get(column)).toList(), "VALUES");
+      rows.forEach(row -> row.set(column, binder.types.cast(row.get(column), type)));
+      columns.add(new Var("column" + (i + 1), type));
+    }
+    return new Relation(
+        new Rel.Rows(columns, rows), columns, columns.stream().map(Var::toString).toList());
+  }
+
+  private static List<SqlType> commonTypes(
+      Relation left, Relation right, Query.SetOperation operation) {
+    try {
+      if (left.columns().size() != right.columns().size()) {
+        throw new SqlException(
+            SqlState.SYNTAX_ERROR,
+            "both sides of " + operation.kind() + " must have the same number of columns");
+      }
+      return IntStream.range(0, left.columns().size())
+          .mapToObj(
+              i ->
+                  Coercion.common(
+                      List.of(left.definition(i), right.definition(i)), operation.kind().name()))
+          .toList();
+    } catch (SqlException e) {
+      throw e.at(operation.position());
+    }
+  }
+
+  private static List<Var> fresh(List<String> names, List<SqlType> types) {
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> new Var(names.get(i), types.get(i)))
+        .toList();
+  }
+
+  private Relation setOperation(Query.SetOperation operation, Scope scope) {
+    Relation first = body(operation.left(), List.of(), scope);
+    Relation second = body(operation.right(), List.of(), scope);
+    List<SqlType> types = commonTypes(first, second, operation);
+    List<Var> columns = fresh(first.names(), types);
+    Rel.Branch left = first.cast(types).branch();
+    Rel.Branch right = second.cast(types).branch();
+    if (operation.kind() != Query.SetKind.UNION) {
+      return new Relation(countSides(operation, left, right, columns), columns, first.names());
+    }
+    Rel inner =
+        !operation.all()
+                && left.plan() instanceof Rel.Aggregate distinct
+                && distinct.calls().isEmpty()
+            ? distinct.input()
+            : left.plan();
+    List<Rel.Branch> branches =
+        inner instanceof Rel.Union union && union.columns().equals(left.columns())
+            ? union.branches()
+            : List.of(left);
+    Rel plan = new Rel.Union(Rels.concat(branches, List.of(right)), columns);
+    return new Relation(
+        operation.all() ? plan : new Rel.Aggregate(plan, columns, List.of()),
+        columns,
+        first.names());
+  }
+
+  /// Plans `INTERSECT` and `EXCEPT` by counting how often each row occurs on each side.
+  private static Rel countSides(
+      Query.SetOperation operation, Rel.Branch left, Rel.Branch right, List<Var> columns) {
+    List<Var> marks = marks();
+    List<SetCall> counts =
+        marks.stream()
+            .map(
+                mark ->
+                    new SetCall(
+                        new Var("count(" + mark + ")", SqlType.BIGINT),
+                        SetFunction.COUNT,
+                        List.of(mark),
+                        false,
+                        List.of()))
+            .toList();
+    Rel both =
+        new Rel.Union(
+            List.of(marked(left, true), marked(right, false)), Rels.concat(columns, marks));
+    Rel counted = new Rel.Aggregate(both, columns, counts);
+    Var a = counts.get(0).result();
+    Var b = counts.get(1).result();
+    boolean except = operation.kind() == Query.SetKind.EXCEPT;
+    if (!operation.all()) {
+      return new Rel.Filter(
+          counted,
+          List.of(
+              Scalars.test(Op.GT, a, Scalars.ZERO),
+              Scalars.test(except ? Op.EQ : Op.GT, b, Scalars.ZERO)));
+    }
+    Scalar copies =
+        except
+            ? new Scalar.Apply(Op.SUBTRACT, List.of(a, b), SqlType.BIGINT)
+            : Scalars.when(Scalars.test(Op.LT, a, b), a, b);
+    return new Rel.LoopJoin(
+        JoinType.INNER,
+        counted,
+        new Rel.Series(new Var("copy", SqlType.BIGINT), Scalars.ONE, copies, Scalars.ONE));
+  }
+
+  private static List<Var> marks() {
+    return List.of(new Var("left", SqlType.BOOLEAN), new Var("right", SqlType.BOOLEAN));
+  }
+
+  private static Rel.Branch marked(Rel.Branch side, boolean left) {
+    List<Var> marks = marks();
+    List<Scalar> values = List.of(Scalars.TRUE, new Scalar.Constant(null, SqlType.BOOLEAN));
+    return new Rel.Branch(
+        new Rel.Compute(side.plan(), marks, left ? values : values.reversed()),
+        Rels.concat(side.columns(), marks));
+  }
+}

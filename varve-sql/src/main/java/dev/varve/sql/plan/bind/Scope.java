@@ -1,0 +1,143 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The names visible at one level of a query.
+final class Scope {
+  /// A column under a table alias. A hidden column is reachable only with the alias.
+  record Field(String table, String name, Var column, boolean hidden) {
+    Field hide() {
+      return new Field(table, name, column, true);
+    }
+  }
+
+  final @Nullable Scope parent;
+  final List<Field> fields;
+  final Map<String, Supplier<Relation>> commonTables = new HashMap<>();
+
+  /// Where each column was last mentioned outside an aggregate, for grouping errors.
+  final Map<Var, Integer> mentions = new HashMap<>();
+
+  /// Collects aggregates; null while binding a clause that allows none.
+  @Nullable Grouping grouping;
+
+  /// Collects window functions; null while binding a clause that allows none.
+  @Nullable Windows windows;
+
+  Scope(@Nullable Scope parent, List<Field> fields) {
+    this.parent = parent;
+    this.fields = fields;
+  }
+
+  static Scope empty() {
+    return new Scope(null, List.of());
+  }
+
+  static List<Field> fields(String table, Relation relation) {
+    List<Field> fields = new ArrayList<>();
+    for (int i = 0; i < relation.names().size(); i++) {
+      fields.add(new Field(table, relation.names().get(i), relation.columns().get(i), false));
+    }
+    return fields;
+  }
+
+  /// Returns this scope and those around it, innermost first.
+  List<Scope> chain() {
+    List<Scope> chain = new ArrayList<>();
+    for (Scope scope = this; scope != null; scope = scope.parent) {
+      chain.add(scope);
+    }
+    return chain;
+  }
+
+  Var resolve(Expr.ColumnName name) {
+    for (Scope scope = this; scope != null; scope = scope.parent) {
+      Field field = scope.find(name);
+      if (field != null) {
+        return scope.mention(field, name.position());
+      }
+      if (name.table() != null
+          && scope.fields.stream().anyMatch(f -> f.table.equals(name.table()))) {
+        throw unknownColumn(name, scope.expand(name.table(), name.position()));
+      }
+    }
+    throw name.table() == null
+        ? unknownColumn(name, visible())
+        : unknownTable(name.table(), name.position());
+  }
+
+  Var mention(Field field, int position) {
+    field.column.markUsed();
+    if (grouping != null) {
+      mentions.put(field.column, position);
+    }
+    return field.column;
+  }
+
+  /// Looks a name up at this level only.
+  @Nullable Field find(Expr.ColumnName name) {
+    Field found = null;
+    for (Field field : fields) {
+      if (field.name.equals(name.name())
+          && (name.table() == null ? !field.hidden : field.table.equals(name.table()))) {
+        if (found != null) {
+          throw new SqlException(
+                  SqlState.AMBIGUOUS_COLUMN,
+                  "column reference "
+                      + Names.quote(field.name)
+                      + " is ambiguous; prefix it with its table")
+              .at(name.position());
+        }
+        found = field;
+      }
+    }
+    return found;
+  }
+
+  /// Returns the fields of `*` or `table.*`.
+  List<Field> expand(@Nullable String table, int position) {
+    List<Field> found =
+        fields.stream().filter(f -> table == null ? !f.hidden : f.table.equals(table)).toList();
+    if (found.isEmpty()) {
+      throw table == null
+          ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)
+          : unknownTable(table, position);
+    }
+    return found;
+  }
+
+  private List<Field> visible() {
+    return chain().stream().flatMap(scope -> scope.fields.stream()).toList();
+  }
+
+  private SqlException unknownTable(String table, int position) {
+    return new SqlException(
+            SqlState.UNDEFINED_TABLE,
+            "table "
+                + Names.quote(table)
+                + " is not in the FROM clause"
+                + Names.suggest(
+                    table, visible().stream().map(Field::table).filter(t -> !t.isEmpty()).toList()))
+        .at(position);
+  }
+
+  private static SqlException unknownColumn(Expr.ColumnName name, List<Field> candidates) {
+    return new SqlException(
+            SqlState.UNDEFINED_COLUMN,
+            "column "
+                + Names.quote(name.name())
+                + " does not exist"
+                + Names.suggest(name.name(), candidates.stream().map(Field::name).toList()))
+        .at(name.position());
+  }
+}

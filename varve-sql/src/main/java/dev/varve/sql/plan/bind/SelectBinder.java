@@ -1,0 +1,135 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Binds one `SELECT` block together with its `ORDER BY`.
+final class SelectBinder {
+  private final Query.Select select;
+  private final Scope scope;
+  private final ExprBinder exprs;
+  private final Rel rows;
+  private final Grouping grouping;
+  private final Windows windows;
+
+  /// The select list. Sort keys that it lacks are appended as values without names.
+  private final SelectList list;
+
+  SelectBinder(Binder binder, Query.Select select, Scope outer) {
+    this.select = select;
+    FromBinder.Source from =
+        select.from() == null
+            ? new FromBinder.Source(new Rel.Rows(List.of(), List.of(List.of())), List.of())
+            : new FromBinder(binder).bind(select.from(), outer, List.of());
+    scope = new Scope(outer, from.fields());
+    exprs = new ExprBinder(binder, scope);
+    rows = latest(Rels.filter(from.plan(), exprs.conditions(select.where())));
+    grouping = new Grouping(rows, scope);
+    windows = new Windows(rows, select.windows());
+    scope.grouping = grouping;
+    scope.windows = windows;
+    list = SelectList.bind(select.items(), binder, scope);
+  }
+
+  Relation bind(List<Query.Order> order) {
+    List<Integer> sortEntries = order.stream().map(key -> entry(key.expr())).toList();
+    List<Integer> distinctEntries = select.distinctOn().stream().map(this::entry).toList();
+    scope.windows = null;
+    Rel plan = windows.over(group());
+    Projection projection = new Projection(plan);
+    List<Var> columns = list.values().stream().map(projection::add).toList();
+    plan = projection.over(plan);
+    List<SortKey> keys = new ArrayList<>();
+    for (Query.Order key : order) {
+      keys.add(
+          new SortKey(
+              columns.get(sortEntries.get(keys.size())), key.descending(), key.nullsFirst()));
+    }
+    if (select.distinct()) {
+      plan = new Rel.Aggregate(plan, columns.stream().distinct().toList(), List.of());
+    } else if (!distinctEntries.isEmpty()) {
+      plan = Windows.firstOfEach(plan, distinctEntries.stream().map(columns::get).toList(), keys);
+    }
+    return new Relation(
+        keys.isEmpty() ? plan : new Rel.Sort(plan, keys),
+        columns.subList(0, list.names().size()),
+        list.names());
+  }
+
+  private int entry(Expr expr) {
+    int index = list.indexOf(expr);
+    if (index >= 0) {
+      return index;
+    }
+    Scalar value = exprs.bind(expr);
+    if (!list.values().contains(value)) {
+      if (select.distinct()) {
+        throw new SqlException(
+                SqlState.INVALID_COLUMN_REFERENCE,
+                "with SELECT DISTINCT, ORDER BY expressions must appear in the select list")
+            .at(expr.position());
+      }
+      list.values().add(value);
+      Binder.checkWidth(list.values().size(), expr.position());
+    }
+    return list.values().indexOf(value);
+  }
+
+  private Rel group() {
+    List<Scalar> having = new ArrayList<>(exprs.conditions(select.having()));
+    scope.grouping = null;
+    select.groupBy().forEach(key -> grouping.addKey(groupKey(key)));
+    if (grouping.isEmpty() && having.isEmpty()) {
+      return rows;
+    }
+    list.values().replaceAll(grouping::grouped);
+    having.replaceAll(grouping::grouped);
+    windows.group(grouping);
+    return Rels.filter(grouping.plan(), having);
+  }
+
+  /// In `GROUP BY`, unlike in `ORDER BY`, an input column hides an output column of the same name.
+  private Scalar groupKey(Expr expr) {
+    int index =
+        expr instanceof Expr.ColumnName name && scope.find(name) != null ? -1 : list.indexOf(expr);
+    Scalar key = index < 0 ? exprs.bind(expr) : list.values().get(index);
+    if (grouping.containsAggregate(List.of(key)) || Scalars.reads(key, windows.results())) {
+      throw new SqlException(
+              SqlState.GROUPING_ERROR, "GROUP BY cannot contain an aggregate or window function")
+          .at(expr.position());
+    }
+    return key;
+  }
+
+  private Rel latest(Rel input) {
+    if (select.latestBy().isEmpty()) {
+      return input;
+    }
+    Var time =
+        scope.fields.stream()
+            .map(Scope.Field::column)
+            .filter(c -> c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new SqlException(
+                            SqlState.UNDEFINED_COLUMN, "LATEST BY needs a timestamp column")
+                        .at(select.latestBy().getFirst().position()));
+    time.markUsed();
+    Projection keys = new Projection(input);
+    List<Var> partition = exprs.bindAll(select.latestBy()).stream().map(keys::add).toList();
+    return Windows.firstOfEach(
+        keys.over(input), partition, List.of(new SortKey(time, true, false)));
+  }
+}

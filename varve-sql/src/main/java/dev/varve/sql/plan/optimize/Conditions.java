@@ -1,0 +1,110 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Rewrites conditions into forms that indexes and joins can use.
+final class Conditions {
+  /// Equalities whose sides come from two inputs, and the remaining conditions.
+  record Keys(List<Scalar> left, List<Scalar> right, List<Scalar> rest) {}
+
+  private Conditions() {}
+
+  /// Removes and returns the conditions that pass a test.
+  static List<Scalar> take(List<Scalar> conditions, Predicate<Scalar> test) {
+    List<Scalar> taken = new ArrayList<>();
+    conditions.removeIf(condition -> test.test(condition) && taken.add(condition));
+    return taken;
+  }
+
+  /// Factors common terms out of each `OR`, and turns `a = 1 OR a = 2` into `a IN (1, 2)`.
+  static List<Scalar> simplify(List<Scalar> conditions) {
+    List<Scalar> result = new ArrayList<>();
+    for (Scalar condition : conditions) {
+      if (condition.is(Op.OR) && !Scalars.isVolatile(condition)) {
+        Set<Scalar> common = new LinkedHashSet<>(Scalars.split(Op.AND, condition.arg(0)));
+        condition.args().forEach(branch -> common.retainAll(Scalars.split(Op.AND, branch)));
+        result.addAll(common);
+        result.add(
+            asList(
+                common.isEmpty()
+                    ? condition
+                    : keepTerms(condition, term -> !common.contains(term))));
+      } else {
+        result.add(condition);
+      }
+    }
+    result.removeIf(Scalars.TRUE::equals);
+    return result;
+  }
+
+  /// Returns the weaker condition that keeps only some terms of each branch of an `OR`.
+  static Scalar keepTerms(Scalar or, Predicate<Scalar> keep) {
+    List<Scalar> branches =
+        or.args().stream()
+            .map(
+                branch ->
+                    Scalars.join(
+                        Op.AND, Scalars.split(Op.AND, branch).stream().filter(keep).toList()))
+            .toList();
+    return branches.contains(Scalars.TRUE) ? Scalars.TRUE : Scalars.join(Op.OR, branches);
+  }
+
+  private static Scalar asList(Scalar or) {
+    List<Scalar> args = new ArrayList<>();
+    for (Scalar branch : Scalars.split(Op.OR, or)) {
+      if (!(branch.is(Op.EQ) || branch.is(Op.IN))
+          || !(branch.arg(0) instanceof Var)
+          || (!args.isEmpty() && branch.arg(0) != args.getFirst())) {
+        return or;
+      }
+      args.addAll(branch.args().subList(args.isEmpty() ? 0 : 1, branch.args().size()));
+    }
+    return new Scalar.Apply(Op.IN, args, SqlType.BOOLEAN);
+  }
+
+  /// Returns whether a condition cannot be true when all the columns are null.
+  static boolean rejectsNulls(Scalar condition, Set<Var> columns) {
+    if (condition.is(Op.NOT) && condition.arg(0).is(Op.IS_NULL)) {
+      return columns.contains(condition.arg(0).arg(0));
+    }
+    if (condition.is(Op.IN) || condition.is(Op.LIKE)) {
+      return columns.contains(condition.arg(0));
+    }
+    return condition instanceof Scalar.Apply apply
+        && apply.op().isComparison()
+        && (columns.contains(apply.arg(0)) || columns.contains(apply.arg(1)));
+  }
+
+  static Keys keys(List<Scalar> conditions, Set<Var> left, Set<Var> right) {
+    Keys keys = new Keys(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (Scalar condition : conditions) {
+      List<Scalar> sides =
+          condition.is(Op.EQ) && Scalars.reads(condition.arg(0), right)
+              ? condition.args().reversed()
+              : condition.args();
+      if (condition.is(Op.EQ)
+          && !Scalars.isVolatile(condition)
+          && readsOnly(sides.get(0), left, right)
+          && readsOnly(sides.get(1), right, left)) {
+        keys.left.add(Scalars.hashable(sides.get(0), sides.get(1).type()));
+        keys.right.add(Scalars.hashable(sides.get(1), sides.get(0).type()));
+      } else {
+        keys.rest.add(condition);
+      }
+    }
+    return keys;
+  }
+
+  private static boolean readsOnly(Scalar value, Set<Var> own, Set<Var> other) {
+    return Scalars.reads(value, own) && !Scalars.reads(value, other);
+  }
+}

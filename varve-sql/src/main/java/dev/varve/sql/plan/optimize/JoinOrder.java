@@ -1,0 +1,292 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Orders a group of inner joins: exhaustively for a few tables, and greedily for more.
+final class JoinOrder {
+  private static final int MAX_EXHAUSTIVE = 8;
+
+  private record Leaf(Rel plan, Set<Var> columns, List<Scalar> filters) {}
+
+  /// A condition on several leaves, which are the bits of `leaves`.
+  private record Edge(Scalar condition, long leaves, double selectivity) {}
+
+  private record Part(long leaves, Set<Var> columns, Candidate candidate) {}
+
+  private final Optimizer optimizer;
+  private final JoinPlanner joins;
+  private final Estimates estimates;
+  private final List<Leaf> leaves = new ArrayList<>();
+  private final List<Scalar> conditions = new ArrayList<>();
+  private final List<Rel.Join> postponed = new ArrayList<>();
+  private final List<Edge> edges = new ArrayList<>();
+  private final List<Part> singles = new ArrayList<>();
+  private int inputs = 2;
+
+  JoinOrder(Optimizer optimizer, JoinPlanner joins, Estimates estimates) {
+    this.optimizer = optimizer;
+    this.joins = joins;
+    this.estimates = estimates;
+  }
+
+  Candidate plan(Rel left, Rel right, List<Scalar> filters, Goal goal) {
+    conditions.addAll(filters);
+    flatten(left);
+    flatten(right);
+    if (!postponed.isEmpty()) {
+      return optimizer.plan(withOuterJoinsLast(), List.of(), goal);
+    }
+    List<Scalar> last =
+        Conditions.take(
+            conditions,
+            c ->
+                Scalars.isVolatile(c)
+                    || (Scalars.isCorrelated(c) && Long.bitCount(leavesOf(c)) == 1));
+    List<Scalar> joining = Conditions.take(conditions, c -> Long.bitCount(leavesOf(c)) > 1);
+    conditions.forEach(
+        c -> leaves.get(Long.numberOfTrailingZeros(leavesOf(c)) % Long.SIZE).filters.add(c));
+    joining.forEach(this::deriveFilters);
+    for (Leaf leaf : leaves) {
+      singles.add(
+          new Part(
+              1L << singles.size(),
+              leaf.columns,
+              optimizer.plan(leaf.plan, leaf.filters, Goal.NONE)));
+    }
+    joining.forEach(this::addEdge);
+    Part connected = leaves.size() <= MAX_EXHAUSTIVE ? exhaustive() : null;
+    Candidate best = (connected == null ? greedy() : connected).candidate;
+    return estimates.filter(goal.isLimited() ? pipelined(goal, best) : best, last);
+  }
+
+  private void flatten(Rel rel) {
+    switch (rel) {
+      case Rel.Join join when join.type() == JoinType.INNER && inputs < Long.SIZE -> {
+        inputs++;
+        conditions.addAll(Conditions.simplify(join.conditions()));
+        flatten(join.left());
+        flatten(join.right());
+      }
+      case Rel.Join join
+          when join.type() == JoinType.LEFT
+              && Collections.disjoint(Scalars.columns(conditions), Rels.columns(join.right())) -> {
+        flatten(join.left());
+        postponed.add(join);
+      }
+      case Rel.Filter filter
+          when Scalars.subqueries(filter.conditions()).isEmpty()
+              && filter.conditions().stream().noneMatch(Scalars::isVolatile) -> {
+        conditions.addAll(0, Conditions.simplify(filter.conditions()));
+        flatten(filter.input());
+      }
+      case Rel.CommonScan scan when scan.table().canInline() ->
+          flatten(scan.table().query().logical());
+      default -> leaves.add(new Leaf(rel, Rels.columns(rel), new ArrayList<>()));
+    }
+  }
+
+  private Rel withOuterJoinsLast() {
+    Rel plan = leaves.getFirst().plan;
+    for (int i = 1; i < leaves.size(); i++) {
+      plan =
+          new Rel.Join(
+              JoinType.INNER,
+              plan,
+              leaves.get(i).plan,
+              i == leaves.size() - 1 ? conditions : List.of());
+    }
+    for (Rel.Join join : postponed) {
+      plan = new Rel.Join(JoinType.LEFT, plan, join.right(), join.conditions());
+    }
+    return plan;
+  }
+
+  private long leavesOf(Scalar scalar) {
+    long mask = 0;
+    for (Var column : Scalars.columns(List.of(scalar))) {
+      for (int i = 0; i < leaves.size(); i++) {
+        mask |= leaves.get(i).columns.contains(column) ? 1L << i : 0;
+      }
+    }
+    return mask;
+  }
+
+  /// Gives each table the part of an `OR` that concerns it alone.
+  private void deriveFilters(Scalar condition) {
+    for (int i = 0; condition.is(Op.OR) && i < leaves.size(); i++) {
+      long leaf = 1L << i;
+      Scalar implied =
+          Conditions.keepTerms(
+              condition,
+              term ->
+                  leavesOf(term) == leaf
+                      && term instanceof Scalar.Apply
+                      && term.args().stream()
+                          .allMatch(arg -> arg.args().isEmpty() && !(arg instanceof Subquery)));
+      leaves.get(i).filters.addAll(Conditions.simplify(List.of(implied)));
+    }
+  }
+
+  /// Several equalities between two tables usually form one key, so together they leave at least
+  /// one match for each row of the larger table.
+  private void addEdge(Scalar condition) {
+    long mask = leavesOf(condition);
+    double selectivity = condition.is(Op.OR) ? 0.5 : estimates.selectivity(condition);
+    double earlier =
+        edges.stream()
+            .filter(e -> e.leaves == mask)
+            .mapToDouble(Edge::selectivity)
+            .reduce(1, (a, b) -> a * b);
+    if (condition.is(Op.EQ) && earlier < 1) {
+      double smaller = Math.min(size(Long.lowestOneBit(mask)), size(Long.highestOneBit(mask)));
+      selectivity = Math.min(1, Math.max(selectivity, 1 / (smaller * earlier)));
+    }
+    edges.add(new Edge(condition, mask, selectivity));
+  }
+
+  private double size(long leaf) {
+    int index = Long.numberOfTrailingZeros(leaf);
+    return leaves.get(index).plan instanceof Rel.Scan scan
+        ? estimates.rows(scan.table())
+        : singles.get(index).candidate.rows();
+  }
+
+  /// Finds the cheapest tree without cross products, if there is one.
+  private @Nullable Part exhaustive() {
+    @Nullable Part[] best = new Part[1 << leaves.size()];
+    singles.forEach(single -> best[(int) single.leaves] = single);
+    for (int set = 3; set < best.length; set++) {
+      for (int half = (set - 1) & set; half > (set ^ half); half = (half - 1) & set) {
+        Part a = best[half];
+        Part b = best[set ^ half];
+        if (a != null && b != null && !between(a, b).isEmpty()) {
+          Part joined = join(a, b);
+          Part known = best[set];
+          best[set] =
+              known == null || joined.candidate.cost() < known.candidate.cost() ? joined : known;
+        }
+      }
+    }
+    return best[best.length - 1];
+  }
+
+  /// Repeatedly joins the two connected parts with the smallest result.
+  private Part greedy() {
+    List<Part> parts = new ArrayList<>(singles);
+    while (parts.size() > 1) {
+      parts.sort(Comparator.comparingDouble(part -> part.candidate.rows()));
+      List<Part> pair = List.of(parts.get(0), parts.get(1));
+      double fewest = Double.POSITIVE_INFINITY;
+      for (Edge edge : edges) {
+        List<Part> ends = parts.stream().filter(part -> (part.leaves & edge.leaves) != 0).toList();
+        double rows =
+            ends.size() == 2
+                ? ends.get(0).candidate.rows() * ends.get(1).candidate.rows() * edge.selectivity
+                : fewest;
+        if (rows < fewest) {
+          fewest = rows;
+          pair = ends;
+        }
+      }
+      Part joined = join(pair.get(0), pair.get(1));
+      parts.removeIf(part -> (part.leaves & joined.leaves) != 0);
+      parts.add(joined);
+    }
+    return parts.getFirst();
+  }
+
+  /// Looks for a chain of index joins that starts in the goal's order and so can stop at its limit.
+  private Candidate pipelined(Goal goal, Candidate general) {
+    for (int i = 0; i < leaves.size(); i++) {
+      Leaf leaf = leaves.get(i);
+      if (leaf.plan instanceof Rel.Scan && goal.within(leaf.columns) == goal) {
+        Candidate first = optimizer.plan(leaf.plan, leaf.filters, goal);
+        Candidate chain =
+            first.ordered() || goal.order().isEmpty()
+                ? extend(new Part(1L << i, leaf.columns, first))
+                : null;
+        if (chain != null
+            && chain.cost() * Math.min(1, goal.limit() / general.rows()) < goal.cost(general) / 2) {
+          return chain;
+        }
+      }
+    }
+    return general;
+  }
+
+  private @Nullable Candidate extend(Part chain) {
+    for (Part next : singles) {
+      Candidate joined =
+          (next.leaves & chain.leaves) == 0
+              ? loop(chain, next, between(chain, next), Double.POSITIVE_INFINITY)
+              : null;
+      if (joined != null) {
+        return extend(merge(chain, next, joined));
+      }
+    }
+    return Long.bitCount(chain.leaves) == leaves.size() ? chain.candidate : null;
+  }
+
+  private List<Edge> between(Part a, Part b) {
+    return edges.stream()
+        .filter(
+            e ->
+                (e.leaves & a.leaves) != 0
+                    && (e.leaves & b.leaves) != 0
+                    && (e.leaves & ~(a.leaves | b.leaves)) == 0)
+        .toList();
+  }
+
+  private static double rows(Part a, Part b, List<Edge> on) {
+    double rows = a.candidate.rows() * b.candidate.rows();
+    for (Edge edge : on) {
+      rows *= edge.selectivity;
+    }
+    return rows;
+  }
+
+  private Part join(Part a, Part b) {
+    List<Edge> on = between(a, b);
+    Conditions.Keys keys =
+        Conditions.keys(on.stream().map(Edge::condition).toList(), a.columns, b.columns);
+    Candidate best = joins.hash(JoinType.INNER, a.candidate, b.candidate, keys, rows(a, b, on));
+    best = Goal.NONE.cheaper(best, loop(a, b, on, best.cost()));
+    return merge(a, b, Goal.NONE.cheaper(best, loop(b, a, on, best.cost())));
+  }
+
+  private @Nullable Candidate loop(Part outer, Part inner, List<Edge> on, double costLimit) {
+    if (on.isEmpty()
+        || Long.bitCount(inner.leaves) > 1
+        || outer.candidate.cost() + outer.candidate.rows() * ScanPlanner.GET_COST > costLimit) {
+      return null;
+    }
+    Leaf leaf = leaves.get(Long.numberOfTrailingZeros(inner.leaves));
+    Candidate probe =
+        joins.probe(
+            leaf.plan,
+            Rels.concat(leaf.filters, on.stream().map(Edge::condition).toList()),
+            outer.columns);
+    return probe == null
+        ? null
+        : joins.loop(JoinType.INNER, outer.candidate, probe, rows(outer, inner, on));
+  }
+
+  private static Part merge(Part a, Part b, Candidate candidate) {
+    return new Part(
+        a.leaves | b.leaves, new HashSet<>(Rels.concat(a.columns, b.columns)), candidate);
+  }
+}

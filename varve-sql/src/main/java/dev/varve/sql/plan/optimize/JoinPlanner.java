@@ -1,0 +1,123 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the algorithm of a join, and plans outer, semi and anti joins.
+final class JoinPlanner {
+  private static final double BUILD_COST = 1.5;
+  private static final double PROBE_COST = 0.4;
+
+  private final Optimizer optimizer;
+  private final Estimates estimates;
+
+  JoinPlanner(Optimizer optimizer, Estimates estimates) {
+    this.optimizer = optimizer;
+    this.estimates = estimates;
+  }
+
+  Candidate plan(Rel.Join join, List<Scalar> filters, Goal goal) {
+    JoinType type = join.type();
+    Set<Var> rightColumns = Rels.columns(join.right());
+    List<Scalar> on = Conditions.simplify(join.conditions());
+    if (type == JoinType.INNER
+        || (type == JoinType.LEFT
+            && filters.stream().anyMatch(f -> Conditions.rejectsNulls(f, rightColumns)))) {
+      return new JoinOrder(optimizer, this, estimates)
+          .plan(join.left(), join.right(), Rels.concat(on, filters), goal);
+    }
+    Set<Var> leftColumns = Rels.columns(join.left());
+    List<Scalar> after = new ArrayList<>(filters);
+    boolean full = type == JoinType.FULL;
+    List<Scalar> leftFilters =
+        Conditions.take(after, f -> !full && !Scalars.reads(f, rightColumns));
+    Candidate loopSide = full ? null : probe(join.right(), on, leftColumns);
+    List<Scalar> rightFilters =
+        Conditions.take(on, c -> !full && !Scalars.reads(c, leftColumns) && !Scalars.isVolatile(c));
+    Goal leftGoal = loopSide != null && goal.isLimited() ? goal.within(leftColumns) : Goal.NONE;
+    Candidate left = optimizer.plan(join.left(), leftFilters, leftGoal);
+    Candidate right = optimizer.plan(join.right(), rightFilters, Goal.NONE);
+    double rows =
+        left.rows()
+            * (type.returnsPairs() ? Math.max(1, right.rows() * estimates.selectivity(on)) : 0.5);
+    Candidate best = hash(type, left, right, Conditions.keys(on, leftColumns, rightColumns), rows);
+    if (loopSide != null) {
+      Candidate loop = loop(type, left, loopSide, rows);
+      best =
+          leftGoal.isLimited()
+                  && goal.order().isEmpty()
+                  && after.isEmpty()
+                  && goal.limit() * loopSide.cost() < right.cost()
+              ? loop
+              : goal.cheaper(best, loop);
+    }
+    return estimates.filter(best, after);
+  }
+
+  static double hashCost(Candidate left, Candidate right, boolean keyed, double rows) {
+    double work =
+        BUILD_COST * Math.min(left.rows(), right.rows())
+            + PROBE_COST * Math.max(left.rows(), right.rows());
+    return left.cost()
+        + right.cost()
+        + work
+        + PROBE_COST * (keyed ? rows : left.rows() * right.rows());
+  }
+
+  /// Plans a hash join that builds on the smaller input.
+  Candidate hash(
+      JoinType type, Candidate first, Candidate second, Conditions.Keys keys, double rows) {
+    Rel plan =
+        first.rows() < second.rows()
+            ? new Rel.HashJoin(
+                type.mirrored(),
+                second.plan(),
+                first.plan(),
+                /* leftKeys= */ keys.right(),
+                /* rightKeys= */ keys.left(),
+                keys.rest())
+            : new Rel.HashJoin(
+                type, first.plan(), second.plan(), keys.left(), keys.right(), keys.rest());
+    return estimates.candidate(
+        plan, rows, hashCost(first, second, !keys.left().isEmpty(), rows), false);
+  }
+
+  Candidate loop(JoinType type, Candidate left, Candidate right, double rows) {
+    return estimates.candidate(
+        new Rel.LoopJoin(type, left.plan(), right.plan()),
+        rows,
+        left.cost() + left.rows() * right.cost(),
+        left.ordered());
+  }
+
+  /// Plans the inner side of an index join, or returns null if no index applies.
+  @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer) {
+    Rel base = inner;
+    while ((base instanceof Rel.Filter || base instanceof Rel.Compute)
+        && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
+      base = ((Rel.Unary) base).input();
+    }
+    if (!(base instanceof Rel.Scan)
+        || Rels.isVolatile(inner)
+        || conditions.stream().anyMatch(Scalars::isVolatile)) {
+      return null;
+    }
+    Candidate candidate = optimizer.plan(inner, conditions, Goal.NONE);
+    return seeksBy(candidate.plan(), outer) ? candidate : null;
+  }
+
+  /// Returns whether a plan uses any of the columns as an index key.
+  static boolean seeksBy(Rel plan, Set<Var> columns) {
+    return plan instanceof Rel.Scan scan
+        ? scan.access().operands().stream().anyMatch(operand -> Scalars.reads(operand, columns))
+        : Rels.inputs(plan).stream().anyMatch(input -> seeksBy(input, columns));
+  }
+}

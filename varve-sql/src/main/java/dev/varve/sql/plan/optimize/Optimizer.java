@@ -1,0 +1,375 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SetCall;
+import dev.varve.sql.plan.SetFunction;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a logical plan into an executable one in a single top-down pass. Filters and the wanted
+/// order travel down; candidates with estimates come back up.
+public final class Optimizer {
+  private static final double UNKNOWN_ROWS = 1000;
+  private static final double UNKNOWN_LIMIT = 100;
+  private static final int MAX_UNNESTED = 32;
+  private static final int MAX_PUSHED_SIZE = 32;
+
+  private final StatementContext context;
+  private final Estimates estimates;
+  private final JoinPlanner joins;
+
+  /// Creates an optimizer for one statement.
+  public Optimizer(StatementContext context) {
+    this.context = context;
+    estimates = new Estimates(context);
+    joins = new JoinPlanner(this, estimates);
+  }
+
+  /// Optimizes a command and all its subqueries.
+  public Command optimize(Command command) {
+    optimizeSubqueries(command.expressions());
+    return new Command(
+        optimize(command.source(), Goal.NONE),
+        command.change(),
+        command.outputs(),
+        command.columns());
+  }
+
+  private Rel optimize(Rel logical, Goal goal) {
+    Rel plan = plan(logical, List.of(), goal).plan();
+    Rels.visit(plan, rel -> optimizeSubqueries(Rels.expressions(rel)));
+    return plan;
+  }
+
+  /// Returns the table sizes on which the plan is based.
+  public IdentityHashMap<Table, Long> tableRows() {
+    return estimates.tableRows;
+  }
+
+  /// Returns the estimated row count of each operator.
+  public IdentityHashMap<Rel, Double> estimatedRows() {
+    return estimates.planRows;
+  }
+
+  private void optimizeSubqueries(List<Scalar> expressions) {
+    for (Subquery subquery : Scalars.subqueries(expressions)) {
+      subquery.optimize(
+          logical ->
+              optimize(
+                  logical,
+                  subquery.kind() == Subquery.Kind.EXISTS ? new Goal(List.of(), 1) : Goal.NONE));
+    }
+  }
+
+  /// Plans the rows of `rel` that pass the filters, none of which is volatile.
+  Candidate plan(Rel rel, List<Scalar> filters, Goal goal) {
+    context.checkCancelled();
+    Candidate best =
+        switch (rel) {
+          case Rel.Scan r -> scan(r, filters, goal);
+          case Rel.Filter r -> filter(r, filters, goal);
+          case Rel.Compute r -> compute(r, filters, goal);
+          case Rel.Join r -> joins.plan(r, filters, goal);
+          case Rel.LoopJoin r -> lateral(r, filters, goal);
+          case Rel.Aggregate r -> aggregate(r, filters);
+          case Rel.Window r -> window(r, filters);
+          case Rel.Sort r -> sort(r, filters, goal);
+          case Rel.Limit r -> estimates.filter(limit(r), filters);
+          case Rel.Union r -> union(r, filters);
+          case Rel.CommonScan r ->
+              r.table().canInline()
+                  ? plan(r.table().query().logical(), filters, goal)
+                  : commonScan(r, filters);
+          case Rel.Recursive r ->
+              leaf(
+                  new Rel.Recursive(
+                      branch(r.seed()), branch(r.step()), r.iteration(), r.distinct(), r.columns()),
+                  UNKNOWN_ROWS,
+                  filters);
+          case Rel.Rows r -> leaf(r, r.rows().size(), filters);
+          case Rel.Series r ->
+              leaf(
+                  r,
+                  Math.abs(number(r.stop(), UNKNOWN_ROWS) - number(r.start(), 1))
+                          / Math.max(1, number(r.step(), 1))
+                      + 1,
+                  filters);
+          case Rel.WorkScan r -> leaf(r, 1, filters);
+          case Rel.HashJoin _, Rel.HashLookup _ ->
+              throw new IllegalArgumentException("already optimized");
+        };
+    return best.ordered() && goal.order().isEmpty()
+        ? new Candidate(best.plan(), best.rows(), best.cost(), false)
+        : best;
+  }
+
+  private static double number(Scalar value, double otherwise) {
+    if (value.is(Op.CAST)) {
+      return number(value.arg(0), otherwise);
+    }
+    return value instanceof Scalar.Constant(Long number, SqlType _)
+        ? number.doubleValue()
+        : otherwise;
+  }
+
+  private Rel.Branch branch(Rel.Branch branch) {
+    return new Rel.Branch(plan(branch.plan(), List.of(), Goal.NONE).plan(), branch.columns());
+  }
+
+  private Candidate leaf(Rel rel, double rows, List<Scalar> filters) {
+    return estimates.filter(estimates.candidate(rel, rows, rows, false), filters);
+  }
+
+  private Candidate scan(Rel.Scan scan, List<Scalar> filters, Goal goal) {
+    return withLookup(
+        scan.columns(),
+        filters,
+        applied ->
+            new ScanPlanner(
+                    context, estimates, scan, applied, applied == filters ? goal : Goal.NONE)
+                .best());
+  }
+
+  private Candidate commonScan(Rel.CommonScan scan, List<Scalar> filters) {
+    Subquery query = scan.table().query();
+    optimizeSubqueries(List.of(query));
+    double rows = estimates.planRows.getOrDefault(query.plan(), UNKNOWN_ROWS);
+    return query.correlation().isEmpty()
+        ? withLookup(scan.columns(), filters, applied -> leaf(scan, rows, applied))
+        : leaf(scan, rows, filters);
+  }
+
+  /// Adds a temporary hash index where a correlated subquery would otherwise scan for every row.
+  private Candidate withLookup(
+      List<Var> columns, List<Scalar> filters, Function<List<Scalar>, Candidate> planner) {
+    Candidate direct = planner.apply(filters);
+    Set<Var> outer = Scalars.columns(filters);
+    columns.forEach(outer::remove);
+    if (outer.isEmpty() || JoinPlanner.seeksBy(direct.plan(), outer)) {
+      return direct;
+    }
+    List<Scalar> fixed = new ArrayList<>(filters);
+    Conditions.Keys keys =
+        Conditions.keys(
+            Conditions.take(fixed, f -> Scalars.reads(f, outer)), new HashSet<>(columns), outer);
+    if (keys.left().isEmpty()) {
+      return direct;
+    }
+    Rel lookup = new Rel.HashLookup(planner.apply(fixed).plan(), keys.left(), keys.right());
+    return estimates.filter(
+        estimates.candidate(lookup, direct.rows(), direct.rows(), false), keys.rest());
+  }
+
+  private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
+    List<Scalar> conditions = Conditions.simplify(filter.conditions());
+    List<Scalar> last = Conditions.take(conditions, Scalars::isVolatile);
+    List<Scalar> pushed = new ArrayList<>();
+    Rel input = filter.input();
+    int unnested = 0;
+    // Inner joins are added first, so that they take part in the choice of the join order.
+    conditions.sort(
+        Comparator.comparing(
+            c -> Scalars.isCorrelated(c) || (c.is(Op.NOT) && c.arg(0) instanceof Subquery)));
+    for (Scalar condition : conditions) {
+      Rel joined = unnested < MAX_UNNESTED ? Unnesting.join(input, condition) : null;
+      if (joined == null) {
+        pushed.add(condition);
+      } else {
+        input = joined;
+        unnested++;
+      }
+    }
+    pushed.addAll(filters);
+    return estimates.filter(plan(input, pushed, goal), last);
+  }
+
+  private Candidate compute(Rel.Compute compute, List<Scalar> filters, Goal goal) {
+    List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, compute.columns()));
+    Candidate input =
+        plan(
+            compute.input(),
+            before,
+            Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
+                ? goal
+                : Goal.NONE);
+    Rel plan = new Rel.Compute(input.plan(), compute.columns(), compute.values());
+    return estimates.filter(
+        estimates.candidate(plan, input.rows(), input.cost(), input.ordered()), after);
+  }
+
+  private Candidate lateral(Rel.LoopJoin join, List<Scalar> filters, Goal goal) {
+    Set<Var> rightColumns = Rels.columns(join.right());
+    List<Scalar> after = new ArrayList<>(filters);
+    Candidate left =
+        plan(
+            join.left(),
+            Conditions.take(after, f -> !Scalars.reads(f, rightColumns)),
+            goal.within(Rels.columns(join.left())));
+    Candidate right = plan(join.right(), List.of(), Goal.NONE);
+    return estimates.filter(
+        joins.loop(join.type(), left, right, left.rows() * right.rows()), after);
+  }
+
+  private Candidate aggregate(Rel.Aggregate aggregate, List<Scalar> filters) {
+    List<Var> results = Rels.results(aggregate.calls());
+    List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> before =
+        Conditions.take(
+            after,
+            f ->
+                !aggregate.keys().isEmpty()
+                    && !Scalars.reads(f, results)
+                    && !Scalars.isCorrelated(f));
+    Candidate input =
+        Goal.NONE.cheaper(plan(aggregate.input(), before, Goal.NONE), extremes(aggregate));
+    double groups = 1;
+    for (Var key : aggregate.keys()) {
+      groups *= Math.max(estimates.distinct(key), key.table() == null ? input.rows() / 10 : 1);
+    }
+    Rel plan = new Rel.Aggregate(input.plan(), aggregate.keys(), aggregate.calls());
+    return estimates.filter(
+        estimates.candidate(
+            plan, Math.min(groups, input.rows()), input.cost() + input.rows(), false),
+        after);
+  }
+
+  /// For nothing but `min` and `max` of indexed columns, plans an input of one row for each.
+  private @Nullable Candidate extremes(Rel.Aggregate aggregate) {
+    Rel input = aggregate.input();
+    if (!aggregate.keys().isEmpty()
+        || aggregate.calls().isEmpty()
+        || !((input instanceof Rel.Filter filter ? filter.input() : input) instanceof Rel.Scan scan)
+        || !Scalars.subqueries(Rels.expressions(input)).isEmpty()
+        || Rels.isVolatile(input)) {
+      return null;
+    }
+    List<Rel.Branch> branches = new ArrayList<>();
+    double cost = 0;
+    for (SetCall call : aggregate.calls()) {
+      boolean max = call.function() == SetFunction.MAX;
+      if (!max && call.function() != SetFunction.MIN) {
+        return null;
+      }
+      Var column = call.args().getFirst();
+      Goal first = new Goal(List.of(new SortKey(column, max, max)), 1);
+      Candidate ordered =
+          plan(
+              input,
+              column.nullable()
+                  ? List.of(Scalars.not(Scalars.test(Op.IS_NULL, column)))
+                  : List.of(),
+              first);
+      if (!ordered.ordered()) {
+        return null;
+      }
+      cost += first.cost(ordered);
+      branches.add(
+          new Rel.Branch(new Rel.Limit(ordered.plan(), Scalars.ONE, Scalars.NULL), scan.columns()));
+    }
+    return estimates.candidate(
+        branches.size() == 1 ? branches.getFirst().plan() : new Rel.Union(branches, scan.columns()),
+        branches.size(),
+        cost,
+        false);
+  }
+
+  private Candidate window(Rel.Window window, List<Scalar> filters) {
+    Set<Var> varying = Rels.columns(window);
+    window.spec().partition().forEach(varying::remove);
+    List<Scalar> after = new ArrayList<>(filters);
+    Candidate input =
+        plan(window.input(), Conditions.take(after, f -> !Scalars.reads(f, varying)), Goal.NONE);
+    Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());
+    return estimates.filter(
+        estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false), after);
+  }
+
+  private Candidate sort(Rel.Sort sort, List<Scalar> filters, Goal outer) {
+    Goal goal =
+        new Goal(sort.keys(), outer.order().isEmpty() ? outer.limit() : Double.POSITIVE_INFINITY);
+    Candidate input = plan(sort.input(), filters, goal);
+    return estimates.candidate(
+        input.ordered() ? input.plan() : new Rel.Sort(input.plan(), sort.keys()),
+        input.rows(),
+        goal.cost(input),
+        sort.keys().equals(outer.order()));
+  }
+
+  private Candidate limit(Rel.Limit limit) {
+    // Columns that the sort does not need are computed only for the rows within the limit.
+    Rel.Sort sort = limit.input() instanceof Rel.Sort s ? s : null;
+    if ((sort == null ? limit.input() : sort.input()) instanceof Rel.Compute compute
+        && (sort == null
+            || Collections.disjoint(SortKey.columns(sort.keys()), compute.columns()))) {
+      Rel limited =
+          new Rel.Limit(
+              sort == null ? compute.input() : new Rel.Sort(compute.input(), sort.keys()),
+              limit.count(),
+              limit.offset());
+      return plan(
+          new Rel.Compute(limited, compute.columns(), compute.values()), List.of(), Goal.NONE);
+    }
+    double count =
+        limit.count() == Scalars.NULL
+            ? Double.POSITIVE_INFINITY
+            : number(limit.count(), UNKNOWN_LIMIT);
+    Candidate input =
+        plan(
+            limit.input(),
+            List.of(),
+            new Goal(List.of(), Math.max(1, count + number(limit.offset(), 0))));
+    return estimates.candidate(
+        new Rel.Limit(input.plan(), limit.count(), limit.offset()),
+        Math.min(count, input.rows()),
+        input.cost(),
+        false);
+  }
+
+  private Candidate union(Rel.Union union, List<Scalar> filters) {
+    List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> before =
+        Conditions.take(
+            after,
+            f ->
+                !Scalars.any(
+                    f, part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
+    List<Rel.Branch> branches = new ArrayList<>();
+    double rows = 0;
+    double cost = 0;
+    for (Rel.Branch branch : union.branches()) {
+      IdentityHashMap<Scalar, Scalar> renamed = new IdentityHashMap<>();
+      for (int i = 0; i < union.columns().size(); i++) {
+        renamed.put(union.columns().get(i), branch.columns().get(i));
+      }
+      Candidate part =
+          plan(
+              branch.plan(),
+              before.stream().map(f -> Scalars.replace(f, renamed)).toList(),
+              Goal.NONE);
+      branches.add(new Rel.Branch(part.plan(), branch.columns()));
+      rows += part.rows();
+      cost += part.cost();
+    }
+    return estimates.filter(
+        estimates.candidate(new Rel.Union(branches, union.columns()), rows, cost, false), after);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A condition in the form `column op values`, where the values are known before the scan starts.
+///
+/// @param op `EQ` (any of the values), `IS_NULL` or an inequality
+/// @param source the condition that this restriction replaces, or null if it only narrows one
+record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar source) {
+  /// Returns the restrictions that a condition places on the columns of a scan.
+  static List<Restriction> of(Scalar condition, List<Var> columns) {
+    if (condition instanceof Var flag && columns.contains(flag)) {
+      return List.of(new Restriction(flag, Op.EQ, List.of(Scalars.TRUE), condition));
+    }
+    if (!(condition instanceof Scalar.Apply apply)) {
+      return List.of();
+    }
+    boolean swap = apply.op().isComparison() && !columns.contains(apply.arg(0));
+    List<Scalar> args = swap ? apply.args().reversed() : apply.args();
+    List<Scalar> values = args.subList(1, args.size());
+    if (!(args.getFirst() instanceof Var column)
+        || !columns.contains(column)
+        || !values.stream().allMatch(value -> isKnown(value, columns))) {
+      return List.of();
+    }
+    return switch (apply.op()) {
+      case EQ, LT, LE, GT, GE, IS_NULL ->
+          List.of(
+              new Restriction(
+                  column, swap ? apply.op().mirrored() : apply.op(), values, condition));
+      case IN -> List.of(new Restriction(column, Op.EQ, values, condition));
+      case LIKE ->
+          values.get(0) instanceof Scalar.Constant(String pattern, SqlType _)
+                  && values.get(1) instanceof Scalar.Constant(String escape, SqlType _)
+              ? prefix(column, pattern, escape)
+              : List.of();
+      default -> List.of();
+    };
+  }
+
+  static boolean isKnown(Scalar value, List<Var> columns) {
+    return !Scalars.reads(value, columns) && !Scalars.isVolatile(value);
+  }
+
+  private static List<Restriction> prefix(Var column, String pattern, String escape) {
+    String special = "%_" + escape;
+    int end = 0;
+    while (end < pattern.length()
+        && special.indexOf(pattern.charAt(end)) < 0
+        && pattern.charAt(end) < Character.MIN_SURROGATE - 1) {
+      end++;
+    }
+    if (end == 0) {
+      return List.of();
+    }
+    String after = pattern.substring(0, end - 1) + (char) (pattern.charAt(end - 1) + 1);
+    return List.of(
+        new Restriction(
+            column,
+            Op.GE,
+            List.of(new Scalar.Constant(pattern.substring(0, end), SqlType.TEXT)),
+            null),
+        new Restriction(column, Op.LT, List.of(new Scalar.Constant(after, SqlType.TEXT)), null));
+  }
+}

@@ -1,0 +1,294 @@
+package dev.varve.sql.plan.optimize;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.StatementContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses how to read one table.
+final class ScanPlanner {
+  static final double GET_COST = 15;
+  private static final double SEEK_COST = 25;
+
+  /// Optimistic, because the executor abandons a range that turns out to be large.
+  private static final double BOUND_SELECTIVITY = 0.04;
+
+  private static final double SEARCH_SELECTIVITY = 0.01;
+  private static final int MAX_OR_BRANCHES = 8;
+  private static final int MAX_COMBINED_RANGES = 10_000;
+
+  private final StatementContext context;
+  private final Estimates estimates;
+  private final Rel.Scan scan;
+  private final List<Scalar> conditions;
+  private final Goal goal;
+  private final List<Restriction> restrictions = new ArrayList<>();
+  private final double tableRows;
+  private final double resultRows;
+
+  ScanPlanner(
+      StatementContext context,
+      Estimates estimates,
+      Rel.Scan scan,
+      List<Scalar> conditions,
+      Goal goal) {
+    this.context = context;
+    this.estimates = estimates;
+    this.scan = scan;
+    this.conditions = conditions;
+    this.goal = goal;
+    conditions.forEach(condition -> restrictions.addAll(Restriction.of(condition, scan.columns())));
+    restrictions.sort(Comparator.comparingInt(restriction -> restriction.values().size()));
+    tableRows = estimates.rows(scan.table());
+    resultRows = estimates.storedRows(scan.table()) * estimates.selectivity(conditions);
+  }
+
+  Candidate best() {
+    Candidate best = bestSingleIndex();
+    List<Scalar> choices =
+        conditions.stream()
+            .filter(c -> c.is(Op.OR) && c.args().size() <= MAX_OR_BRANCHES)
+            .limit(MAX_OR_BRANCHES)
+            .toList();
+    for (Scalar choice : choices) {
+      best = goal.cheaper(best, union(choice, best.cost()));
+    }
+    return best;
+  }
+
+  private Candidate bestSingleIndex() {
+    Candidate best = finish(new Access.Full(), tableRows, SEEK_COST + tableRows, false, conditions);
+    for (Index index : scan.table().readableIndexes()) {
+      best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
+    }
+    return best;
+  }
+
+  /// Reads each branch of an `OR` through its own index, without the rows of earlier branches.
+  private @Nullable Candidate union(Scalar or, double costLimit) {
+    List<Scalar> others = new ArrayList<>(conditions);
+    others.remove(or);
+    List<Rel.Branch> branches = new ArrayList<>();
+    double cost = 0;
+    for (Scalar branch : or.args()) {
+      Candidate part =
+          new ScanPlanner(
+                  context,
+                  estimates,
+                  scan,
+                  Rels.concat(Scalars.split(Op.AND, branch), others),
+                  Goal.NONE)
+              .bestSingleIndex();
+      cost += part.cost();
+      if (cost >= costLimit) {
+        return null;
+      }
+      branches.add(new Rel.Branch(part.plan(), scan.columns()));
+      others.add(Scalars.not(Scalars.test(Op.SAME, branch, Scalars.TRUE)));
+    }
+    return estimates.candidate(new Rel.Union(branches, scan.columns()), resultRows, cost, false);
+  }
+
+  private Candidate finish(
+      Access access, double scanned, double cost, boolean ordered, List<Scalar> rest) {
+    double rows = access instanceof Access.Lookup ? 1 : resultRows;
+    double shown =
+        rest.isEmpty() ? rows : Math.min(scanned, (double) estimates.storedRows(scan.table()));
+    return estimates.filter(
+        estimates.candidate(
+            new Rel.Scan(scan.table(), scan.alias(), scan.columns(), access), shown, cost, ordered),
+        rest,
+        rows);
+  }
+
+  private @Nullable Candidate search(Index index) {
+    for (Scalar condition : conditions) {
+      if (condition instanceof Scalar.Call call
+          && !call.args().isEmpty()
+          && call.arg(0) == column(index, 0)
+          && context.indexKind(index).supports(call.name())) {
+        List<Scalar> operands =
+            IntStream.range(1, call.args().size())
+                .mapToObj(i -> Scalars.cast(call.arg(i), call.function().parameterTypes().get(i)))
+                .toList();
+        if (operands.stream().allMatch(operand -> Restriction.isKnown(operand, scan.columns()))) {
+          double rows = tableRows * SEARCH_SELECTIVITY;
+          return finish(
+              new Access.Search(index, call.name(), operands),
+              rows,
+              SEEK_COST + rows * GET_COST,
+              false,
+              conditions);
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Candidate range(Index index) {
+    List<Restriction> used = equalities(index);
+    List<List<Scalar>> prefix = used.stream().map(Restriction::values).toList();
+    double seeks =
+        prefix.stream()
+            .mapToDouble(values -> Math.max(1, values.size()))
+            .reduce(1, (a, b) -> a * b);
+    boolean unique =
+        index.unique()
+            && prefix.size() == index.columns().size()
+            && prefix.stream().noneMatch(List::isEmpty);
+    if (unique && index.primary() && seeks == 1) {
+      return finish(
+          new Access.Lookup(prefix.stream().map(List::getFirst).toList()),
+          1,
+          GET_COST,
+          true,
+          without(used));
+    }
+    Access.Bound low = bound(index, prefix.size(), Op.GT, Op.GE, used);
+    Access.Bound high = bound(index, prefix.size(), Op.LT, Op.LE, used);
+    int direction = direction(index);
+    if (used.isEmpty() && direction == 0) {
+      return null;
+    }
+    double rows = unique ? seeks : scannedRows(used);
+    boolean covering = covers(index);
+    boolean optional =
+        !covering
+            && !unique
+            && direction == 0
+            && used.stream().allMatch(r -> Scalars.columns(r.values()).isEmpty());
+    double cost = seeks * SEEK_COST + rows * (covering ? 1 : 1 + GET_COST);
+    return finish(
+        new Access.Range(index, prefix, low, high, direction < 0, optional),
+        rows,
+        cost,
+        direction != 0,
+        optional ? conditions : without(used));
+  }
+
+  private List<Restriction> equalities(Index index) {
+    List<Restriction> used = new ArrayList<>();
+    double ranges = 1;
+    for (Restriction next = find(index, 0, Op.EQ, Op.IS_NULL);
+        next != null;
+        next = find(index, used.size(), Op.EQ, Op.IS_NULL)) {
+      int count = Math.max(1, next.values().size());
+      if (ranges > 1 && ranges * count > MAX_COMBINED_RANGES) {
+        break;
+      }
+      ranges *= count;
+      used.add(next);
+    }
+    return used;
+  }
+
+  private double scannedRows(List<Restriction> used) {
+    double rows = tableRows;
+    for (Restriction restriction : used) {
+      Scalar first = restriction.op() == Op.EQ ? restriction.values().getFirst() : null;
+      double share =
+          first instanceof Var
+              ? estimates.joinSelectivity(restriction.column(), first)
+              : 1 / estimates.distinct(restriction.column());
+      double capped =
+          first instanceof Var && tableRows == estimates.storedRows(scan.table())
+              ? share
+              : Math.min(share, BOUND_SELECTIVITY / 2);
+      rows *= first == null ? BOUND_SELECTIVITY : Math.min(1, capped * restriction.values().size());
+    }
+    return Math.max(1, rows);
+  }
+
+  private Access.@Nullable Bound bound(
+      Index index, int position, Op exclusive, Op inclusive, List<Restriction> used) {
+    Restriction restriction = find(index, position, exclusive, inclusive);
+    if (restriction == null) {
+      return null;
+    }
+    used.add(restriction);
+    return new Access.Bound(restriction.values().getFirst(), restriction.op() == inclusive);
+  }
+
+  private @Nullable Restriction find(Index index, int position, Op one, Op other) {
+    for (int i = 0; position < index.columns().size() && i < restrictions.size(); i++) {
+      Restriction restriction = restrictions.get(i);
+      if (restriction.column() == column(index, position)
+          && (restriction.op() == one || restriction.op() == other)) {
+        return restriction;
+      }
+    }
+    return null;
+  }
+
+  private Var column(Index index, int position) {
+    return scan.columns().get(index.columns().get(position));
+  }
+
+  private List<Scalar> without(List<Restriction> used) {
+    return conditions.stream()
+        .filter(condition -> used.stream().noneMatch(r -> r.source() == condition))
+        .toList();
+  }
+
+  private boolean covers(Index index) {
+    return index.primary();
+  }
+
+  /// Returns 1 or -1 if a forward or backward scan is in the goal's order, and otherwise 0. Equal
+  /// entries of a non-unique index are in primary key order.
+  private int direction(Index index) {
+    if (goal.order().isEmpty()) {
+      return 0;
+    }
+    Index primary = scan.table().primaryKey();
+    List<SortKey> stored =
+        primary == null || index.unique()
+            ? order(index)
+            : Rels.concat(order(index), order(primary));
+    List<SortKey> wanted = goal.order().stream().filter(key -> !isFixed(key.column())).toList();
+    if (wanted.size() > stored.size() && !index.primary()) {
+      return 0;
+    }
+    int direction = 1;
+    for (int i = 0; i < Math.min(wanted.size(), stored.size()); i++) {
+      SortKey key = wanted.get(i);
+      int needed = key.descending() == stored.get(i).descending() ? 1 : -1;
+      boolean nullsMisplaced = key.nullsFirst() != key.descending() && key.column().nullable();
+      if (key.column() != stored.get(i).column()
+          || nullsMisplaced
+          || (i > 0 && needed != direction)) {
+        return 0;
+      }
+      direction = needed;
+    }
+    return direction;
+  }
+
+  private List<SortKey> order(Index index) {
+    return IntStream.range(0, index.columns().size())
+        .mapToObj(
+            i ->
+                new SortKey(column(index, i), index.descending().get(i), index.descending().get(i)))
+        .filter(key -> !isFixed(key.column()))
+        .toList();
+  }
+
+  private boolean isFixed(Var column) {
+    return restrictions.stream()
+        .anyMatch(
+            r ->
+                r.column() == column
+                    && (r.op() == Op.IS_NULL || (r.op() == Op.EQ && r.values().size() == 1)));
+  }
+}
