@@ -22,6 +22,7 @@ public final class StoreBuilder {
   private @Nullable StoreOptions options;
   private @Nullable SharedResources resources;
   private boolean mustExist;
+  private boolean readOnly;
 
   StoreBuilder(Path directory) {
     this.directory = Objects.requireNonNull(directory, "directory");
@@ -59,6 +60,14 @@ public final class StoreBuilder {
     return this;
   }
 
+  /// Opens an existing store without changing any of its files, even after a crash. Several readers
+  /// may have it open at once, but not together with a writer. Writes throw
+  /// [dev.varve.kv.UsageException].
+  public StoreBuilder readOnly() {
+    this.readOnly = true;
+    return mustExist();
+  }
+
   /// Opens the store, and creates it if the directory is empty or missing.
   ///
   /// @throws dev.varve.kv.StoreLockedException when it is already open, in any process
@@ -70,6 +79,9 @@ public final class StoreBuilder {
     StoreEnvironment environment = Varve.system(fileSystem);
     if (resources != null) {
       environment = environment.withPool(resources.pool());
+    }
+    if (readOnly) {
+      environment = environment.readOnlyIn(directory);
     }
     boolean mayCreate = !mustExist && (options == null || options.createIfMissing());
     return StoreOpener.open(environment, directory, options, mayCreate, listener);

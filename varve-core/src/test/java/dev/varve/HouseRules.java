@@ -42,6 +42,8 @@ final class HouseRules {
           "engine.lsm.version",
           "engine.lsm.compaction",
           "engine.lsm",
+          "typed",
+          "expiry",
           "txn",
           "store.state",
           "store.inspect",

@@ -123,6 +123,7 @@ final class Rows {
         BtreeBudgetRow.large(),
         BtreeBudgetRow.orders(),
         new CounterRow(),
+        new EmbeddedApiRow(),
         new ChangeFeedRow(),
         new HashGrowthRow(),
         new TransactionRow(),

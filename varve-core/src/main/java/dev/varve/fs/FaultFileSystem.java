@@ -171,6 +171,12 @@ public final class FaultFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryLock lockShared(Path path) throws IOException {
+    plain(Kind.OPEN, path);
+    return below.lockShared(path);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     plain(Kind.USABLE_SPACE, directory);
     return below.usableSpace(directory);

@@ -100,6 +100,15 @@ public interface FileSystem {
   /// @throws IOException if an I/O error occurs
   DirectoryLock lock(Path path) throws IOException;
 
+  /// Takes the lock of `path` for reading: it excludes [#lock], but not other readers. It writes
+  /// nothing, so it may exclude nobody if the file is missing. The default takes [#lock] instead.
+  ///
+  /// @throws LockHeldException if a writer holds it
+  /// @throws IOException if an I/O error occurs
+  default DirectoryLock lockShared(Path path) throws IOException {
+    return lock(path);
+  }
+
   /// The bytes that may still be written to the device of this directory.
   ///
   /// @throws IOException if an I/O error occurs

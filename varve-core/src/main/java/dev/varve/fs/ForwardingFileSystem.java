@@ -71,6 +71,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryLock lockShared(Path path) throws IOException {
+    return below.lockShared(path);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     return below.usableSpace(directory);
   }

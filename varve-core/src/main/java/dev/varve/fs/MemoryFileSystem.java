@@ -26,6 +26,7 @@ public final class MemoryFileSystem implements FileSystem {
   private final boolean durabilityKept;
   private final Map<Path, MemoryDirectory> directories = new HashMap<>();
   private final Map<Path, Instant> locks = new HashMap<>();
+  private final Map<Object, Path> readers = new HashMap<>();
   private final IdentityHashMap<Object, Path> openHandles = new IdentityHashMap<>();
   private long capacityBytes = Long.MAX_VALUE;
 
@@ -207,6 +208,9 @@ public final class MemoryFileSystem implements FileSystem {
   @Override
   public synchronized DirectoryLock lock(Path path) throws IOException {
     Path key = normal(path);
+    if (readers.containsValue(key)) {
+      throw new LockHeldException(path, null);
+    }
     Instant since = locks.get(key);
     if (since != null) {
       throw new LockHeldException(path, new LockHolder(ProcessHandle.current().pid(), since, true));
@@ -218,6 +222,20 @@ public final class MemoryFileSystem implements FileSystem {
     return () -> {
       synchronized (this) {
         locks.remove(key);
+      }
+    };
+  }
+
+  @Override
+  public synchronized DirectoryLock lockShared(Path path) throws IOException {
+    if (locks.containsKey(normal(path))) {
+      throw new LockHeldException(path, null);
+    }
+    Object reader = new Object();
+    readers.put(reader, normal(path));
+    return () -> {
+      synchronized (this) {
+        readers.remove(reader);
       }
     };
   }

@@ -13,7 +13,11 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,10 @@ final class OsDirectoryLock implements DirectoryLock {
   /** Longer than any text that this class writes. */
   private static final int TEXT_BYTES_MAX = 256;
 
+  /** The shared locks of this process, by property. Guards `readers`. */
+  private static final Map<String, OsDirectoryLock> SHARED = new HashMap<>();
+
+  private final Set<Object> readers = new HashSet<>();
   private final String property;
   private final RandomAccessFile file;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -45,6 +53,34 @@ final class OsDirectoryLock implements DirectoryLock {
     } catch (FileAlreadyExistsException expected) {
       // An earlier holder made it.
     }
+    return acquire(path, false);
+  }
+
+  /// Takes the lock for reading. All readers in this process share one descriptor.
+  static DirectoryLock takeShared(Path path) throws IOException {
+    if (Files.notExists(path)) {
+      return () -> {};
+    }
+    synchronized (SHARED) {
+      OsDirectoryLock known = SHARED.get(PROPERTY_PREFIX + identity(path));
+      OsDirectoryLock lock = known == null ? acquire(path, true) : known;
+      SHARED.put(lock.property, lock);
+      Object reader = new Object();
+      lock.readers.add(reader);
+      return () -> lock.release(reader);
+    }
+  }
+
+  private void release(Object reader) throws IOException {
+    synchronized (SHARED) {
+      if (readers.remove(reader) && readers.isEmpty()) {
+        SHARED.remove(property);
+        close();
+      }
+    }
+  }
+
+  private static OsDirectoryLock acquire(Path path, boolean shared) throws IOException {
     String text = "pid=" + ProcessHandle.current().pid() + "\nsince=" + now() + "\n";
     String property = PROPERTY_PREFIX + identity(path);
     Properties held = System.getProperties();
@@ -52,7 +88,7 @@ final class OsDirectoryLock implements DirectoryLock {
       throw new LockHeldException(path, parse(holder));
     }
     try {
-      return new OsDirectoryLock(property, lockedFile(path, text));
+      return new OsDirectoryLock(property, lockedFile(path, text, shared));
     } catch (Throwable failure) {
       held.remove(property);
       throw failure;
@@ -80,17 +116,17 @@ final class OsDirectoryLock implements DirectoryLock {
     return key == null ? path.toRealPath().toString() : key.toString();
   }
 
-  private static RandomAccessFile lockedFile(Path path, String text) throws IOException {
-    RandomAccessFile file = new RandomAccessFile(path.toString(), "rw");
+  private static RandomAccessFile lockedFile(Path path, String text, boolean shared)
+      throws IOException {
+    RandomAccessFile file = new RandomAccessFile(path.toString(), shared ? "r" : "rw");
     try {
-      if (tryLock(file) == null) {
-        byte[] holder = new byte[TEXT_BYTES_MAX];
-        int length = Math.max(0, file.read(holder));
-        throw new LockHeldException(
-            path, parse(new String(holder, 0, length, StandardCharsets.UTF_8)));
+      if (tryLock(file, shared) == null) {
+        throw new LockHeldException(path, writerOf(file));
       }
-      file.setLength(0);
-      file.write(text.getBytes(StandardCharsets.UTF_8));
+      if (!shared) {
+        file.setLength(0);
+        file.write(text.getBytes(StandardCharsets.UTF_8));
+      }
       return file;
     } catch (Throwable failure) {
       try {
@@ -102,9 +138,24 @@ final class OsDirectoryLock implements DirectoryLock {
     }
   }
 
-  private static @Nullable FileLock tryLock(RandomAccessFile file) throws IOException {
+  private static @Nullable LockHolder writerOf(RandomAccessFile file) {
     try {
-      return file.getChannel().tryLock();
+      if (tryLock(file, true) != null) {
+        // Only readers hold it, so the text is that of an earlier writer.
+        return null;
+      }
+      byte[] text = new byte[TEXT_BYTES_MAX];
+      return parse(new String(text, 0, Math.max(0, file.read(text)), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      // Windows does not allow reading a locked file.
+      return null;
+    }
+  }
+
+  private static @Nullable FileLock tryLock(RandomAccessFile file, boolean shared)
+      throws IOException {
+    try {
+      return file.getChannel().tryLock(0, Long.MAX_VALUE, shared);
     } catch (OverlappingFileLockException heldWithoutUs) {
       return null;
     }

@@ -162,6 +162,11 @@ public final class OsFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryLock lockShared(Path path) throws IOException {
+    return OsDirectoryLock.takeShared(path);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     // Finding the FileStore reads the mount table. File is cheap, but returns 0 on an error too.
     long bytes = directory.toFile().getUsableSpace();

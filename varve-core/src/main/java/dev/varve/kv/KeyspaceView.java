@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Read access to a keyspace: its latest state ([Keyspace]) or a snapshot ([Keyspace#at]).
@@ -153,5 +155,13 @@ public interface KeyspaceView {
       }
     }
     return entries;
+  }
+
+  /// Returns a lazy stream of the entries that [#cursor(KeyRange)] would return now.
+  ///
+  /// @lifetime it holds a cursor until it is closed or consumed to its end
+  default Stream<Entry> stream(KeyRange range) {
+    Cursor cursor = cursor(range);
+    return StreamSupport.stream(new CursorSpliterator(cursor), false).onClose(cursor::close);
   }
 }

@@ -42,6 +42,44 @@ public interface Store extends AutoCloseable {
   /// @throws UsageException when there is none of this name, or a prepared transaction needs it
   void dropKeyspace(String name);
 
+  /// Returns the keyspace of this name as a typed map, creating it if it is missing. The store does
+  /// not record codecs: pass the same ones each time.
+  ///
+  /// @throws UsageException if its engine is unordered
+  default <K, V> TypedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
+    return map(keyspace(name), keys, values);
+  }
+
+  /// As [#map(String, Codec, Codec)], for a keyspace that is already open.
+  default <K, V> TypedMap<K, V> map(Keyspace keyspace, Codec<K> keys, Codec<V> values) {
+    throw new UnsupportedOperationException("map");
+  }
+
+  /// Returns the expiring keyspace of this name, creating it with the default engine if it is
+  /// missing. Expiring keyspaces have their own names and are not among [#keyspaces].
+  default <K, V> ExpiringKeyspace<K, V> expiringKeyspace(
+      String name, Codec<K> keys, Codec<V> values) {
+    return expiringKeyspace(name, KeyspaceOptions.of(options().defaultEngine()), keys, values);
+  }
+
+  /// As [#expiringKeyspace(String, Codec, Codec)], creating it with `options`.
+  ///
+  /// @throws UsageException if the engine is unordered
+  default <K, V> ExpiringKeyspace<K, V> expiringKeyspace(
+      String name, KeyspaceOptions options, Codec<K> keys, Codec<V> values) {
+    throw new UnsupportedOperationException("expiringKeyspace");
+  }
+
+  /// Returns the names of the expiring keyspaces, sorted.
+  default List<String> expiringKeyspaces() {
+    throw new UnsupportedOperationException("expiringKeyspaces");
+  }
+
+  /// As [#dropKeyspace], for an expiring keyspace.
+  default void dropExpiringKeyspace(String name) {
+    throw new UnsupportedOperationException("dropExpiringKeyspace");
+  }
+
   /// Returns a keyspace owned by a layer, such as SQL, creating it with `options` if it is missing.
   /// An existing one keeps its engine and options.
   ///
@@ -415,6 +453,11 @@ public interface Store extends AutoCloseable {
 
   /// What the store works with.
   StoreOptions options();
+
+  /// Returns whether the store was opened read-only.
+  default boolean isReadOnly() {
+    return false;
+  }
 
   /// Tells `listener`, on a thread of the store, of each leak that is found. Without listeners a
   /// leak is logged as a warning.

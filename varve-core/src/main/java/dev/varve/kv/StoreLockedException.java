@@ -25,7 +25,8 @@ public final class StoreLockedException extends VarveException {
             + directory
             + " is open already, "
             + by(holder, since)
-            + ". A store has one opener: close it there, or share that Store object",
+            + ". A store has one writer or only readers: close it there, or share that Store"
+            + " object",
         cause);
   }
 

@@ -39,4 +39,19 @@ public record RecoveredLog(
       long keptAfter,
       List<ClosedSegment> segments,
       List<Long> leftovers) {}
+
+  /// Returns a copy that needs no sync, for a read-only store, which cannot make one.
+  public RecoveredLog assumedDurable() {
+    return new RecoveredLog(
+        lastSequence,
+        lastSequence,
+        incarnation,
+        clean,
+        lanes,
+        records,
+        bytes,
+        segments,
+        tailBytesDropped,
+        tailRecordsDropped);
+  }
 }

@@ -1,11 +1,15 @@
 package dev.varve.store;
 
+import dev.varve.expiry.ExpirySweeper;
+import dev.varve.expiry.ExpiryTables;
 import dev.varve.kv.Advice;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.CheckpointReport;
+import dev.varve.kv.Codec;
 import dev.varve.kv.Durability;
+import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FeedOptions;
@@ -28,6 +32,7 @@ import dev.varve.kv.StoreStats;
 import dev.varve.kv.Transaction;
 import dev.varve.kv.TransactionFunction;
 import dev.varve.kv.TransactionOptions;
+import dev.varve.kv.TypedMap;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import dev.varve.kv.WriteBatch;
@@ -46,6 +51,7 @@ import dev.varve.store.transfer.ImportJournal;
 import dev.varve.store.transfer.StoreBackup;
 import dev.varve.store.transfer.StoreCheckpoint;
 import dev.varve.store.transfer.StoreImport;
+import dev.varve.typed.KeyspaceMap;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -70,6 +76,8 @@ public final class OpenStore implements ImportJournal.Host {
   private final NamedSnapshots namedSnapshots;
   private final AsyncSyncs syncs;
   private final LayerResources resources;
+  private final ExpiryTables expiry;
+  private final ExpirySweeper sweeper;
   private final long openedNanos;
   private final LeakDetector.Handle handle;
 
@@ -83,19 +91,26 @@ public final class OpenStore implements ImportJournal.Host {
     namedSnapshots.load();
     this.syncs = new AsyncSyncs(core);
     this.resources = new LayerResources(core);
+    this.expiry = new ExpiryTables(this, core.clock(), this::awaitDurable);
+    this.sweeper = new ExpirySweeper(expiry);
     this.openedNanos = core.clock().nanos();
     ImportJournal.recover(this);
     this.handle =
         core.leaks()
-            .track(this, "the store in " + core.directory(), new Closer(core, syncs, resources));
+            .track(
+                this,
+                "the store in " + core.directory(),
+                new Closer(core, syncs, resources, sweeper));
   }
 
   /** Closes the parts. It must not refer to the store, whose leak it may have to clean up. */
-  private record Closer(StoreCore core, AsyncSyncs syncs, LayerResources resources)
+  private record Closer(
+      StoreCore core, AsyncSyncs syncs, LayerResources resources, ExpirySweeper sweeper)
       implements Runnable {
     @Override
     public void run() {
       try {
+        sweeper.close();
         resources.close();
         core.close();
       } finally {
@@ -174,6 +189,9 @@ public final class OpenStore implements ImportJournal.Host {
   public Keyspace layerKeyspace(String layer, String name, KeyspaceOptions options) {
     String stored = new LayerName(layer, name).stored();
     OwnKeyspaces.checkText(stored);
+    if (layer.equals(ExpiryTables.LAYER) && !isReadOnly()) {
+      sweeper.start();
+    }
     return anyKeyspace(stored, options);
   }
 
@@ -211,6 +229,51 @@ public final class OpenStore implements ImportJournal.Host {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  @Override
+  public <K, V> TypedMap<K, V> map(Keyspace keyspace, Codec<K> keys, Codec<V> values) {
+    own(keyspace).requireOrder("a typed map");
+    return new KeyspaceMap<>(this, keyspace, keys, values);
+  }
+
+  private StoreKeyspace own(Keyspace keyspace) {
+    if (keyspace instanceof StoreKeyspace own && own.store() == core) {
+      return own;
+    }
+    throw new UsageException("the keyspace belongs to another store");
+  }
+
+  @Override
+  public <K, V> ExpiringKeyspace<K, V> expiringKeyspace(
+      String name, KeyspaceOptions options, Codec<K> keys, Codec<V> values) {
+    return expiry.open(name, options, keys, values);
+  }
+
+  @Override
+  public List<String> expiringKeyspaces() {
+    return List.copyOf(layerKeyspaces(ExpiryTables.LAYER).keySet());
+  }
+
+  @Override
+  public void dropExpiringKeyspace(String name) {
+    expiry.drop(name);
+  }
+
+  /// Starts deleting expired entries. Called when recovery is complete.
+  void resumeExpiry() {
+    if (!isReadOnly() && !expiringKeyspaces().isEmpty()) {
+      sweeper.start();
+    }
+  }
+
+  private void awaitDurable() {
+    core.pipeline().awaitDurable(core.moments().visibleThrough(), core.options().durability());
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return core.isReadOnly();
   }
 
   @Override
@@ -366,6 +429,7 @@ public final class OpenStore implements ImportJournal.Host {
     if (consumer == null) {
       return StoreFeed.open(this, filter, null, after);
     }
+    core.pipeline().requireWritable();
     boolean known = core.consumers().knows(consumer);
     long position = core.consumers().take(consumer, after);
     ChangeFeed feed = StoreFeed.open(this, filter, consumer, position);
@@ -405,18 +469,14 @@ public final class OpenStore implements ImportJournal.Host {
 
   @Override
   public void compact(Keyspace keyspace, KeyRange range, ProgressListener listener) {
-    if (!(keyspace instanceof StoreKeyspace own) || own.store() != core) {
-      throw new UsageException("the keyspace is another store's");
-    }
+    StoreKeyspace own = own(keyspace);
     own.requireReadable();
     own.compact(range, new ThrottledListener(listener, core.clock()));
   }
 
   @Override
   public void switchEngine(Keyspace keyspace, KeyspaceOptions options, ProgressListener listener) {
-    if (!(keyspace instanceof StoreKeyspace own) || own.store() != core) {
-      throw new UsageException("the keyspace is another store's");
-    }
+    StoreKeyspace own = own(keyspace);
     core.pipeline().requireUsable();
     new EngineSwitch(core, own.keyspace(), options, new ThrottledListener(listener, core.clock()))
         .run();
@@ -437,7 +497,7 @@ public final class OpenStore implements ImportJournal.Host {
   public ExportReport importFrom(
       InputStream source, Path name, ImportMode mode, ProgressListener listener) {
     core.pipeline().requireUsable();
-    return new StoreImport(this, name, mode).run(source, listener, core);
+    return expiry.paused(() -> new StoreImport(this, name, mode).run(source, listener, core));
   }
 
   @Override
@@ -458,7 +518,7 @@ public final class OpenStore implements ImportJournal.Host {
   public ExportReport importFrom(
       List<? extends ImportSource> sources, Path name, ImportMode mode, ProgressListener listener) {
     core.pipeline().requireUsable();
-    return new StoreImport(this, name, mode).run(sources, listener, core);
+    return expiry.paused(() -> new StoreImport(this, name, mode).run(sources, listener, core));
   }
 
   @Override

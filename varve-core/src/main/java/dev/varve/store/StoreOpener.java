@@ -98,6 +98,7 @@ public final class StoreOpener {
       if (store.core().replayGate().isOpen()) {
         opener.keepReplayed(store);
       }
+      store.resumeExpiry();
       return store;
     } catch (IOException | ReadOnlyFileSystemException e) {
       throw translated(opener.directory, e);
@@ -124,7 +125,7 @@ public final class StoreOpener {
             ? "the store in "
                 + directory
                 + " cannot be opened because its directory is read-only; a store needs to write:"
-                + " change the permissions, or copy it elsewhere"
+                + " change the permissions, or use StoreBuilder.readOnly"
             : "the store in " + directory + " cannot be opened",
         io);
   }
@@ -145,7 +146,8 @@ public final class StoreOpener {
 
   private OpenStore open(@Nullable StoreOptions options, boolean mayCreate) throws IOException {
     boolean create = prepare(mayCreate);
-    DirectoryLock lock = fs.lock(directory.resolve(StoreFileName.LOCK));
+    Path lockFile = directory.resolve(StoreFileName.LOCK);
+    DirectoryLock lock = environment.readOnly() ? fs.lockShared(lockFile) : fs.lock(lockFile);
     @Nullable StoreCore core = null;
     try {
       Catalog catalog = create ? createCatalog(options) : readCatalog();
@@ -305,13 +307,13 @@ public final class StoreOpener {
     }
     catalog.dropped().forEach(core.keyspaceTable()::addDropped);
     core.keyspaceTable().reserveIdsBelow(catalog.nextKeyspace());
-    RecoveredLog recovered = LogReplay.run(core, catalog, listener, true);
+    RecoveredLog recovered = LogReplay.run(core, catalog, listener, !core.isReadOnly());
     core.requireNoFailure();
     Log log =
         new Log(
             core.logEnvironment(),
             LogOptions.of(core.options()),
-            recovered,
+            core.isReadOnly() ? recovered.assumedDurable() : recovered,
             () -> core.pipeline().failed());
     core.foundStrays(strays(core, names));
     core.replayGate().lock();

@@ -37,7 +37,9 @@ final class StoreSpillFile implements SpillFile {
     this.store = store;
     this.onClose = onClose;
     this.names = List.of(StoreFileName.spill(store.environment().random().nextLong()));
-    Path path = store.directory().resolve(names.getFirst());
+    Path directory =
+        store.isReadOnly() ? Path.of(System.getProperty("java.io.tmpdir")) : store.directory();
+    Path path = directory.resolve(names.getFirst());
     // Keeps a flush from deleting it as a leftover.
     store.copiedFiles().hold(names);
     try {

@@ -16,6 +16,7 @@ import dev.varve.kv.MutationWriter;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
 import dev.varve.log.Log;
 import dev.varve.log.RecordKind;
@@ -79,6 +80,7 @@ public final class CommitPipeline {
 
   private final Path directory;
   private final Log log;
+  private final boolean readOnly;
   private final Moments moments;
   private final FailureLatch failure;
   private final MemoryBudget budget;
@@ -120,7 +122,9 @@ public final class CommitPipeline {
       RecentCommits recent,
       PreparedHolds holds,
       SnapshotLimits snapshotLimits,
-      Clock clock) {
+      Clock clock,
+      boolean readOnly) {
+    this.readOnly = readOnly;
     this.directory = directory;
     this.log = log;
     this.moments = moments;
@@ -145,6 +149,7 @@ public final class CommitPipeline {
   ///
   /// @throws StoreFailedException when the store fails meanwhile
   public void awaitRoom(Engine engine, long bytes, boolean mayRefuse) {
+    requireWritable();
     if (closed || failure.isFailed()) {
       return;
     }
@@ -282,6 +287,7 @@ public final class CommitPipeline {
   }
 
   private void beginLog() {
+    requireWritable();
     try {
       log.begin();
       catalog.noteBegin();
@@ -459,8 +465,10 @@ public final class CommitPipeline {
 
   /// Makes every commit so far durable.
   public void sync() {
-    requireUsable();
-    log.syncNow();
+    requireHealthy();
+    if (!readOnly) {
+      log.syncNow();
+    }
   }
 
   /// The bytes of the commits that were made, as they were handed to the log. Exact for whoever has
@@ -486,6 +494,20 @@ public final class CommitPipeline {
   /// @throws StoreClosedException when it is closed
   /// @throws StoreFailedException when it has failed
   public void requireUsable() {
+    requireHealthy();
+    requireWritable();
+  }
+
+  /// Throws [UsageException] if the store was opened read-only.
+  public void requireWritable() {
+    if (readOnly) {
+      throw new UsageException(
+          "the store in " + directory + " is open read-only; reopen it for writing");
+    }
+  }
+
+  /// Checks that the store is neither closed nor failed.
+  public void requireHealthy() {
     requireOpen();
     requireSound();
   }

@@ -103,6 +103,10 @@ public final class KeyspaceCatalog {
   }
 
   private KeyspaceState create(String name, KeyspaceOptions wanted) {
+    if (store.isReadOnly()) {
+      throw new UsageException(
+          "keyspace '" + name + "' does not exist, and the store is open read-only");
+    }
     requireCodec(wanted);
     store.pipeline().awaitMemory(name.length());
     long sequence = 0;

@@ -152,11 +152,14 @@ public final class StoreCore {
             recent,
             prepared.holds(),
             snapshotLimits,
-            clock());
+            clock(),
+            isReadOnly());
     started = true;
     prepared.load();
     keyspaces.all().forEach(keyspace -> keyspace.engine().started());
-    lease.buffers().add(keyspaces);
+    if (!isReadOnly()) {
+      lease.buffers().add(keyspaces);
+    }
   }
 
   private static <T> T started(@Nullable T part) {
@@ -219,6 +222,10 @@ public final class StoreCore {
 
   public Clock clock() {
     return environment.clock();
+  }
+
+  public boolean isReadOnly() {
+    return environment.readOnly();
   }
 
   public boolean isEphemeral() {
@@ -399,9 +406,11 @@ public final class StoreCore {
       return;
     }
     closed = true;
-    LastFlush.run(this);
+    if (!isReadOnly()) {
+      LastFlush.run(this);
+    }
     pipeline().close();
-    if (!isEphemeral()) {
+    if (!isEphemeral() && !isReadOnly()) {
       keyspaces.all().forEach(keyspace -> keyspace.engine().trim());
     }
     keyspaces.all().forEach(keyspace -> keyspace.engine().stop());
@@ -443,7 +452,7 @@ public final class StoreCore {
   }
 
   private void writeCatalog() throws IOException {
-    if (!failure.isFailed()) {
+    if (!failure.isFailed() && !isReadOnly()) {
       flusher().writeLast();
     }
   }

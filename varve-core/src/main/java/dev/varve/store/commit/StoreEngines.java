@@ -87,7 +87,8 @@ final class StoreEngines {
 
     @Override
     public boolean isStarted() {
-      return store.isStarted() || (store.replayGate().isOpen() && isReachedByReplay());
+      return !store.isReadOnly()
+          && (store.isStarted() || (store.replayGate().isOpen() && isReachedByReplay()));
     }
 
     /**

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// @param layer the owner
 /// @param name the name within the layer
 public record LayerName(String layer, String name) {
-  /// The layer of expiring keyspaces, which are independent of one another.
-  public static final String EXPIRY = "varve.expiry";
-
   private static final String PREFIX = "varve:layer:";
   private static final Pattern LAYER = Pattern.compile("[a-z0-9.-]{1,32}");
 

@@ -7,6 +7,7 @@ import dev.varve.base.RandomSource;
 import dev.varve.engine.EngineRegistry;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.StoreOptions;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -20,6 +21,7 @@ import java.util.function.Function;
 /// @param ephemeral whether the store is gone with the process, so that nothing need be written for
 ///   a reopen
 /// @param pools returns the memory, cache and shared threads for a store with these options
+/// @param readOnly whether the store must not change its files
 public record StoreEnvironment(
     FileSystem fileSystem,
     Clock clock,
@@ -27,7 +29,8 @@ public record StoreEnvironment(
     Function<Consumer<Throwable>, Background> background,
     EngineRegistry engines,
     boolean ephemeral,
-    Function<StoreOptions, ResourcePool> pools) {
+    Function<StoreOptions, ResourcePool> pools,
+    boolean readOnly) {
   /**
    * Of each kind of background work: a segment is made while others are synced, a store is flushed
    * while an engine writes what is full, two compactions run.
@@ -49,7 +52,8 @@ public record StoreEnvironment(
         background,
         engines,
         ephemeral,
-        options -> new ResourcePool(options.memory().bytes()));
+        options -> new ResourcePool(options.memory().bytes()),
+        false);
   }
 
   /// The real world, but for its files.
@@ -62,12 +66,26 @@ public record StoreEnvironment(
         onFailure -> new BackgroundThreads("varve-background", BACKGROUND_THREADS, onFailure),
         engines,
         ephemeral,
-        ResourcePool::of);
+        ResourcePool::of,
+        false);
   }
 
   /// Returns a copy whose stores use `pool`.
   public StoreEnvironment withPool(ResourcePool pool) {
     return new StoreEnvironment(
-        fileSystem, clock, random, background, engines, ephemeral, _ -> pool);
+        fileSystem, clock, random, background, engines, ephemeral, _ -> pool, readOnly);
+  }
+
+  /// Returns a copy that opens the store in `directory` read-only.
+  public StoreEnvironment readOnlyIn(Path directory) {
+    return new StoreEnvironment(
+        new ReadOnlyFiles(fileSystem, directory),
+        clock,
+        random,
+        background,
+        engines,
+        ephemeral,
+        pools,
+        true);
   }
 }

@@ -77,6 +77,14 @@ public final class ImportJournal {
 
   /// Rolls back the imports that a crash interrupted. Call it before the store is handed out.
   public static void recover(Host store) {
+    if (store.isReadOnly()) {
+      if (isPending(store.core())) {
+        throw new UsageException(
+            "the store has an interrupted import, which a read-only open cannot roll back. Open it"
+                + " for writing once");
+      }
+      return;
+    }
     for (String name : names(store.core(), JOURNAL)) {
       new ImportJournal(store, name).rollBack();
     }

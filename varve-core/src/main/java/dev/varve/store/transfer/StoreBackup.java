@@ -64,6 +64,9 @@ public final class StoreBackup implements StoreImage.Target {
 
   public BackupReport run() {
     StoreImage.requireFiles(store);
+    if (options.everyCommit()) {
+      store.pipeline().requireWritable();
+    }
     try (BackupWriter begun =
         BackupWriter.begin(store.fileSystem(), to, store.id(), options.full(), progress)) {
       writer = begun;
@@ -73,7 +76,9 @@ public final class StoreBackup implements StoreImage.Target {
       BackupInfo made =
           begun.finish(
               sequence, hasHistory ? begun.sequenceBefore() : sequence, catalog.createdMillis());
-      follow(sequence);
+      if (!store.isReadOnly()) {
+        follow(sequence);
+      }
       return new BackupReport(made, sequence, progress.elapsed());
     } catch (IOException e) {
       throw BackupLibrary.translated(to, e);

@@ -122,7 +122,7 @@ public final class StoreImage {
     Log log = store.log();
     pipeline.lockLanes();
     try {
-      pipeline.requireUsable();
+      pipeline.requireHealthy();
       long sequence = store.moments().visibleThrough();
       long through = sequence;
       List<Catalog.Entry> entries = new ArrayList<>();

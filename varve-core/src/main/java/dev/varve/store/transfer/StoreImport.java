@@ -1,5 +1,6 @@
 package dev.varve.store.transfer;
 
+import dev.varve.expiry.ExpiryTables;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.EngineKind;
@@ -124,7 +125,7 @@ public final class StoreImport implements ExportCheck.Receiver {
     Set<String> layers = new TreeSet<>();
     for (ExportedKeyspace each : keyspaces) {
       LayerName owned = LayerName.parse(each.name());
-      if (owned != null && !owned.layer().equals(LayerName.EXPIRY)) {
+      if (owned != null && !owned.layer().equals(ExpiryTables.LAYER)) {
         imported.add(each.name());
         layers.add(owned.layer());
       }
