@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -67,6 +68,7 @@ final class BackupDamageTest {
   }
 
   @Test
+  @Tag("soak")
   void each_flipped_byte_is_noticed() throws IOException {
     int flips = 0;
     for (String name : names()) {

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -236,6 +237,7 @@ final class EngineSwitchCrashTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("soak")
   void an_error_at_any_operation_leaves_one_engine_with_every_commit(EngineKind from, EngineKind to)
       throws IOException {
     long[] span = new long[2];
