@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The implementation of one keyspace.
@@ -196,6 +197,13 @@ public interface Engine extends AutoCloseable {
   ///
   /// @throws IOException when the device refuses
   long verify(byte[] state, Consumer<String> problems) throws IOException;
+
+  /// Verifies as above. An engine with many files passes the size of each to `onFile` once it is
+  /// checked; the callback may pause or throw.
+  default long verify(byte[] state, Consumer<String> problems, LongConsumer onFile)
+      throws IOException {
+    return verify(state, problems);
+  }
 
   /// Checks the structure in memory, while nobody applies; answers what is wrong, one sentence
   /// each.

@@ -172,9 +172,16 @@ final class Verifier {
       // One that the catalog does not know yet may have files that the log names.
       byte[] state = states.getOrDefault(keyspace.id(), new byte[0]);
       files += keyspace.engine().files(state).size();
-      bytes += keyspace.engine().verify(state, what -> problem(keyspace, what));
+      long before = bytes;
+      bytes =
+          before + keyspace.engine().verify(state, what -> problem(keyspace, what), this::verified);
       report("verify files", "bytes", bytes, -1);
     }
+  }
+
+  private void verified(long fileBytes) {
+    bytes += fileBytes;
+    report("verify files", "bytes", bytes, -1);
   }
 
   private void verifyLog(Moment moment) throws IOException {

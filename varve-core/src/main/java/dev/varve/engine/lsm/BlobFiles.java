@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// The blob files of an engine: begins them, opens them, knows them from sstables by their numbers.
 ///
@@ -112,7 +113,8 @@ final class BlobFiles {
   /// they have.
   ///
   /// @throws IOException when the device refuses
-  long verify(List<BlobFile> blobs, Consumer<String> problems) throws IOException {
+  long verify(List<BlobFile> blobs, Consumer<String> problems, LongConsumer onFile)
+      throws IOException {
     long bytes = 0;
     for (BlobFile blob : blobs) {
       bytes += blob.fileBytes();
@@ -120,6 +122,7 @@ final class BlobFiles {
         BlobReader fresh = open(blob);
         try {
           fresh.verify();
+          onFile.accept(blob.fileBytes());
         } finally {
           fresh.release();
         }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -472,7 +473,13 @@ public final class LsmEngine implements Engine {
 
   @Override
   public long verify(byte[] bytes, Consumer<String> problems) throws IOException {
-    return files.verify(bytes, problems);
+    return verify(bytes, problems, _ -> {});
+  }
+
+  @Override
+  public long verify(byte[] bytes, Consumer<String> problems, LongConsumer onFile)
+      throws IOException {
+    return files.verify(bytes, problems, onFile);
   }
 
   @Override

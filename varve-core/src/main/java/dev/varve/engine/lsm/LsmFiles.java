@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// The files of an engine: opens them, makes versions of them, deletes those that are not needed.
 ///
@@ -509,7 +510,7 @@ final class LsmFiles {
   /// Reads all files and reports each problem; answers how many bytes were read.
   ///
   /// @throws IOException when the device refuses
-  long verify(byte[] bytes, Consumer<String> problems) throws IOException {
+  long verify(byte[] bytes, Consumer<String> problems, LongConsumer onFile) throws IOException {
     long read = 0;
     FileSet files;
     List<SstableMeta> sstables;
@@ -532,11 +533,12 @@ final class LsmFiles {
         read += sstable.fileBytes();
         try {
           verify(sstable, files);
+          onFile.accept(sstable.fileBytes());
         } catch (CorruptionException e) {
           problems.accept(String.valueOf(e.getMessage()));
         }
       }
-      read += blobs.verify(files.version().blobs(), problems);
+      read += blobs.verify(files.version().blobs(), problems, onFile);
     } finally {
       files.release();
     }
