@@ -95,7 +95,7 @@ final class ServeCommand implements Callable<Integer> {
         VarveServer server = VarveServer.start(store, config)) {
       announce(directory, config, server);
       while (server.isRunning() && !root.console().interruption().isAsked()) {
-        if (store.stats().failed()) {
+        if (server.hasFailed()) {
           root.console().error("the store has failed; check the disk and restart the server");
           return ExitCode.FAILED;
         }

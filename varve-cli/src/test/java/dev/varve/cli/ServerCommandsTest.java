@@ -68,7 +68,8 @@ final class ServerCommandsTest {
 
   private Path configFile() throws IOException {
     return Files.writeString(
-        directory.resolve("varve.conf"), "port = 0\npassword-iterations = 10\nlogin-timeout = 0\n");
+        directory.resolve("varve.conf"),
+        "port = 0\nhttp-port = off\npassword-iterations = 10\nlogin-timeout = 0\n");
   }
 
   private static String succeeded(Ran ran) {

@@ -97,6 +97,12 @@ public final class VarveServer implements AutoCloseable {
     return !service.stopRequest().isDone();
   }
 
+  /// Returns whether the server and its store must be closed and opened again, as after a failed
+  /// sync.
+  public boolean hasFailed() {
+    return service.hasFailed();
+  }
+
   Service service() {
     return service;
   }

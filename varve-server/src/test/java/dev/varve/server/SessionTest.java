@@ -9,13 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.Keyspace;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Command;
+import dev.varve.server.command.Flag;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.session.CommandTable;
 import dev.varve.server.session.LocalSession;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -103,6 +109,56 @@ final class SessionTest {
     for (int i = 0; i < 3; i++) {
       assertEquals("[q, " + i + "]", waiters.get(i).read());
       assertEquals("PONG", waiters.get(i).read());
+    }
+  }
+
+  @Test
+  void any_command_that_creates_the_key_wakes_a_waiter() {
+    for (String script :
+        List.of(
+            "RPUSH s 1;RENAME s q",
+            "SET q text;SADD t 1;SORT t STORE q",
+            "SELECT 1;RPUSH q 1;MOVE q 0",
+            "RPUSH q 1;SWAPDB 0 1")) {
+      a.send("BLPOP q 0");
+      awaitBlocked(1);
+      b.call(script.split(";", -1));
+      assertEquals("[q, 1]", a.read(), script);
+    }
+  }
+
+  @Test
+  void pipelined_waits_miss_no_push() {
+    a.send(Collections.nCopies(200, "BLPOP q 0").toArray(String[]::new));
+    for (int i = 0; i < 200; i++) {
+      b.call("RPUSH q " + i);
+      assertEquals("[q, " + i + "]", a.read());
+    }
+  }
+
+  @Test
+  void random_arguments_never_cause_an_internal_error() {
+    Random random = new Random(1);
+    List<String> words =
+        List.of(
+            "0 1 -1 3 9223372036854775807 k '' * ( ) %~ + # u get id type at from auth setname rev consumer \"\\xff\\n\""
+                .split(" ", -1));
+    a.call("ACL SETUSER fuzz on nopass ~[^u]* &k +@all", "AUTH fuzz x", "KV.CREATE k");
+    for (Command<?> command : new CommandTable().commands()) {
+      if (!command.has(Flag.BLOCKING)
+          && !command
+              .name()
+              .matches(".*subscribe|quit|reset|auth|multi|shutdown|client.(pause|kill)")) {
+        for (int i = 0; i < 12; i++) {
+          String line =
+              command.name().replace('|', ' ')
+                  + random
+                      .ints(random.nextInt(5), 0, words.size())
+                      .mapToObj(at -> " " + words.get(at))
+                      .collect(Collectors.joining());
+          assertFalse(a.call(line).startsWith("-ERR internal"), line);
+        }
+      }
     }
   }
 

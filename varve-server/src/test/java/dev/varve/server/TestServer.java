@@ -40,6 +40,7 @@ public final class TestServer implements AutoCloseable {
     ServerConfig config =
         ServerConfig.defaults()
             .with("port", "0")
+            .with("http-port", "0")
             .with("password-iterations", "10")
             .with("login-timeout", "0");
     for (String setting : settings) {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServerConfig {
   private static final String STORE = "store.";
   private static final String ENVIRONMENT = "VARVE_";
+  private static final String SYNTAX =
+      "expected 'key = value'; put a value with special characters in double quotes";
 
   private final Map<String, String> given;
   private final long[] numbers;
@@ -73,6 +75,9 @@ public final class ServerConfig {
         if (value instanceof ConfigList) {
           throw new UsageException(entry.getKey() + " takes one value, not a list");
         }
+        if (entry.getKey().contains(" ")) {
+          throw new UsageException(SYNTAX);
+        }
         // getString keeps a number as written: the password 007 is not 7.
         result =
             result.with(entry.getKey().replace("\"", ""), value.atKey("value").getString("value"));
@@ -92,8 +97,7 @@ public final class ServerConfig {
     } catch (ConfigException e) {
       // The parser's message quotes the line, which may hold the password.
       throw new UsageException(
-          (e.origin() == null ? file : e.origin().description())
-              + ": expected 'key = value'; put a value with special characters in double quotes");
+          (e.origin() == null ? file : e.origin().description()) + ": " + SYNTAX);
     }
   }
 

@@ -38,7 +38,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final SocketChannel channel;
   private final ServerStats stats;
   private final RequestParser parser;
-  private final ReplyEncoder encoder = new ReplyEncoder(SCRATCH.get(), this::write);
+  private final byte[] scratch = SCRATCH.get();
+  private final ReplyEncoder encoder = new ReplyEncoder(scratch, this::write);
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
   private final Queue<Output> outbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
@@ -87,16 +88,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       return;
     }
     try {
-      while (!unparsed.isEmpty() && parse(unparsed.element())) {
-        unparsed.remove().release();
+      while (!unparsed.isEmpty() && session.acceptsInput()) {
+        parse(unparsed.element());
+        if (!unparsed.element().isReadable()) {
+          unparsed.remove().release();
+        }
       }
     } catch (CommandException malformed) {
       ignoreInput();
       session.endInput(List.of(malformed.reply()));
       return;
     }
-    session.buffered(
-        parser.bufferedBytes() + (unparsed.isEmpty() ? 0 : unparsed.element().capacity()));
+    long buffered = parser.bufferedBytes();
+    for (ByteBuf waiting : unparsed) {
+      buffered += waiting.capacity();
+    }
+    session.buffered(buffered);
     channel.config().setAutoRead(unparsed.isEmpty());
     if (endOfStream && unparsed.isEmpty()) {
       session.endInput(List.of());
@@ -106,19 +113,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     }
   }
 
-  /// Queues the requests in `bytes` and returns whether all of it was consumed.
-  private boolean parse(ByteBuf bytes) {
-    long now = System.nanoTime();
-    ByteBuffer input = bytes.nioBuffer();
-    while (input.hasRemaining() && session.acceptsInput()) {
-      Args request = parser.next(input, session.isLoggedIn());
-      if (request != null) {
+  /// Queues the requests at the start of `bytes`; before a login, only the first.
+  private void parse(ByteBuf bytes) {
+    boolean loggedIn = session.isLoggedIn();
+    ByteBuffer input = ByteBuffer.wrap(scratch, 0, Math.min(scratch.length, bytes.readableBytes()));
+    bytes.getBytes(bytes.readerIndex(), scratch, 0, input.limit());
+    Queue<Args> requests = new ArrayDeque<>();
+    try {
+      while (input.hasRemaining() && (loggedIn || requests.isEmpty())) {
+        Args request = parser.next(input, loggedIn);
+        if (request != null) {
+          requests.add(request);
+        }
+      }
+    } finally {
+      bytes.skipBytes(input.position());
+      if (!requests.isEmpty()) {
         session.buffered(0);
-        session.enqueue(request, now);
+        session.enqueue(requests);
       }
     }
-    bytes.skipBytes(bytes.readableBytes() - input.remaining());
-    return !bytes.isReadable();
   }
 
   private void ignoreInput() {

@@ -8,6 +8,7 @@ import dev.varve.server.command.data.DataCommands;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,11 @@ public final class CommandTable {
 
   private final Map<String, Entry> entries = new HashMap<>();
   private final Map<String, List<Entry>> containers = new HashMap<>();
+
+  /// Recently used names as clients spell them, to find a command without decoding its name.
+  private final @Nullable Spelling[] spellings = new Spelling[256];
+
+  private record Spelling(byte[] name, Entry entry) {}
 
   /// Creates the table of all built-in commands.
   public CommandTable() {
@@ -104,6 +110,19 @@ public final class CommandTable {
   }
 
   @Nullable Entry find(Args args) {
+    int slot = Arrays.hashCode(args.get(0)) & (spellings.length - 1);
+    Spelling known = spellings[slot];
+    if (known != null && Arrays.equals(known.name, args.get(0))) {
+      return known.entry;
+    }
+    Entry entry = lookUp(args);
+    if (entry != null && !containers.containsKey(args.word(0))) {
+      spellings[slot] = new Spelling(args.get(0), entry);
+    }
+    return entry;
+  }
+
+  private @Nullable Entry lookUp(Args args) {
     String name = args.word(0);
     if (args.size() > 1 && containers.containsKey(name)) {
       return entries.get(name + "|" + args.word(1));

@@ -7,6 +7,7 @@ import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.wire.RequestParser;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -63,7 +64,8 @@ final class Dispatcher {
     this.service = service;
   }
 
-  void dispatch(Session session, Args args, long bytes) {
+  void dispatch(Session session, Args args) {
+    long bytes = RequestParser.size(args);
     if (bytes > SHARED_BATCH_BYTES) {
       service.shard.submit();
     }

@@ -16,6 +16,7 @@ final class Housekeeping implements AutoCloseable {
   private static final int TICKS_PER_SECOND = 10;
   private static final long PAGER_IDLE_MILLIS = TimeUnit.MINUTES.toMillis(10);
   private static final byte[] PROBE = {1};
+  private static final int PROBE_BYTES = 64 << 10;
 
   private final Service service;
   private final MemoryReservation reservation;
@@ -67,7 +68,7 @@ final class Housekeeping implements AutoCloseable {
       service.sessions.values().forEach(session -> checkTimeouts(session, now));
       if (probe != null && service.shard.lastRejection() != null) {
         // A server that is not ready gets no traffic, so it must notice free space by itself.
-        probe.put(PROBE, PROBE);
+        probe.put(PROBE, new byte[PROBE_BYTES]);
       }
     }
     service.shard.endCommand();

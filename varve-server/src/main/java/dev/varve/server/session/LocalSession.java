@@ -4,6 +4,8 @@ import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +42,7 @@ public final class LocalSession implements AutoCloseable {
     }
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     pending.add(reply);
-    session.enqueue(args, System.nanoTime());
+    session.enqueue(new ArrayDeque<>(List.of(args)));
     session.schedule();
     if (closed.get()) {
       close();

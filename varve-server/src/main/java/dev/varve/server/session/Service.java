@@ -163,12 +163,17 @@ public final class Service implements AutoCloseable {
         });
   }
 
+  /// Returns whether only a restart can make the server usable again.
+  public boolean hasFailed() {
+    return shard.hasCrashed() || store.stats().failed();
+  }
+
   /// Returns why the server cannot take writes; empty if it can. May wait for the store.
   public List<String> notReadyReasons() {
     if (stopRequest.isDone()) {
       return List.of("the server is stopping");
     }
-    if (store.stats().failed()) {
+    if (hasFailed()) {
       return List.of("the store has failed; restart the server");
     }
     Throwable rejection = shard.lastRejection();

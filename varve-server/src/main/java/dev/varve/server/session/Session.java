@@ -8,7 +8,6 @@ import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,7 +25,11 @@ public final class Session {
   /// Stands in for a request until the shard has registered the session.
   private static final int OPENING = 1;
 
-  private record Request(Args args, long bytes, long receivedAt) {}
+  /// Output is added to the shared counters in steps of this size, and at the end of a turn.
+  private static final int UNCOUNTED_BYTES_MAX = 16 << 10;
+
+  /// Requests that arrived together.
+  private record Pipeline(Queue<Args> requests, long bytes, long receivedAt) {}
 
   final Service service;
   final long id;
@@ -62,11 +65,13 @@ public final class Session {
   boolean quitting;
 
   private final Transport transport;
-  private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+  private final Queue<Pipeline> pipelines = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable turn = this::runTurn;
   private volatile @Nullable List<Reply> farewell;
-  private @Nullable Request current;
+  private @Nullable Pipeline current;
+  private long waitingSince;
+  private long uncountedBytes;
   private @Nullable Output output;
   private long partialBytes;
   private boolean ended;
@@ -103,13 +108,14 @@ public final class Session {
     return !account.isClosed() && flow.acceptsInput(this::isLoggedIn);
   }
 
-  /// Queues a request until [#schedule].
-  ///
-  /// @param receivedAt the value of [System#nanoTime] when it arrived
-  public void enqueue(Args args, long receivedAt) {
-    long bytes = RequestParser.size(args);
+  /// Takes over one or more requests, which wait for [#schedule].
+  public void enqueue(Queue<Args> requests) {
+    long bytes = 0;
+    for (Args request : requests) {
+      bytes += RequestParser.size(request);
+    }
     flow.addInput(bytes);
-    requests.add(new Request(args, bytes, receivedAt));
+    pipelines.add(new Pipeline(requests, bytes, System.nanoTime()));
   }
 
   /// Reports how much received input is not queued yet.
@@ -172,6 +178,15 @@ public final class Session {
 
   private void runTurn() {
     scheduled.set(false);
+    try {
+      evaluateRequests();
+    } catch (RuntimeException | Error e) {
+      kill(null); // A reply may be missing, so later ones could be taken for it.
+      throw e;
+    }
+  }
+
+  private void evaluateRequests() {
     List<Reply> lastReplies = farewell;
     long began = System.nanoTime();
     for (int count = 0; canEvaluate(); count++) {
@@ -179,11 +194,13 @@ public final class Session {
         schedule();
         break;
       }
-      Request request = requests.remove();
-      current = request;
-      service.dispatcher.dispatch(this, request.args, request.bytes);
+      Pipeline pipeline = pipelines.element();
+      current = pipeline;
+      waitingSince = pipeline.receivedAt;
+      service.dispatcher.dispatch(this, pipeline.requests.remove());
     }
-    if (lastReplies != null && (blocked != null || (requests.isEmpty() && current == null))) {
+    countOutput();
+    if (lastReplies != null && (blocked != null || isIdle())) {
       lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
       end();
     } else if (flow.shouldResumeInput(loggedIn, blocked != null)) {
@@ -192,12 +209,12 @@ public final class Session {
   }
 
   private boolean canEvaluate() {
-    Request next = requests.peek();
+    Pipeline next = pipelines.peek();
     return flow.acceptsOutput()
         && next != null
         && current == null
         && isOpen()
-        && !service.dispatcher.isPaused(this, next.args);
+        && !service.dispatcher.isPaused(this, next.requests.element());
   }
 
   boolean isOpen() {
@@ -205,7 +222,7 @@ public final class Session {
   }
 
   boolean isIdle() {
-    return current == null && requests.isEmpty();
+    return pipelines.isEmpty();
   }
 
   /// Completes the current request.
@@ -213,11 +230,14 @@ public final class Session {
     if (reply instanceof Reply.Failure) {
       service.stats().errorReplies.increment();
     }
-    flow.addInput(-Objects.requireNonNull(current).bytes);
+    if (current != null && current.requests.isEmpty()) {
+      pipelines.poll();
+      flow.addInput(-current.bytes);
+    }
     if (repliesToSkip > 0) {
       repliesToSkip--;
     } else {
-      send(reply, onFailure);
+      append(reply, onFailure);
     }
     current = null;
     if (quitting) {
@@ -227,9 +247,8 @@ public final class Session {
 
   /// Completes a request that was blocked or offloaded. Its wait does not count as latency.
   void resume(Reply reply, Output.OnFailure onFailure) {
-    Request request = Objects.requireNonNull(current);
     activeAt = System.nanoTime();
-    current = new Request(request.args, request.bytes, activeAt);
+    waitingSince = activeAt;
     offloaded = false;
     reply(reply, onFailure);
     if (ended) {
@@ -240,12 +259,25 @@ public final class Session {
 
   /// Sends a reply or message once the open batch is durable.
   void send(Reply reply, Output.OnFailure onFailure) {
+    append(reply, onFailure);
+    countOutput();
+  }
+
+  private void countOutput() {
+    flow.addOutput(uncountedBytes);
+    uncountedBytes = 0;
+  }
+
+  private void append(Reply reply, Output.OnFailure onFailure) {
     if (isOpen()) {
       long bytes = ReplyEncoder.size(reply);
       Output open = output(onFailure);
       open.replies().add(reply);
       open.bytes += bytes;
-      flow.addOutput(bytes);
+      uncountedBytes += bytes;
+      if (uncountedBytes > UNCOUNTED_BYTES_MAX) {
+        countOutput();
+      }
     }
   }
 
@@ -256,7 +288,7 @@ public final class Session {
         || output.onFailure != onFailure
         || output.resp3() != resp3) {
       Output created = new Output(batch, onFailure, resp3);
-      long since = current == null ? System.nanoTime() : current.receivedAt;
+      long since = current == null ? System.nanoTime() : waitingSince;
       service.shard.afterCommit(failure -> deliver(created, since, failure));
       output = created;
     }
@@ -297,7 +329,7 @@ public final class Session {
 
   private void release() {
     ended = true;
-    requests.clear();
+    pipelines.clear();
     service.transactions.discard(this);
     service.blocking.cancel(this);
     service.pubSub.unsubscribeAll(this);

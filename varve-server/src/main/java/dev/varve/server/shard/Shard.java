@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// A batch is submitted when no task is waiting or it is full. The next one is evaluated while the
 /// [Committer] makes it durable.
 ///
-/// @threads [#execute], [#call], [#lastRejection] and [#close] are safe; the rest is for tasks
+/// @threads [#execute], [#call], [#lastRejection], [#hasCrashed] and [#close] are safe; the rest is
+///   for tasks
 public final class Shard implements Executor, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Shard.class.getName());
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
   private static final int BATCH_BYTES = 512 << 10;
   private static final int BATCH_COMMANDS = 1024;
+
+  /// While the committer is idle, a batch is submitted at this size, so that syncing and sending
+  /// overlap with evaluation.
+  private static final int EARLY_COMMANDS = 128;
+
   private static final int IN_FLIGHT_MAX = 8;
 
   /// Receives the outcome of a batch, on any thread and in batch order. Must not block.
@@ -64,6 +70,11 @@ public final class Shard implements Executor, AutoCloseable {
 
   public void start() {
     thread.start();
+  }
+
+  /// Returns whether an error, such as lack of memory between commands, has ended the thread.
+  public boolean hasCrashed() {
+    return !closing && thread.getState() == Thread.State.TERMINATED;
   }
 
   public PendingView view() {
@@ -202,6 +213,9 @@ public final class Shard implements Executor, AutoCloseable {
       LOG.log(System.Logger.Level.ERROR, "A task failed and its writes were undone", e);
     }
     endCommand();
+    if (commands >= EARLY_COMMANDS && inFlight.size() == 0) {
+      submit();
+    }
   }
 
   private void awaitInFlight(int limit) {

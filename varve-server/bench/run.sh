@@ -1,0 +1,117 @@
+#!/bin/bash
+# Server benchmarks; docs/benchmarks/server.md describes them.
+# Usage: run.sh speed|collections|capacity, with valkey-server, -cli and -benchmark on the PATH.
+set -euo pipefail
+
+varve=${VARVE:-$(dirname "$0")/../../varve}
+port=${PORT:-16390}
+peer_port=$((port + 1))
+work=$(mktemp -d)
+trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+
+cli() { valkey-cli -p "$port" "$@"; }
+info() { cli info | tr -d '\r' | grep -E "^($1):" | paste -sd' '; }
+
+# await PORT: waits until the process started last answers there.
+await() {
+  until valkey-cli -p "$1" info server 2>/dev/null | tr -d '\r' | grep -x "process_id:$!" >/dev/null; do
+    kill -0 $!
+    sleep 0.3
+  done
+}
+
+# start_varve HEAP
+start_varve() {
+  VARVE_HTTP_PORT=off VARVE_OPTS="-Xmx$1 ${VARVE_OPTS:-}" \
+    "$varve" -q -d "$work/varve" serve --port "$port" >/dev/null &
+  await "$port"
+}
+
+# measure PORT ARGUMENT...: prints requests per second and the 99th percentile in milliseconds.
+measure() {
+  valkey-benchmark --csv -p "$@" | tail -n 1 | tr -d '"' | awk -F, '{ printf "%d %.2f\n", $2, $7 }'
+}
+
+median() { sort -n "$1" | awk '{ line[NR] = $0 } END { print line[int((NR + 1) / 2)] }'; }
+
+speed() {
+  start_varve 2g
+  valkey-server --bind 127.0.0.1 --port "$peer_port" --dir "$work" --save '' \
+    --appendonly yes --appendfsync always >/dev/null &
+  await "$peer_port"
+  local common=(-c 50 -d 100 -r 100000) tests=${TESTS:-set get incr hset lpush}
+  # Round 0 warms up both servers and is not counted.
+  for round in $(seq 0 "${ROUNDS:-3}"); do
+    for pipeline in 16 1; do
+      for test in $tests; do
+        for each in "$port" "$peer_port"; do
+          measure "$each" "${common[@]}" -t "$test" -P "$pipeline" \
+            -n $((pipeline == 1 ? 50000 : 300000)) >>"$work/$((round > 0))-$test-$pipeline-$each"
+        done
+      done
+    done
+  done
+  echo 'command pipeline varve/s p99 valkey/s p99 ratio'
+  for pipeline in 1 16; do
+    for test in $tests; do
+      results=$work/1-$test-$pipeline
+      echo "$test $pipeline $(median "$results-$port") $(median "$results-$peer_port")"
+    done
+  done | awk '{ printf "%s %.2f\n", $0, $3 / $5 }'
+}
+
+# fill SIZE: creates a hash, a set, a sorted set and a list of SIZE elements.
+fill() {
+  for command in "hset h$1" "sadd s$1" "zadd z$1" "rpush l$1"; do
+    awk -v command="$command" -v size="$1" 'BEGIN {
+      for (i = 0; i < size; i++) {
+        if (i % 500 == 0) printf "\n%s", command
+        printf " %012d", i
+        if (command ~ /^[hz]/) printf " %012d", i
+      }
+      print ""
+    }'
+  done | cli --pipe >/dev/null
+}
+
+collections() {
+  start_varve 2g
+  fill 1000
+  fill 1000000
+  echo 'small/s p99 large/s p99 cost command'
+  for command in 'hget hN R' 'hset hN R R' 'sismember sN R' 'zscore zN R' 'zadd zN R R' \
+    'zrank zN R' 'srandmember sN' 'zrandmember zN' 'lindex lN M' 'rpoplpush lN lN'; do
+    for size in 1000 1000000 1000 1000000; do
+      words=$(sed "s/N/$size/g; s/M/$((size / 2))/; s/R/__rand_int__/g" <<<"$command")
+      # shellcheck disable=SC2086
+      measure "$port" -c 50 -n 30000 -r "$size" $words
+    done | tail -n 2 | paste -sd' ' | awk -v name="$command" '{ printf "%s %.2f %s\n", $0, $1 / $3, name }'
+  done
+}
+
+capacity() {
+  ulimit -n 16384
+  start_varve 256m
+  for _ in $(seq 10000); do
+    exec {idle}<>"/dev/tcp/127.0.0.1/$port"
+  done
+  # The clients must not inherit the idle sockets, so a subshell keeps them.
+  sleep 3600 &
+  for descriptor in $(seq $((idle - 9999)) "$idle"); do
+    exec {descriptor}>&-
+  done
+  local keys=2100000
+  SECONDS=0
+  head -c $((keys * 768)) /dev/urandom | base64 -w 1024 |
+    awk '{ printf "set key:%012d %s\n", NR - 1, $0 }' | cli --pipe --pipe-timeout 0 | tail -n 1
+  echo "loaded in $SECONDS s"
+  echo "get $(measure "$port" -c 50 -n 100000 -r "$keys" -t get)"
+  echo "set $(measure "$port" -c 50 -n 100000 -r "$keys" -t set -d 1024)"
+  info 'connected_clients|db0|disk_bytes|heap_max|total_error_replies|evicted_clients'
+  grep -E 'RssAnon|RssFile' "/proc/$(info process_id | cut -d: -f2)/status"
+}
+
+case ${1:-} in
+  speed | collections | capacity) "$1" ;;
+  *) echo "usage: $0 speed|collections|capacity" >&2 && exit 2 ;;
+esac

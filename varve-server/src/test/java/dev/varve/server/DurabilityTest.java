@@ -1,0 +1,241 @@
+package dev.varve.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.Fault;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FaultRule;
+import dev.varve.fs.FileOperation;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.fs.SyncFailure;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.StoreFailedException;
+import dev.varve.kv.StoreOptions;
+import dev.varve.server.reply.Reply;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that kills, power cuts and disk faults lose no acknowledged write and split no
+/// transaction.
+@Timeout(900)
+final class DurabilityTest {
+  private static final int WRITERS = 4;
+  private static final FaultRule.Condition SYNCS =
+      FaultRule.kind(FileOperation.Kind.SYNC, FileOperation.Kind.FORCE);
+  private static final StoreOptions SMALL =
+      StoreOptions.defaults()
+          .withMemory(ByteSize.ofMebibytes(32))
+          .withSegment(ByteSize.ofKibibytes(256))
+          .withCheckpointAfter(ByteSize.ofKibibytes(512));
+
+  @TempDir Path directory;
+  private final AtomicLongArray acknowledged = new AtomicLongArray(WRITERS);
+  private final Random random = new Random(1);
+
+  /// The process to kill. It prints its port and runs until its input ends.
+  static void main(String[] arguments) throws IOException {
+    try (TestServer server = new TestServer(Varve.open(Path.of(arguments[0]), SMALL))) {
+      System.out.println(server.server.port());
+      System.in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  @Test
+  void one_kill() throws Exception {
+    kill(1);
+  }
+
+  @Test
+  @Tag("soak")
+  void fifty_kills() throws Exception {
+    kill(50);
+  }
+
+  private void kill(int times) throws Exception {
+    for (int i = 0; i < times; i++) {
+      Process process =
+          new ProcessBuilder(
+                  ProcessHandle.current().info().command().orElseThrow(),
+                  "-Xmx128m",
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+UseSerialGC",
+                  "--enable-native-access=ALL-UNNAMED",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  DurabilityTest.class.getName(),
+                  directory.toString())
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+      try {
+        int port = Integer.parseInt(process.inputReader().readLine());
+        check(port, floors());
+        underLoad(port, () -> process.toHandle().destroyForcibly());
+      } finally {
+        process.destroyForcibly().waitFor();
+      }
+    }
+    try (TestServer server = new TestServer(Varve.open(directory))) {
+      check(server.server.port(), floors());
+    }
+  }
+
+  private TestServer serve(FileSystem files) {
+    return new TestServer(Varve.open(files, directory, SMALL, ProgressListener.NONE));
+  }
+
+  /// A kill leaves the page cache intact, so only this test notices a reply before the sync.
+  @Test
+  void power_cuts() throws Exception {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    FaultRule slowSync = FaultRule.when(SYNCS).then(new Fault.Slow(Duration.ofMillis(3)));
+    Map<MemoryFileSystem, long[]> cuts = new LinkedHashMap<>();
+    try (TestServer server = serve(new FaultFileSystem(disk).with(slowSync))) {
+      underLoad(
+          server.server.port(),
+          () -> {
+            for (int i = 0; i < 8; i++) {
+              awaitProgress(30);
+              long[] floors = floors();
+              cuts.put(
+                  disk.crash(
+                      new CrashImage(
+                          i,
+                          i % 2 == 0 ? CrashImage.Mode.SYNCED_ONLY : CrashImage.Mode.TORN_SECTORS)),
+                  floors);
+            }
+            server.server.close();
+          });
+    }
+    cuts.forEach(
+        (image, floors) -> {
+          try (TestServer server = serve(image)) {
+            check(server.server.port(), floors);
+          }
+        });
+  }
+
+  @Test
+  void full_disk_rejects_writes_serves_reads_and_recovers() {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    try (TestServer server =
+        new TestServer(
+            Varve.open(
+                disk,
+                directory,
+                SMALL.withCheckpointAfter(ByteSize.ofGibibytes(1)),
+                ProgressListener.NONE))) {
+      TestClient client = server.connect();
+      disk.limit(2 << 20);
+      String push = "RPUSH list " + "x".repeat(20_000);
+      int length = 0;
+      while (client.call(push).equals(Integer.toString(length + 1))) {
+        length++;
+      }
+      assertTrue(client.send(push, "LLEN list").read().startsWith("-NOSPACE"));
+      assertEquals(Integer.toString(length), client.read());
+      assertEquals(List.of("the disk is full"), server.service().notReadyReasons());
+      disk.limit(1 << 30);
+      TestServer.await(() -> server.service().notReadyReasons().isEmpty());
+      client.expect(push, Integer.toString(length + 1));
+    }
+  }
+
+  @Test
+  void write_whose_sync_failed_is_never_revealed() {
+    FaultFileSystem disk = new FaultFileSystem(new MemoryFileSystem());
+    try (TestServer server = serve(disk)) {
+      TestClient client = server.connect();
+      client.expect("SET k old", "OK");
+      disk.with(FaultRule.when(SYNCS).then(new Fault.SyncFails(SyncFailure.PAGES_REVERTED)));
+      client.expectPart("SET k new", "-UNCERTAIN");
+      client.expectPart("GET k", "-UNCERTAIN");
+      assertTrue(server.server.hasFailed());
+      server.server.close();
+      assertThrows(StoreFailedException.class, server.store::close);
+    }
+  }
+
+  private long[] floors() {
+    return IntStream.range(0, WRITERS).mapToLong(acknowledged::get).toArray();
+  }
+
+  private void awaitProgress(int transactionsMax) {
+    long target = acknowledged.get(0) + random.nextInt(transactionsMax);
+    TestServer.await(() -> acknowledged.get(0) > target);
+  }
+
+  private void underLoad(int port, Runnable stop) throws Exception {
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<?>> writers =
+          IntStream.range(0, WRITERS)
+              .<Future<?>>mapToObj(id -> threads.submit(() -> write(port, id)))
+              .toList();
+      try {
+        awaitProgress(300);
+      } finally {
+        stop.run();
+      }
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+    }
+  }
+
+  /// Keeps 16 transactions in flight until the connection ends.
+  private void write(int port, int id) {
+    try (TestClient client = new TestClient(port)) {
+      for (long sent = 1; ; sent++) {
+        client.send(
+            "MULTI",
+            "INCR count" + id,
+            "RPUSH list" + id + " " + "x".repeat(100),
+            "HINCRBY total all 1",
+            "EXEC");
+        if (sent >= 16) {
+          IntStream.range(0, 4).forEach(_ -> client.read());
+          acknowledged.set(
+              id, ((Reply.Int) ((Reply.Array) client.resp.read()).items().getFirst()).value());
+        }
+      }
+    } catch (UncheckedIOException expected) {
+      // The server was stopped.
+    }
+  }
+
+  private static void check(int port, long[] floors) {
+    try (TestClient client = new TestClient(port)) {
+      long total = 0;
+      for (int id = 0; id < WRITERS; id++) {
+        long count = Long.parseLong(client.call("INCRBY count" + id + " 0"));
+        assertTrue(count >= floors[id], "acknowledged " + floors[id] + ", recovered " + count);
+        assertEquals(
+            count,
+            ((Reply.Array) client.resp.call("LRANGE", "list" + id, "0", "-1")).items().size());
+        total += count;
+      }
+      client.expect("HINCRBY total all 0", Long.toString(total));
+    }
+  }
+}
