@@ -59,6 +59,11 @@ public final class FunctionRegistry {
     }
   }
 
+  /// Returns whether a function or operator has this name.
+  public boolean contains(String name) {
+    return !overloads(name).isEmpty();
+  }
+
   /// Returns the sorted names of all functions, without operators.
   public Set<String> names() {
     Set<String> names = new TreeSet<>(Builtins.ALL.keySet());

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,11 +17,14 @@ import java.util.Map;
 /// memory.
 public final class TableVerifier {
   /// What was checked, and one sentence for each kind of problem found.
-  public record Report(int tables, int indexes, long rows, List<String> problems) {}
+  public record Report(
+      int tables, int indexes, long rows, List<String> problems, List<String> notices) {}
 
   private final StatementContext context;
   private final Map<String, Long> problems = new LinkedHashMap<>();
+  private final List<String> notices = new ArrayList<>();
   private long rows;
+  private int indexesChecked;
 
   private TableVerifier(StatementContext context) {
     this.context = context;
@@ -29,9 +33,9 @@ public final class TableVerifier {
   /// Checks all tables.
   public static Report verify(StatementContext context) {
     TableVerifier verifier = new TableVerifier(context);
-    int indexes = 0;
+
     for (Table table : context.schema().tables()) {
-      indexes += table.readableIndexes().size();
+
       try {
         verifier.check(table);
       } catch (SqlException | CorruptionException | IndexOutOfBoundsException e) {
@@ -44,11 +48,29 @@ public final class TableVerifier {
         verifier.problems.entrySet().stream()
             .map(p -> p.getKey() + (p.getValue() == 0 ? "" : ": " + p.getValue()))
             .toList();
-    return new Report(context.schema().tables().size(), indexes, verifier.rows, found);
+    return new Report(
+        context.schema().tables().size(),
+        verifier.indexesChecked,
+        verifier.rows,
+        found,
+        verifier.notices);
+  }
+
+  private boolean isCheckable(Index index) {
+    try {
+      if (!index.isOrdered()) {
+        context.indexKind(index);
+      }
+      return true;
+    } catch (SqlException e) {
+      notices.add("not checked: " + e.getMessage());
+      return false;
+    }
   }
 
   private void check(Table table) {
-    List<Index> indexes = table.readableIndexes();
+    List<Index> indexes = table.readableIndexes().stream().filter(this::isCheckable).toList();
+    indexesChecked += indexes.size();
     long[] matched = new long[indexes.size()];
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       for (; cursor.next(); rows++) {

@@ -305,7 +305,7 @@ final class ExprBinder {
   }
 
   private Scalar function(String name, List<Scalar> args) {
-    if (!binder.functions.names().contains(name)) {
+    if (!binder.functions.contains(name)) {
       List<String> known =
           Rels.concat(
               Rels.concat(SetFunction.names(), List.of("coalesce", "ifnull")),

@@ -1,0 +1,224 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.at;
+import static dev.varve.sql.ddl.DdlContext.error;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Result;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.storage.SchemaEditor;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Executes a DDL statement inside a transaction.
+public final class DdlExecutor {
+  private final DdlContext ddl;
+
+  /// Takes the catalog lock.
+  public DdlExecutor(StatementContext context, FunctionRegistry functions) {
+    ddl = new DdlContext(context, new SchemaEditor(context), functions);
+  }
+
+  /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
+  public long execute(Ddl statement) {
+    switch (statement) {
+      case Ddl.CreateTable create -> {
+        return create.ifNotExists() && ddl.exists(create.name().text()) ? 0 : createTable(create);
+      }
+      case Ddl.CreateIndex create ->
+          addIndex(create, true)
+              .ifPresent(table -> ddl.editor().fill(table, table.indexes().getLast()));
+      case Ddl.CreateView create -> new Views(ddl).create(create);
+      case Ddl.Drop drop -> drop(drop);
+      case Ddl.Alter alter -> alter(alter);
+      case Ddl.Truncate truncate -> truncate(truncate.tables().stream().map(ddl::lock).toList());
+      // Every commit updates the statistics, so only the name is left to check.
+      case Ddl.Analyze analyze ->
+          Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name.text()));
+    }
+    return 0;
+  }
+
+  private long createTable(Ddl.CreateTable create) {
+    String name = ddl.newName(create.name());
+    Space space = ddl.editor().newSpace(TableDraft.engine(create.options(), EngineKind.BTREE));
+    TableDraft draft =
+        new TableDraft(
+            ddl, new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
+    create.columns().forEach(draft::addColumn);
+    draft.applyAutoIncrement(create.options());
+    if (create.asQuery() != null) {
+      return createFromQuery(draft, create.asQuery());
+    }
+    if (draft.columns.isEmpty()) {
+      throw draft.invalid("needs at least one column");
+    }
+    // A foreign key may refer to a key of the same table that is declared after it.
+    create.constraints().stream()
+        .sorted(Comparator.comparing(c -> c instanceof Ddl.ForeignKey))
+        .forEach(draft::addConstraint);
+    draft.save();
+    return 0;
+  }
+
+  private long createFromQuery(TableDraft draft, Ddl.Source source) {
+    if (!draft.columns.isEmpty()) {
+      throw draft.invalid("cannot have both column definitions and AS");
+    }
+    Prepared query = at(source.position(), () -> ddl.prepare(source.text()));
+    for (ResultColumn column : query.columns()) {
+      draft.addColumn(
+          new Name(column.name(), source.position()),
+          column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type(),
+          false,
+          false);
+    }
+    TableWriter writer = ddl.statement().writer(draft.save());
+    long count = 0;
+    try (Result rows = query.execute(ddl.statement(), new Object[0])) {
+      for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
+        writer.insert(row);
+      }
+    }
+    return count;
+  }
+
+  /// Adds an empty index as its table's last. Returns nothing if `IF NOT EXISTS` applies.
+  Optional<Table> addIndex(Ddl.CreateIndex create, boolean ready) {
+    if (create.ifNotExists() && create.name() != null && ddl.exists(create.name().text())) {
+      return Optional.empty();
+    }
+    TableDraft draft = new TableDraft(ddl, ddl.lock(create.table()));
+    Index.Role role = create.unique() ? Index.Role.UNIQUE : Index.Role.PLAIN;
+    draft.indexes.add(
+        draft
+            .index(create.name(), create.columns(), role, create.kind(), create.options())
+            .withReady(ready));
+    return Optional.of(draft.save());
+  }
+
+  Table editIndexes(int tableId, Consumer<List<Index>> edit) {
+    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(ddl.schema().table(tableId)));
+    edit.accept(draft.indexes);
+    return draft.save();
+  }
+
+  private void drop(Ddl.Drop drop) {
+    List<String> names = drop.names().stream().map(Name::text).toList();
+    for (Name name : drop.names()) {
+      if (drop.ifExists() && !ddl.exists(name.text())) {
+        continue;
+      }
+      switch (drop.kind()) {
+        case TABLE -> {
+          Table table = ddl.lock(name);
+          ddl.dropReferences(
+              table, reference -> !names.contains(reference.child().name()), drop.cascade());
+          ddl.editor().set(ddl.schema().without(table));
+        }
+        case VIEW -> ddl.editor().set(ddl.schema().without(view(name)));
+        case INDEX -> dropIndex(name, drop.cascade());
+      }
+    }
+    names.forEach(name -> new Views(ddl).recheck(name, drop.cascade()));
+  }
+
+  private void dropIndex(Name name, boolean cascade) {
+    Table table = ddl.editor().lock(indexOwner(name));
+    Index index =
+        table.indexes().stream()
+            .filter(i -> i.name().equals(name.text()))
+            .findFirst()
+            .orElseThrow();
+    if (index.primary()) {
+      throw error(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "index",
+          name,
+          "is a primary key; use ALTER TABLE ... DROP CONSTRAINT");
+    }
+    new AlterTable(ddl, table.id()).dropIndex(index, cascade);
+  }
+
+  private void alter(Ddl.Alter alter) {
+    Name name = alter.name();
+    if (alter.ifExists() && !ddl.exists(name.text())) {
+      return;
+    }
+    if (alter.kind() == Ddl.ObjectKind.TABLE) {
+      int id = ddl.lock(name).id();
+      alter.changes().forEach(change -> new AlterTable(ddl, id).apply(change));
+      return;
+    }
+    Name to = ((Ddl.RenameTo) alter.changes().getFirst()).name();
+    if (alter.kind() == Ddl.ObjectKind.VIEW) {
+      new Views(ddl).rename(view(name), to);
+    } else {
+      editIndexes(
+          indexOwner(name).id(),
+          indexes ->
+              indexes.replaceAll(
+                  i -> i.name().equals(name.text()) ? i.withName(ddl.newName(to)) : i));
+    }
+  }
+
+  private void truncate(List<Table> tables) {
+    for (Table table : tables) {
+      for (Schema.Reference reference : ddl.schema().referencesTo(table)) {
+        if (!tables.contains(reference.child())) {
+          throw DdlContext.dependency(
+              "table " + Names.quote(reference.child().name()),
+              table.name(),
+              "truncate both in one statement");
+        }
+      }
+    }
+    tables.forEach(table -> new TableDraft(ddl, table).saveEmpty(table.space().engine()));
+  }
+
+  private View view(Name name) {
+    View view = ddl.schema().findView(name.text());
+    if (view == null) {
+      throw error(
+          SqlState.UNDEFINED_TABLE,
+          "view",
+          name,
+          "does not exist"
+              + Names.suggest(name.text(), ddl.schema().views().stream().map(View::name).toList()));
+    }
+    return view;
+  }
+
+  private Table indexOwner(Name name) {
+    Table table = ddl.schema().findIndexOwner(name.text());
+    if (table == null) {
+      List<String> known =
+          ddl.schema().tables().stream()
+              .flatMap(t -> t.indexes().stream())
+              .map(Index::name)
+              .toList();
+      throw error(
+          SqlState.UNDEFINED_OBJECT,
+          "index",
+          name,
+          "does not exist" + Names.suggest(name.text(), known));
+    }
+    return table;
+  }
+}

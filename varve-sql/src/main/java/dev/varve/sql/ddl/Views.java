@@ -1,0 +1,122 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.error;
+
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Creates and drops views, and rejects changes that would break one.
+record Views(DdlContext ddl) {
+  void create(Ddl.CreateView create) {
+    String name = create.name().text();
+    if (create.ifNotExists() && ddl.exists(name)) {
+      return;
+    }
+    if (!create.orReplace() || ddl.schema().findView(name) == null) {
+      ddl.newName(create.name());
+    }
+    Prepared query =
+        DdlContext.at(create.query().position(), () -> ddl.prepare(create.query().text()));
+    List<String> sources = query.columns().stream().map(ResultColumn::name).toList();
+    List<String> columns =
+        Stream.concat(
+                create.columns().stream().map(Name::text),
+                sources.stream().skip(create.columns().size()))
+            .toList();
+    if (columns.size() > sources.size()) {
+      throw error(
+          SqlState.SYNTAX_ERROR,
+          "view",
+          create.name(),
+          "names more columns than its query returns");
+    }
+    if (Set.copyOf(columns).size() < columns.size()) {
+      throw error(
+          SqlState.DUPLICATE_COLUMN, "view", create.name(), "has two columns with the same name");
+    }
+    if (query.dependencies().contains(name)) {
+      throw error(SqlState.INVALID_RECURSION, "view", create.name(), "cannot refer to itself");
+    }
+    put(name, columns, create.query().text(), query);
+    recheck(name, false);
+  }
+
+  private void put(String name, List<String> columns, String sql, Prepared query) {
+    List<ResultColumn> used = query.columns().subList(0, columns.size());
+    ddl.editor()
+        .set(
+            ddl.schema()
+                .with(
+                    new View(
+                        name,
+                        columns,
+                        used.stream().map(ResultColumn::type).toList(),
+                        sql,
+                        List.copyOf(query.dependencies()),
+                        sources(used))));
+  }
+
+  private static List<String> sources(List<ResultColumn> columns) {
+    return columns.stream().map(c -> c.table() + "." + c.name()).toList();
+  }
+
+  void drop(View view, boolean cascade) {
+    ddl.editor().set(ddl.schema().without(view));
+    recheck(view.name(), cascade);
+  }
+
+  void rename(View view, Name to) {
+    ddl.editor()
+        .set(
+            ddl.schema()
+                .with(
+                    new View(
+                        ddl.newName(to),
+                        view.columns(),
+                        view.types(),
+                        view.sql(),
+                        view.dependencies(),
+                        view.sources())));
+    drop(view, false);
+  }
+
+  /// Plans the views that use a changed object again. A broken one is dropped, or is an error.
+  void recheck(String changed, boolean cascade) {
+    for (View view : ddl.schema().views()) {
+      if (view.dependencies().contains(changed)
+          && ddl.schema().findView(view.name()) != null
+          && !refresh(view)) {
+        if (!cascade) {
+          throw DdlContext.dependency(
+              "view " + Names.quote(view.name()), changed, "drop the view first");
+        }
+        drop(view, true);
+      }
+    }
+  }
+
+  private boolean refresh(View view) {
+    Prepared query;
+    try {
+      query = ddl.prepare(view.sql());
+    } catch (SqlException _) {
+      ddl.statement().checkCancelled();
+      return false;
+    }
+    if (Collections.indexOfSubList(sources(query.columns()), view.sources()) != 0) {
+      return false;
+    }
+    put(view.name(), view.columns(), view.sql(), query);
+    return true;
+  }
+}

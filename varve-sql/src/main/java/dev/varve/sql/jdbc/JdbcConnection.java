@@ -1,0 +1,410 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.kv.Isolation;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.VarveException;
+import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.SqlState;
+import java.sql.Array;
+import java.sql.Blob;
+import java.sql.CallableStatement;
+import java.sql.Clob;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.NClob;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.SQLXML;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.sql.Struct;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// A connection: one session. It unwraps to its [Session], [Database] and [Store].
+final class JdbcConnection extends Unwrappable implements Connection {
+  final Session session;
+  final String url;
+
+  private final Database database;
+  private final Runnable onClose;
+  private final AtomicBoolean released = new AtomicBoolean();
+  private final Properties clientInfo = new Properties();
+  private int savepoints;
+
+  private record JdbcSavepoint(int id, @Nullable String name, String key) implements Savepoint {
+
+    @Override
+    public int getSavepointId() throws SQLException {
+      if (name != null) {
+        throw Errors.invalid("a named savepoint has no id");
+      }
+      return id;
+    }
+
+    @Override
+    public String getSavepointName() throws SQLException {
+      if (name == null) {
+        throw Errors.invalid("the savepoint has no name");
+      }
+      return name;
+    }
+  }
+
+  JdbcConnection(Database database, String url, Runnable onClose) {
+    this.database = database;
+    this.url = url;
+    this.onClose = onClose;
+    session = database.session();
+  }
+
+  @Override
+  List<Object> wrapped() {
+    return List.of(this, session, database, database.store());
+  }
+
+  Session open() throws SQLException {
+    if (isClosed()) {
+      throw Errors.of(SqlState.CONNECTION_DOES_NOT_EXIST, "the connection is closed");
+    }
+    return session;
+  }
+
+  private static void requireSupported(int type, int concurrency) throws SQLException {
+    if (type != ResultSet.TYPE_FORWARD_ONLY || concurrency != ResultSet.CONCUR_READ_ONLY) {
+      throw Errors.unsupported("scrollable or updatable result sets");
+    }
+  }
+
+  private Session transactional() throws SQLException {
+    if (open().autoCommit() && !session.inTransaction()) {
+      throw Errors.of(
+          SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in auto-commit mode");
+    }
+    return session;
+  }
+
+  private PreparedStatement prepare(String sql, @Nullable GeneratedKeys keys) throws SQLException {
+    return new JdbcPreparedStatement(this, Errors.call(() -> session.prepare(sql)), keys);
+  }
+
+  private static String key(Savepoint savepoint) throws SQLException {
+    if (savepoint instanceof JdbcSavepoint own) {
+      return own.key();
+    }
+    throw Errors.of(SqlState.INVALID_SAVEPOINT_SPECIFICATION, "not a savepoint of this connection");
+  }
+
+  @Override
+  public Statement createStatement() throws SQLException {
+    open();
+    return new JdbcStatement(this);
+  }
+
+  @Override
+  public Statement createStatement(int type, int concurrency) throws SQLException {
+    requireSupported(type, concurrency);
+    return createStatement();
+  }
+
+  @Override
+  public Statement createStatement(int type, int concurrency, int holdability) throws SQLException {
+    setHoldability(holdability);
+    return createStatement(type, concurrency);
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql) throws SQLException {
+    return prepare(sql, null);
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql, int keys) throws SQLException {
+    return prepare(sql, GeneratedKeys.of(keys));
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql, int[] keys) throws SQLException {
+    return prepare(sql, GeneratedKeys.of(keys));
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql, String[] keys) throws SQLException {
+    return prepare(sql, GeneratedKeys.of(keys));
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql, int type, int concurrency)
+      throws SQLException {
+    requireSupported(type, concurrency);
+    return prepareStatement(sql);
+  }
+
+  @Override
+  public PreparedStatement prepareStatement(String sql, int type, int concurrency, int holdability)
+      throws SQLException {
+    setHoldability(holdability);
+    return prepareStatement(sql, type, concurrency);
+  }
+
+  @Override
+  public String nativeSQL(String sql) {
+    return sql;
+  }
+
+  @Override
+  public void setAutoCommit(boolean value) throws SQLException {
+    open();
+    Errors.run(() -> session.autoCommit(value));
+  }
+
+  @Override
+  public boolean getAutoCommit() throws SQLException {
+    return open().autoCommit();
+  }
+
+  @Override
+  public void commit() throws SQLException {
+    Errors.run(transactional()::commit);
+  }
+
+  @Override
+  public void rollback() throws SQLException {
+    Errors.run(transactional()::rollback);
+  }
+
+  @Override
+  public void rollback(Savepoint savepoint) throws SQLException {
+    String key = key(savepoint);
+    Errors.run(() -> session.rollbackTo(key));
+  }
+
+  @Override
+  public Savepoint setSavepoint() throws SQLException {
+    return setSavepoint(null);
+  }
+
+  @Override
+  public Savepoint setSavepoint(@Nullable String name) throws SQLException {
+    String key = name != null ? name : "unnamed " + ++savepoints;
+    Errors.run(() -> session.savepoint(key));
+    return new JdbcSavepoint(savepoints, name, key);
+  }
+
+  @Override
+  public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+    String key = key(savepoint);
+    Errors.run(() -> session.release(key));
+  }
+
+  @Override
+  public void close() throws SQLException {
+    if (released.compareAndSet(false, true)) {
+      try {
+        session.cancel();
+        Errors.run(session::close);
+      } finally {
+        Errors.run(onClose);
+      }
+    }
+  }
+
+  @Override
+  public void abort(Executor executor) throws SQLException {
+    close();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return session.isClosed();
+  }
+
+  @Override
+  public boolean isValid(int timeout) throws SQLException {
+    Errors.requireNotNegative("the timeout", timeout);
+    try (Snapshot _ = database.store().snapshot()) {
+      return !isClosed();
+    } catch (VarveException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public DatabaseMetaData getMetaData() throws SQLException {
+    open();
+    return new JdbcDatabaseMetaData(this);
+  }
+
+  @Override
+  public void setReadOnly(boolean value) throws SQLException {
+    open();
+    Errors.run(() -> session.modes(null, value));
+  }
+
+  @Override
+  public boolean isReadOnly() throws SQLException {
+    return open().readOnly();
+  }
+
+  @Override
+  public void setTransactionIsolation(int level) throws SQLException {
+    open();
+    Isolation isolation =
+        switch (level) {
+          case TRANSACTION_READ_UNCOMMITTED, TRANSACTION_READ_COMMITTED -> Isolation.READ_COMMITTED;
+          case TRANSACTION_REPEATABLE_READ -> Isolation.SNAPSHOT;
+          case TRANSACTION_SERIALIZABLE -> Isolation.SERIALIZABLE;
+          default -> throw Errors.invalid("unknown isolation level " + level);
+        };
+    Errors.run(() -> session.modes(isolation, null));
+  }
+
+  @Override
+  public int getTransactionIsolation() throws SQLException {
+    return switch (open().isolation()) {
+      case READ_UNCOMMITTED, READ_COMMITTED -> TRANSACTION_READ_COMMITTED;
+      case REPEATABLE_READ, SNAPSHOT -> TRANSACTION_REPEATABLE_READ;
+      case SERIALIZABLE -> TRANSACTION_SERIALIZABLE;
+    };
+  }
+
+  /// JDBC requires a driver without catalogs or schemas to ignore this call and [#setSchema].
+  @Override
+  public void setCatalog(String catalog) throws SQLException {
+    open();
+  }
+
+  @Override
+  public String getCatalog() {
+    return InformationSchema.CATALOG;
+  }
+
+  @Override
+  public void setSchema(String schema) throws SQLException {
+    open();
+  }
+
+  @Override
+  public String getSchema() {
+    return InformationSchema.SCHEMA;
+  }
+
+  @Override
+  public @Nullable SQLWarning getWarnings() {
+    return null;
+  }
+
+  @Override
+  public void clearWarnings() {}
+
+  @Override
+  public Map<String, Class<?>> getTypeMap() {
+    return new HashMap<>();
+  }
+
+  @Override
+  public void setHoldability(int holdability) throws SQLException {
+    if (holdability != getHoldability()) {
+      throw Errors.unsupported("closing result sets at commit");
+    }
+  }
+
+  @Override
+  public int getHoldability() {
+    return ResultSet.HOLD_CURSORS_OVER_COMMIT;
+  }
+
+  @Override
+  public void setClientInfo(String name, @Nullable String value) {
+    clientInfo.compute(name, (_, _) -> value);
+  }
+
+  @Override
+  public void setClientInfo(Properties properties) {
+    clientInfo.clear();
+    clientInfo.putAll(properties);
+  }
+
+  @Override
+  public @Nullable String getClientInfo(String name) {
+    return clientInfo.getProperty(name);
+  }
+
+  @Override
+  public Properties getClientInfo() {
+    return (Properties) clientInfo.clone();
+  }
+
+  /// There is no network, so no timeout can expire.
+  @Override
+  public void setNetworkTimeout(Executor executor, int millis) throws SQLException {
+    Errors.requireNotNegative("the timeout", millis);
+  }
+
+  @Override
+  public int getNetworkTimeout() {
+    return 0;
+  }
+
+  @Override
+  public CallableStatement prepareCall(String sql) throws SQLException {
+    throw Errors.unsupported("stored procedures");
+  }
+
+  @Override
+  public CallableStatement prepareCall(String sql, int resultSetType, int resultSetConcurrency)
+      throws SQLException {
+    throw Errors.unsupported("stored procedures");
+  }
+
+  @Override
+  public CallableStatement prepareCall(
+      String sql, int resultSetType, int resultSetConcurrency, int resultSetHoldability)
+      throws SQLException {
+    throw Errors.unsupported("stored procedures");
+  }
+
+  @Override
+  public void setTypeMap(Map<String, Class<?>> map) throws SQLException {
+    throw Errors.unsupported("setTypeMap");
+  }
+
+  @Override
+  public Clob createClob() throws SQLException {
+    throw Errors.unsupported("createClob");
+  }
+
+  @Override
+  public Blob createBlob() throws SQLException {
+    throw Errors.unsupported("createBlob");
+  }
+
+  @Override
+  public NClob createNClob() throws SQLException {
+    throw Errors.unsupported("createNClob");
+  }
+
+  @Override
+  public SQLXML createSQLXML() throws SQLException {
+    throw Errors.unsupported("createSQLXML");
+  }
+
+  @Override
+  public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
+    throw Errors.unsupported("createArrayOf");
+  }
+
+  @Override
+  public Struct createStruct(String typeName, Object[] attributes) throws SQLException {
+    throw Errors.unsupported("createStruct");
+  }
+}

@@ -1,0 +1,428 @@
+package dev.varve.sql.jdbc;
+
+import static dev.varve.sql.catalog.InformationSchema.CATALOG;
+import static dev.varve.sql.catalog.InformationSchema.SCHEMA;
+import static dev.varve.sql.jdbc.MetaRows.like;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.type.SqlType;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the schema that a connection sees. Catalog arguments are ignored, as there is only
+/// one.
+final class JdbcDatabaseMetaData extends DialectMetaData {
+  private static final String TABLE = "TABLE_CAT TABLE_SCHEM TABLE_NAME ";
+  private static final String ROW_COLUMNS =
+      "#SCOPE COLUMN_NAME #DATA_TYPE TYPE_NAME #COLUMN_SIZE #BUFFER_LENGTH #DECIMAL_DIGITS"
+          + " #PSEUDO_COLUMN";
+
+  private record Relation(String name, String type, List<Column> columns) {}
+
+  private final JdbcConnection connection;
+
+  JdbcDatabaseMetaData(JdbcConnection connection) {
+    this.connection = connection;
+  }
+
+  private static boolean isPublic(@Nullable String schema) {
+    return "".equals(schema) || like(schema, SCHEMA);
+  }
+
+  private List<Relation> relations(@Nullable String schemaPattern, @Nullable String pattern)
+      throws SQLException {
+    Schema schema = connection.open().schema();
+    return Stream.concat(
+            schema.tables().stream().map(t -> new Relation(t.name(), "TABLE", t.columns())),
+            schema.views().stream().map(v -> new Relation(v.name(), "VIEW", v.asColumns())))
+        .filter(r -> isPublic(schemaPattern) && like(pattern, r.name()))
+        .toList();
+  }
+
+  private List<Table> tables(@Nullable String schema, @Nullable String name) throws SQLException {
+    return connection.open().schema().tables().stream()
+        .filter(t -> isPublic(schema) && (name == null || t.name().equals(name)))
+        .toList();
+  }
+
+  private ResultSet empty(String header) {
+    return new MetaRows(header).result(connection);
+  }
+
+  private static String yes(boolean value) {
+    return value ? "YES" : "NO";
+  }
+
+  private static int rule(ForeignKey.Action action) {
+    return switch (action) {
+      case NO_ACTION -> importedKeyNoAction;
+      case RESTRICT -> importedKeyRestrict;
+      case CASCADE -> importedKeyCascade;
+      case SET_NULL -> importedKeySetNull;
+      case SET_DEFAULT -> importedKeySetDefault;
+    };
+  }
+
+  private ResultSet foreignKeys(List<Table> parents, List<Table> children) throws SQLException {
+    MetaRows rows =
+        new MetaRows(
+            "PKTABLE_CAT PKTABLE_SCHEM PKTABLE_NAME PKCOLUMN_NAME FKTABLE_CAT FKTABLE_SCHEM"
+                + " FKTABLE_NAME FKCOLUMN_NAME #KEY_SEQ #UPDATE_RULE #DELETE_RULE FK_NAME PK_NAME"
+                + " #DEFERRABILITY");
+    for (Table parent : parents) {
+      for (Schema.Reference reference : connection.open().schema().referencesTo(parent)) {
+        Table child = reference.child();
+        ForeignKey key = reference.key();
+        Index index = parent.index(key.parentIndexId());
+        for (int i = 0; i < key.columns().size() && children.contains(child); i++) {
+          rows.add(
+              CATALOG,
+              SCHEMA,
+              parent.name(),
+              parent.columnNames(index.columns()).get(i),
+              CATALOG,
+              SCHEMA,
+              child.name(),
+              child.columnNames(key.columns()).get(i),
+              i + 1,
+              rule(key.onUpdate()),
+              rule(key.onDelete()),
+              key.name(),
+              index.name(),
+              importedKeyNotDeferrable);
+        }
+      }
+    }
+    return rows.result(connection, "PKTABLE_NAME", "FKTABLE_NAME");
+  }
+
+  /// One column of one index.
+  private record Part(String table, Index index, int number, Column column) {}
+
+  private List<Part> indexParts(String schema, String name, Predicate<Index> wanted)
+      throws SQLException {
+    List<Part> parts = new ArrayList<>();
+    for (Table table : tables(schema, name)) {
+      for (Index index : table.readableIndexes().stream().filter(wanted).toList()) {
+        for (int i = 0; i < index.columns().size(); i++) {
+          parts.add(
+              new Part(table.name(), index, i + 1, table.columns().get(index.columns().get(i))));
+        }
+      }
+    }
+    return parts;
+  }
+
+  @Override
+  public Connection getConnection() {
+    return connection;
+  }
+
+  @Override
+  public String getURL() {
+    return connection.url;
+  }
+
+  @Override
+  public boolean isReadOnly() throws SQLException {
+    return connection.isReadOnly();
+  }
+
+  @Override
+  public ResultSet getCatalogs() {
+    return new MetaRows("TABLE_CAT").add(CATALOG).result(connection);
+  }
+
+  @Override
+  public ResultSet getSchemas() {
+    return getSchemas(CATALOG, SCHEMA);
+  }
+
+  @Override
+  public ResultSet getSchemas(String catalog, String schema) {
+    MetaRows rows = new MetaRows("TABLE_SCHEM TABLE_CATALOG");
+    return (isPublic(schema) ? rows.add(SCHEMA, CATALOG) : rows).result(connection);
+  }
+
+  @Override
+  public ResultSet getTableTypes() {
+    return new MetaRows("TABLE_TYPE").add("TABLE").add("VIEW").result(connection);
+  }
+
+  @Override
+  public ResultSet getTables(String catalog, String schema, String table, String @Nullable [] types)
+      throws SQLException {
+    MetaRows rows =
+        new MetaRows(
+            TABLE
+                + "TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME SELF_REFERENCING_COL_NAME"
+                + " REF_GENERATION");
+    for (Relation r : relations(schema, table)) {
+      if (types == null || Arrays.asList(types).contains(r.type())) {
+        rows.add(CATALOG, SCHEMA, r.name(), r.type());
+      }
+    }
+    return rows.result(connection, "TABLE_TYPE", "TABLE_NAME");
+  }
+
+  @Override
+  public ResultSet getColumns(String catalog, String schema, String table, String column)
+      throws SQLException {
+    MetaRows rows =
+        new MetaRows(
+            TABLE
+                + "COLUMN_NAME #DATA_TYPE TYPE_NAME #COLUMN_SIZE #BUFFER_LENGTH #DECIMAL_DIGITS"
+                + " #NUM_PREC_RADIX #NULLABLE REMARKS COLUMN_DEF #SQL_DATA_TYPE #SQL_DATETIME_SUB"
+                + " #CHAR_OCTET_LENGTH #ORDINAL_POSITION IS_NULLABLE SCOPE_CATALOG SCOPE_SCHEMA"
+                + " SCOPE_TABLE #SOURCE_DATA_TYPE IS_AUTOINCREMENT IS_GENERATEDCOLUMN");
+    for (Relation r : relations(schema, table)) {
+      for (int i = 0; i < r.columns().size(); i++) {
+        Column c = r.columns().get(i);
+        if (like(column, c.name())) {
+          rows.add(
+              CATALOG,
+              SCHEMA,
+              r.name(),
+              c.name(),
+              JdbcTypes.code(c.type()),
+              c.type().name(),
+              JdbcTypes.precision(c.type()),
+              null,
+              c.type().scale(),
+              10,
+              c.notNull() ? columnNoNulls : columnNullable,
+              null,
+              c.defaultSql(),
+              null,
+              null,
+              null,
+              i + 1,
+              yes(!c.notNull()),
+              null,
+              null,
+              null,
+              null,
+              yes(c.autoIncrement()),
+              "NO");
+        }
+      }
+    }
+    return rows.result(connection, "TABLE_NAME");
+  }
+
+  @Override
+  public ResultSet getPrimaryKeys(String catalog, String schema, String table) throws SQLException {
+    MetaRows rows = new MetaRows(TABLE + "COLUMN_NAME #KEY_SEQ PK_NAME");
+    for (Part p : indexParts(schema, table, Index::primary)) {
+      rows.add(CATALOG, SCHEMA, p.table(), p.column().name(), p.number(), p.index().name());
+    }
+    return rows.result(connection, "COLUMN_NAME");
+  }
+
+  @Override
+  public ResultSet getBestRowIdentifier(
+      String catalog, String schema, String table, int scope, boolean nullable)
+      throws SQLException {
+    MetaRows rows = new MetaRows(ROW_COLUMNS);
+    for (Part p : indexParts(schema, table, Index::primary)) {
+      SqlType type = p.column().type();
+      rows.add(
+          bestRowSession,
+          p.column().name(),
+          JdbcTypes.code(type),
+          type.name(),
+          JdbcTypes.precision(type),
+          null,
+          type.scale(),
+          bestRowNotPseudo);
+    }
+    return rows.result(connection);
+  }
+
+  @Override
+  public ResultSet getIndexInfo(
+      String catalog, String schema, String table, boolean unique, boolean approximate)
+      throws SQLException {
+    MetaRows rows =
+        new MetaRows(
+            TABLE
+                + "?NON_UNIQUE INDEX_QUALIFIER INDEX_NAME #TYPE #ORDINAL_POSITION COLUMN_NAME"
+                + " ASC_OR_DESC #CARDINALITY #PAGES FILTER_CONDITION");
+    for (Part p : indexParts(schema, table, index -> index.unique() || !unique)) {
+      Index index = p.index();
+      String direction = index.descending().get(p.number() - 1) ? "D" : "A";
+      rows.add(
+          CATALOG,
+          SCHEMA,
+          p.table(),
+          !index.unique(),
+          null,
+          index.name(),
+          index.primary() ? tableIndexClustered : tableIndexOther,
+          p.number(),
+          p.column().name(),
+          index.isOrdered() ? direction : null);
+    }
+    return rows.result(connection, "NON_UNIQUE", "TYPE", "INDEX_NAME");
+  }
+
+  @Override
+  public ResultSet getImportedKeys(String catalog, String schema, String table)
+      throws SQLException {
+    return foreignKeys(tables(null, null), tables(schema, table));
+  }
+
+  @Override
+  public ResultSet getExportedKeys(String catalog, String schema, String table)
+      throws SQLException {
+    return foreignKeys(tables(schema, table), tables(null, null));
+  }
+
+  @Override
+  public ResultSet getCrossReference(
+      String parentCatalog,
+      String parentSchema,
+      String parent,
+      String catalog,
+      String schema,
+      String table)
+      throws SQLException {
+    return foreignKeys(tables(parentSchema, parent), tables(schema, table));
+  }
+
+  @Override
+  public ResultSet getTypeInfo() {
+    MetaRows rows =
+        new MetaRows(
+            "TYPE_NAME #DATA_TYPE #PRECISION LITERAL_PREFIX LITERAL_SUFFIX CREATE_PARAMS #NULLABLE"
+                + " ?CASE_SENSITIVE #SEARCHABLE ?UNSIGNED_ATTRIBUTE ?FIXED_PREC_SCALE"
+                + " ?AUTO_INCREMENT LOCAL_TYPE_NAME #MINIMUM_SCALE #MAXIMUM_SCALE #SQL_DATA_TYPE"
+                + " #SQL_DATETIME_SUB #NUM_PREC_RADIX");
+    for (SqlType.Kind kind : EnumSet.complementOf(EnumSet.of(SqlType.Kind.NULL))) {
+      SqlType type = SqlType.of(kind);
+      String quote = type.isNumeric() ? null : "'";
+      rows.add(
+          type.name(),
+          JdbcTypes.code(type),
+          JdbcTypes.precision(type),
+          quote,
+          quote,
+          null,
+          typeNullable,
+          kind == SqlType.Kind.TEXT,
+          typeSearchable,
+          false,
+          false,
+          type.isInteger(),
+          null,
+          0,
+          kind == SqlType.Kind.DECIMAL ? SqlType.DIGITS_MAX : 0,
+          null,
+          null,
+          10);
+    }
+    return rows.result(connection, "DATA_TYPE");
+  }
+
+  @Override
+  public ResultSet getFunctions(String catalog, String schema, String pattern) throws SQLException {
+    MetaRows rows =
+        new MetaRows(
+            "FUNCTION_CAT FUNCTION_SCHEM FUNCTION_NAME REMARKS #FUNCTION_TYPE SPECIFIC_NAME");
+    for (String name : connection.unwrap(Database.class).functions().names()) {
+      if (isPublic(schema) && like(pattern, name)) {
+        rows.add(CATALOG, SCHEMA, name, null, functionNoTable, name);
+      }
+    }
+    return rows.result(connection);
+  }
+
+  @Override
+  public ResultSet getProcedureColumns(
+      String catalog, String schemaPattern, String procedureNamePattern, String columnNamePattern)
+      throws SQLException {
+    throw Errors.unsupported("getProcedureColumns");
+  }
+
+  @Override
+  public ResultSet getAttributes(
+      String catalog, String schemaPattern, String typeNamePattern, String attributeNamePattern)
+      throws SQLException {
+    throw Errors.unsupported("getAttributes");
+  }
+
+  @Override
+  public ResultSet getFunctionColumns(
+      String catalog, String schemaPattern, String functionNamePattern, String columnNamePattern)
+      throws SQLException {
+    throw Errors.unsupported("getFunctionColumns");
+  }
+
+  @Override
+  public ResultSet getVersionColumns(String catalog, String schema, String table) {
+    return empty(ROW_COLUMNS);
+  }
+
+  @Override
+  public ResultSet getProcedures(
+      String catalog, String schemaPattern, String procedureNamePattern) {
+    return empty(
+        "PROCEDURE_CAT PROCEDURE_SCHEM PROCEDURE_NAME RESERVED1 RESERVED2 RESERVED3 REMARKS"
+            + " #PROCEDURE_TYPE SPECIFIC_NAME");
+  }
+
+  @Override
+  public ResultSet getColumnPrivileges(
+      String catalog, String schema, String table, String columnNamePattern) {
+    return empty(TABLE + "COLUMN_NAME GRANTOR GRANTEE PRIVILEGE IS_GRANTABLE");
+  }
+
+  @Override
+  public ResultSet getTablePrivileges(
+      String catalog, String schemaPattern, String tableNamePattern) {
+    return empty(TABLE + "GRANTOR GRANTEE PRIVILEGE IS_GRANTABLE");
+  }
+
+  @Override
+  public ResultSet getUDTs(
+      String catalog, String schemaPattern, String typeNamePattern, int[] types) {
+    return empty("TYPE_CAT TYPE_SCHEM TYPE_NAME CLASS_NAME #DATA_TYPE REMARKS #BASE_TYPE");
+  }
+
+  @Override
+  public ResultSet getSuperTypes(String catalog, String schemaPattern, String typeNamePattern) {
+    return empty("TYPE_CAT TYPE_SCHEM TYPE_NAME SUPERTYPE_CAT SUPERTYPE_SCHEM SUPERTYPE_NAME");
+  }
+
+  @Override
+  public ResultSet getSuperTables(String catalog, String schemaPattern, String tableNamePattern) {
+    return empty(TABLE + "SUPERTABLE_NAME");
+  }
+
+  @Override
+  public ResultSet getClientInfoProperties() {
+    return empty("NAME #MAX_LEN DEFAULT_VALUE DESCRIPTION");
+  }
+
+  @Override
+  public ResultSet getPseudoColumns(
+      String catalog, String schemaPattern, String tableNamePattern, String columnNamePattern) {
+    return empty(
+        TABLE
+            + "COLUMN_NAME #DATA_TYPE #COLUMN_SIZE #DECIMAL_DIGITS #NUM_PREC_RADIX COLUMN_USAGE"
+            + " REMARKS #CHAR_OCTET_LENGTH IS_NULLABLE");
+  }
+}

@@ -1,0 +1,431 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.io.InputStream;
+import java.io.Reader;
+import java.math.BigDecimal;
+import java.net.URL;
+import java.sql.Array;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.sql.Date;
+import java.sql.NClob;
+import java.sql.ParameterMetaData;
+import java.sql.PreparedStatement;
+import java.sql.Ref;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.RowId;
+import java.sql.SQLException;
+import java.sql.SQLType;
+import java.sql.SQLXML;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A parsed statement and its parameter values.
+final class JdbcPreparedStatement extends JdbcStatement implements PreparedStatement {
+  private static final Object UNSET = new Object();
+
+  private final Command command;
+  private final @Nullable GeneratedKeys keys;
+  private final @Nullable Object[] values;
+  private final List<Object[]> rows = new ArrayList<>();
+  private @Nullable Schema describedSchema;
+  private List<SqlType> parameterTypes = List.of();
+
+  JdbcPreparedStatement(JdbcConnection connection, Command command, @Nullable GeneratedKeys keys) {
+    super(connection);
+    this.command = command;
+    this.keys = keys;
+    values = new Object[command.parameterCount()];
+    Arrays.fill(values, UNSET);
+  }
+
+  @Override
+  void requireText() throws SQLException {
+    throw Errors.of(SqlState.WRONG_OBJECT_TYPE, "a prepared statement cannot run other SQL text");
+  }
+
+  private void set(int index, @Nullable Object value) throws SQLException {
+    requireOpen();
+    values[Errors.index("parameter", index, values.length)] = value;
+  }
+
+  private List<SqlType> parameterTypes() throws SQLException {
+    Schema schema = connection.open().schema();
+    if (schema != describedSchema) {
+      parameterTypes = describe().map(Prepared::parameterTypes).orElse(List.of());
+      describedSchema = schema;
+    }
+    return parameterTypes;
+  }
+
+  /// A `java.sql.Timestamp` is an instant where `timestamptz` is expected, and elsewhere local
+  /// time.
+  private @Nullable Object convert(int index, @Nullable Object value, @Nullable Calendar zone)
+      throws SQLException {
+    boolean instant =
+        value instanceof Timestamp
+            && parameterTypes()
+                .get(Errors.index("parameter", index, values.length))
+                .equals(SqlType.TIMESTAMPTZ);
+    return JdbcValues.in(
+        instant && value instanceof Timestamp stamp ? stamp.toInstant() : value, zone);
+  }
+
+  private Object[] bound() throws SQLException {
+    Object[] copy = new Object[values.length];
+    for (int i = 0; i < copy.length; i++) {
+      copy[i] = values[i];
+      if (copy[i] == UNSET) {
+        throw Errors.invalid("parameter " + (i + 1) + " has no value");
+      }
+    }
+    return copy;
+  }
+
+  private Optional<Prepared> describe() throws SQLException {
+    return Errors.call(() -> Optional.ofNullable(session.describe(command)));
+  }
+
+  @Override
+  public ResultSet executeQuery() throws SQLException {
+    return query(command, bound());
+  }
+
+  @Override
+  public boolean execute() throws SQLException {
+    start();
+    run(command, bound(), keys);
+    return advance();
+  }
+
+  @Override
+  public int executeUpdate() throws SQLException {
+    return narrow(executeLargeUpdate());
+  }
+
+  @Override
+  public long executeLargeUpdate() throws SQLException {
+    start();
+    run(Errors.call(() -> requireUpdate(command)), bound(), keys);
+    return finishUpdate();
+  }
+
+  @Override
+  public void addBatch() throws SQLException {
+    rows.add(bound());
+  }
+
+  @Override
+  public void clearBatch() {
+    rows.clear();
+  }
+
+  @Override
+  public long[] executeLargeBatch() throws SQLException {
+    Cancellation execution = start();
+    return runBatch(
+        counts ->
+            session.executeBatch(
+                requireUpdate(command), rows, execution, collect(command, keys), counts));
+  }
+
+  @Override
+  public @Nullable ResultSetMetaData getMetaData() throws SQLException {
+    return describe()
+        .filter(Prepared::returnsRows)
+        .map(plan -> new JdbcResultSetMetaData(plan.columns(), session))
+        .orElse(null);
+  }
+
+  @Override
+  public ParameterMetaData getParameterMetaData() throws SQLException {
+    return new JdbcParameterMetaData(parameterTypes());
+  }
+
+  @Override
+  public void clearParameters() {
+    Arrays.fill(values, UNSET);
+  }
+
+  @Override
+  public void setObject(int index, @Nullable Object value) throws SQLException {
+    set(index, convert(index, value, null));
+  }
+
+  @Override
+  public void setObject(int index, @Nullable Object value, int type) throws SQLException {
+    Object converted = convert(index, value, null);
+    set(
+        index,
+        converted == null
+            ? null
+            : Errors.call(() -> Casts.convert(converted, JdbcTypes.target(type, converted))));
+  }
+
+  @Override
+  public void setObject(int index, @Nullable Object value, int type, int scale)
+      throws SQLException {
+    setObject(index, value, type);
+    if (values[index - 1] instanceof BigDecimal decimal) {
+      set(
+          index,
+          Errors.call(() -> Casts.convert(decimal, SqlType.decimal(SqlType.DIGITS_MAX, scale))));
+    }
+  }
+
+  @Override
+  public void setObject(int index, @Nullable Object value, SQLType type) throws SQLException {
+    setObject(index, value, type.getVendorTypeNumber());
+  }
+
+  @Override
+  public void setObject(int index, @Nullable Object value, SQLType type, int scale)
+      throws SQLException {
+    setObject(index, value, type.getVendorTypeNumber(), scale);
+  }
+
+  @Override
+  public void setNull(int index, int sqlType) throws SQLException {
+    set(index, null);
+  }
+
+  @Override
+  public void setNull(int index, int sqlType, @Nullable String typeName) throws SQLException {
+    set(index, null);
+  }
+
+  @Override
+  public void setByte(int index, byte x) throws SQLException {
+    set(index, (long) x);
+  }
+
+  @Override
+  public void setShort(int index, short x) throws SQLException {
+    set(index, (long) x);
+  }
+
+  @Override
+  public void setInt(int index, int x) throws SQLException {
+    set(index, (long) x);
+  }
+
+  @Override
+  public void setBoolean(int index, boolean x) throws SQLException {
+    set(index, x);
+  }
+
+  @Override
+  public void setLong(int index, long x) throws SQLException {
+    set(index, x);
+  }
+
+  @Override
+  public void setDouble(int index, double x) throws SQLException {
+    set(index, x);
+  }
+
+  @Override
+  public void setString(int index, @Nullable String x) throws SQLException {
+    set(index, x);
+  }
+
+  @Override
+  public void setNString(int index, @Nullable String value) throws SQLException {
+    set(index, value);
+  }
+
+  @Override
+  public void setDate(int index, @Nullable Date x, @Nullable Calendar cal) throws SQLException {
+    set(index, convert(index, x, cal));
+  }
+
+  @Override
+  public void setTime(int index, @Nullable Time x, @Nullable Calendar cal) throws SQLException {
+    set(index, convert(index, x, cal));
+  }
+
+  @Override
+  public void setTimestamp(int index, @Nullable Timestamp x, @Nullable Calendar cal)
+      throws SQLException {
+    set(index, convert(index, x, cal));
+  }
+
+  @Override
+  public void setBinaryStream(int index, @Nullable InputStream x, int length) throws SQLException {
+    set(index, JdbcValues.bytes(x, length));
+  }
+
+  @Override
+  public void setBlob(int index, @Nullable InputStream inputStream, long length)
+      throws SQLException {
+    set(index, JdbcValues.bytes(inputStream, length));
+  }
+
+  @Override
+  public void setBinaryStream(int index, @Nullable InputStream x, long length) throws SQLException {
+    set(index, JdbcValues.bytes(x, length));
+  }
+
+  @Override
+  public void setCharacterStream(int index, @Nullable Reader reader, int length)
+      throws SQLException {
+    set(index, JdbcValues.text(reader, length));
+  }
+
+  @Override
+  public void setNCharacterStream(int index, @Nullable Reader value, long length)
+      throws SQLException {
+    set(index, JdbcValues.text(value, length));
+  }
+
+  @Override
+  public void setClob(int index, @Nullable Reader reader, long length) throws SQLException {
+    set(index, JdbcValues.text(reader, length));
+  }
+
+  @Override
+  public void setNClob(int index, @Nullable Reader reader, long length) throws SQLException {
+    set(index, JdbcValues.text(reader, length));
+  }
+
+  @Override
+  public void setCharacterStream(int index, @Nullable Reader reader, long length)
+      throws SQLException {
+    set(index, JdbcValues.text(reader, length));
+  }
+
+  @Override
+  public void setFloat(int index, float x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setBigDecimal(int index, @Nullable BigDecimal x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setBytes(int index, byte @Nullable [] x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setDate(int index, @Nullable Date x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setTime(int index, @Nullable Time x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setTimestamp(int index, @Nullable Timestamp x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setBlob(int index, @Nullable Blob x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setClob(int index, @Nullable Clob x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setNClob(int index, @Nullable NClob value) throws SQLException {
+    setObject(index, value);
+  }
+
+  @Override
+  public void setBinaryStream(int index, @Nullable InputStream x) throws SQLException {
+    setObject(index, x);
+  }
+
+  @Override
+  public void setCharacterStream(int index, @Nullable Reader reader) throws SQLException {
+    setObject(index, reader);
+  }
+
+  @Override
+  public void setNCharacterStream(int index, @Nullable Reader value) throws SQLException {
+    setObject(index, value);
+  }
+
+  @Override
+  public void setClob(int index, @Nullable Reader reader) throws SQLException {
+    setObject(index, reader);
+  }
+
+  @Override
+  public void setBlob(int index, @Nullable InputStream inputStream) throws SQLException {
+    setObject(index, inputStream);
+  }
+
+  @Override
+  public void setNClob(int index, @Nullable Reader reader) throws SQLException {
+    setObject(index, reader);
+  }
+
+  @Override
+  public void setAsciiStream(int index, InputStream x, int length) throws SQLException {
+    throw Errors.unsupported("setAsciiStream");
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public void setUnicodeStream(int index, InputStream x, int length) throws SQLException {
+    throw Errors.unsupported("setUnicodeStream");
+  }
+
+  @Override
+  public void setRef(int index, Ref x) throws SQLException {
+    throw Errors.unsupported("setRef");
+  }
+
+  @Override
+  public void setArray(int index, Array x) throws SQLException {
+    throw Errors.unsupported("setArray");
+  }
+
+  @Override
+  public void setURL(int index, URL x) throws SQLException {
+    throw Errors.unsupported("setURL");
+  }
+
+  @Override
+  public void setRowId(int index, RowId x) throws SQLException {
+    throw Errors.unsupported("setRowId");
+  }
+
+  @Override
+  public void setSQLXML(int index, SQLXML xmlObject) throws SQLException {
+    throw Errors.unsupported("setSQLXML");
+  }
+
+  @Override
+  public void setAsciiStream(int index, InputStream x, long length) throws SQLException {
+    throw Errors.unsupported("setAsciiStream");
+  }
+
+  @Override
+  public void setAsciiStream(int index, InputStream x) throws SQLException {
+    throw Errors.unsupported("setAsciiStream");
+  }
+}

@@ -1,0 +1,444 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlState;
+import java.io.InputStream;
+import java.io.Reader;
+import java.math.BigDecimal;
+import java.net.URL;
+import java.sql.Array;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.sql.Date;
+import java.sql.NClob;
+import java.sql.Ref;
+import java.sql.ResultSetMetaData;
+import java.sql.RowId;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.SQLXML;
+import java.sql.Statement;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.util.Calendar;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A forward-only result set that computes rows as they are read.
+final class JdbcResultSet extends LabelledResultSet {
+  private final JdbcStatement statement;
+  private final SqlResult result;
+  private final long maxRows;
+  private @Nullable Object @Nullable [] row;
+  private @Nullable Object @Nullable [] ahead;
+  private @Nullable Map<String, Integer> labels;
+  private long rowsRead;
+  private int fetchSize;
+  private boolean wasNull;
+  private boolean closed;
+
+  JdbcResultSet(JdbcStatement statement, SqlResult result, long maxRows) {
+    this.statement = statement;
+    this.result = result;
+    this.maxRows = maxRows == 0 ? Long.MAX_VALUE : maxRows;
+    fetchSize = statement.getFetchSize();
+  }
+
+  private void requireOpen() throws SQLException {
+    if (isClosed()) {
+      throw Errors.of(SqlState.INVALID_CURSOR_STATE, "the result set is closed");
+    }
+  }
+
+  private boolean hasNext() throws SQLException {
+    requireOpen();
+    try {
+      if (rowsRead == maxRows) {
+        result.close();
+      } else if (ahead == null) {
+        ahead = result.next();
+      }
+      return ahead != null;
+    } catch (RuntimeException e) {
+      throw Errors.of(e);
+    }
+  }
+
+  private @Nullable Object value(int index) throws SQLException {
+    Object[] current = row;
+    if (current == null) {
+      requireOpen();
+      throw Errors.of(
+          SqlState.INVALID_CURSOR_STATE,
+          "there is no current row; call next() and check its result");
+    }
+    Object value = current[Errors.index("column", index, current.length)];
+    wasNull = value == null;
+    return value;
+  }
+
+  private <T> @Nullable T read(int index, Class<T> type, @Nullable Calendar zone)
+      throws SQLException {
+    Object value = value(index);
+    return value == null
+        ? null
+        : type.cast(JdbcValues.out(value, result.columns().get(index - 1).type(), type, zone));
+  }
+
+  private long integer(int index, long max) throws SQLException {
+    Object value = value(index);
+    return value == null ? 0 : JdbcValues.integer(value, max);
+  }
+
+  /// Prefers an exact match, and otherwise ignores case.
+  private int search(String label) throws SQLException {
+    List<ResultColumn> columns = result.columns();
+    for (int pass = 0; pass < 2; pass++) {
+      for (int i = 0; i < columns.size(); i++) {
+        String name = columns.get(i).name();
+        if (pass == 0 ? name.equals(label) : name.equalsIgnoreCase(label)) {
+          return i + 1;
+        }
+      }
+    }
+    throw Errors.of(
+        SqlState.UNDEFINED_COLUMN,
+        "the result has no column "
+            + Names.quote(label)
+            + Names.suggest(label, columns.stream().map(ResultColumn::name).toList()));
+  }
+
+  @Override
+  public boolean next() throws SQLException {
+    row = null;
+    if (!hasNext()) {
+      return false;
+    }
+    row = ahead;
+    ahead = null;
+    rowsRead++;
+    return true;
+  }
+
+  @Override
+  public int findColumn(String label) throws SQLException {
+    if (labels == null) {
+      labels = new HashMap<>();
+    }
+    Integer index = labels.get(label);
+    if (index == null) {
+      index = search(label);
+      labels.put(label, index);
+    }
+    return index;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    if (!closed) {
+      closed = true;
+      row = null;
+      Errors.run(result::close);
+      statement.closed(this);
+    }
+  }
+
+  @Override
+  public boolean isClosed() {
+    return closed || statement.isClosed();
+  }
+
+  @Override
+  public boolean wasNull() {
+    return wasNull;
+  }
+
+  @Override
+  public @Nullable String getString(int index) throws SQLException {
+    return value(index) instanceof String text ? text : getObject(index, String.class);
+  }
+
+  @Override
+  public boolean getBoolean(int index) throws SQLException {
+    return Objects.requireNonNullElse(getObject(index, Boolean.class), false);
+  }
+
+  @Override
+  public byte getByte(int index) throws SQLException {
+    return (byte) integer(index, Byte.MAX_VALUE);
+  }
+
+  @Override
+  public short getShort(int index) throws SQLException {
+    return (short) integer(index, Short.MAX_VALUE);
+  }
+
+  @Override
+  public int getInt(int index) throws SQLException {
+    return (int) integer(index, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public long getLong(int index) throws SQLException {
+    return integer(index, Long.MAX_VALUE);
+  }
+
+  @Override
+  public float getFloat(int index) throws SQLException {
+    return Objects.requireNonNullElse(getObject(index, Float.class), 0f);
+  }
+
+  @Override
+  public double getDouble(int index) throws SQLException {
+    return value(index) instanceof Double number
+        ? number
+        : Objects.requireNonNullElse(getObject(index, Double.class), 0d);
+  }
+
+  @Override
+  public <T> @Nullable T getObject(int index, Class<T> type) throws SQLException {
+    return read(index, type, null);
+  }
+
+  @Override
+  public @Nullable Date getDate(int index, Calendar cal) throws SQLException {
+    return read(index, Date.class, cal);
+  }
+
+  @Override
+  public @Nullable Time getTime(int index, Calendar cal) throws SQLException {
+    return read(index, Time.class, cal);
+  }
+
+  @Override
+  public @Nullable Timestamp getTimestamp(int index, Calendar cal) throws SQLException {
+    return read(index, Timestamp.class, cal);
+  }
+
+  @Override
+  public byte @Nullable [] getBytes(int index) throws SQLException {
+    return getObject(index, byte[].class);
+  }
+
+  @Override
+  public @Nullable Date getDate(int index) throws SQLException {
+    return getObject(index, Date.class);
+  }
+
+  @Override
+  public @Nullable Time getTime(int index) throws SQLException {
+    return getObject(index, Time.class);
+  }
+
+  @Override
+  public @Nullable Timestamp getTimestamp(int index) throws SQLException {
+    return getObject(index, Timestamp.class);
+  }
+
+  @Override
+  public @Nullable InputStream getAsciiStream(int index) throws SQLException {
+    return getObject(index, InputStream.class);
+  }
+
+  @Override
+  public @Nullable InputStream getBinaryStream(int index) throws SQLException {
+    return getObject(index, InputStream.class);
+  }
+
+  @Override
+  public @Nullable Object getObject(int index) throws SQLException {
+    return getObject(index, Object.class);
+  }
+
+  @Override
+  public @Nullable Reader getCharacterStream(int index) throws SQLException {
+    return getObject(index, Reader.class);
+  }
+
+  @Override
+  public @Nullable BigDecimal getBigDecimal(int index) throws SQLException {
+    return getObject(index, BigDecimal.class);
+  }
+
+  @Override
+  public @Nullable Blob getBlob(int index) throws SQLException {
+    return getObject(index, Blob.class);
+  }
+
+  @Override
+  public @Nullable Clob getClob(int index) throws SQLException {
+    return getObject(index, Clob.class);
+  }
+
+  @Override
+  public @Nullable String getNString(int index) throws SQLException {
+    return getObject(index, String.class);
+  }
+
+  @Override
+  public @Nullable Reader getNCharacterStream(int index) throws SQLException {
+    return getObject(index, Reader.class);
+  }
+
+  @Override
+  public @Nullable Object getObject(int index, Map<String, Class<?>> map) throws SQLException {
+    return getObject(index);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public BigDecimal getBigDecimal(int index, int scale) throws SQLException {
+    throw Errors.unsupported("this form of getBigDecimal");
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public InputStream getUnicodeStream(int index) throws SQLException {
+    throw Errors.unsupported("this form of getUnicodeStream");
+  }
+
+  @Override
+  public Ref getRef(int index) throws SQLException {
+    throw Errors.unsupported("this form of getRef");
+  }
+
+  @Override
+  public Array getArray(int index) throws SQLException {
+    throw Errors.unsupported("this form of getArray");
+  }
+
+  @Override
+  public URL getURL(int index) throws SQLException {
+    throw Errors.unsupported("this form of getURL");
+  }
+
+  @Override
+  public RowId getRowId(int index) throws SQLException {
+    throw Errors.unsupported("this form of getRowId");
+  }
+
+  @Override
+  public NClob getNClob(int index) throws SQLException {
+    throw Errors.unsupported("this form of getNClob");
+  }
+
+  @Override
+  public SQLXML getSQLXML(int index) throws SQLException {
+    throw Errors.unsupported("this form of getSQLXML");
+  }
+
+  @Override
+  public ResultSetMetaData getMetaData() throws SQLException {
+    requireOpen();
+    return new JdbcResultSetMetaData(result.columns(), statement.session);
+  }
+
+  @Override
+  public Statement getStatement() {
+    return statement;
+  }
+
+  @Override
+  public boolean isBeforeFirst() throws SQLException {
+    return rowsRead == 0 && hasNext();
+  }
+
+  @Override
+  public boolean isAfterLast() {
+    return rowsRead > 0 && row == null;
+  }
+
+  @Override
+  public boolean isFirst() {
+    return getRow() == 1;
+  }
+
+  @Override
+  public boolean isLast() throws SQLException {
+    return row != null && !hasNext();
+  }
+
+  @Override
+  public int getRow() {
+    return row == null ? 0 : JdbcStatement.narrow(rowsRead);
+  }
+
+  @Override
+  public void beforeFirst() throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public void afterLast() throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public boolean first() throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public boolean last() throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public boolean absolute(int row) throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public boolean relative(int rows) throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public boolean previous() throws SQLException {
+    throw Errors.unsupported("scrolling");
+  }
+
+  @Override
+  public int getType() {
+    return TYPE_FORWARD_ONLY;
+  }
+
+  @Override
+  public int getHoldability() {
+    return HOLD_CURSORS_OVER_COMMIT;
+  }
+
+  @Override
+  public int getFetchDirection() {
+    return FETCH_FORWARD;
+  }
+
+  @Override
+  public void setFetchDirection(int direction) throws SQLException {
+    statement.setFetchDirection(direction);
+  }
+
+  @Override
+  public int getFetchSize() {
+    return fetchSize;
+  }
+
+  @Override
+  public void setFetchSize(int rows) throws SQLException {
+    Errors.requireNotNegative("the fetch size", rows);
+    fetchSize = rows;
+  }
+
+  @Override
+  public @Nullable SQLWarning getWarnings() {
+    return null;
+  }
+
+  @Override
+  public void clearWarnings() {}
+}

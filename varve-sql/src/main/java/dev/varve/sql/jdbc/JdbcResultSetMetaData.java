@@ -1,0 +1,133 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.SqlType;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.List;
+
+/// Describes the columns of a result.
+final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaData {
+  private final List<ResultColumn> columns;
+  private final Session session;
+
+  JdbcResultSetMetaData(List<ResultColumn> columns, Session session) {
+    this.columns = columns;
+    this.session = session;
+  }
+
+  private ResultColumn column(int index) throws SQLException {
+    return columns.get(Errors.index("column", index, columns.size()));
+  }
+
+  @Override
+  public int getColumnCount() {
+    return columns.size();
+  }
+
+  @Override
+  public String getColumnLabel(int index) throws SQLException {
+    return column(index).name();
+  }
+
+  @Override
+  public String getColumnName(int index) throws SQLException {
+    return column(index).name();
+  }
+
+  @Override
+  public String getTableName(int index) throws SQLException {
+    return column(index).table();
+  }
+
+  @Override
+  public String getSchemaName(int index) throws SQLException {
+    return getTableName(index).isEmpty() ? "" : InformationSchema.SCHEMA;
+  }
+
+  @Override
+  public String getCatalogName(int index) throws SQLException {
+    return getTableName(index).isEmpty() ? "" : InformationSchema.CATALOG;
+  }
+
+  @Override
+  public int getColumnType(int index) throws SQLException {
+    return JdbcTypes.code(column(index).type());
+  }
+
+  @Override
+  public String getColumnTypeName(int index) throws SQLException {
+    return column(index).type().name();
+  }
+
+  @Override
+  public String getColumnClassName(int index) throws SQLException {
+    return JdbcTypes.javaClass(column(index).type()).getName();
+  }
+
+  @Override
+  public int getPrecision(int index) throws SQLException {
+    return JdbcTypes.precision(column(index).type());
+  }
+
+  @Override
+  public int getScale(int index) throws SQLException {
+    return column(index).type().scale();
+  }
+
+  @Override
+  public int getColumnDisplaySize(int index) throws SQLException {
+    return Math.max(5, getPrecision(index) + (isSigned(index) ? 2 : 0));
+  }
+
+  @Override
+  public int isNullable(int index) throws SQLException {
+    return column(index).nullable() ? columnNullable : columnNoNulls;
+  }
+
+  @Override
+  public boolean isAutoIncrement(int index) throws SQLException {
+    String name = getColumnName(index);
+    Table table = Errors.call(session::schema).findTable(getTableName(index));
+    return table != null
+        && table.columns().stream().anyMatch(c -> c.autoIncrement() && c.name().equals(name));
+  }
+
+  @Override
+  public boolean isSigned(int index) throws SQLException {
+    return column(index).type().isNumeric();
+  }
+
+  @Override
+  public boolean isCaseSensitive(int index) throws SQLException {
+    return column(index).type().kind() == SqlType.Kind.TEXT;
+  }
+
+  @Override
+  public boolean isSearchable(int column) {
+    return true;
+  }
+
+  @Override
+  public boolean isReadOnly(int column) {
+    return true;
+  }
+
+  @Override
+  public boolean isCurrency(int column) {
+    return false;
+  }
+
+  @Override
+  public boolean isWritable(int column) {
+    return false;
+  }
+
+  @Override
+  public boolean isDefinitelyWritable(int column) {
+    return false;
+  }
+}

@@ -1,0 +1,129 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.Varve;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/// The stores that the driver has opened. Connections to one location share a store, which closes
+/// with the last of them.
+final class OpenDatabases {
+  private static final String KEEP_OPEN = "keep-open";
+  private static final String MEMORY = "mem:";
+  static final List<String> OPTIONS =
+      Stream.concat(StoreOptions.names().stream(), Stream.of(KEEP_OPEN)).toList();
+
+  private static final Map<Object, Shared> OPEN = new HashMap<>();
+
+  private static final class Shared {
+    final Database database;
+    int connections;
+    boolean keepOpen;
+
+    Shared(Database database) {
+      this.database = database;
+    }
+  }
+
+  private OpenDatabases() {}
+
+  static synchronized Connection connect(String url, Properties properties) throws SQLException {
+    try {
+      String[] parts = url.substring(VarveDriver.PREFIX.length()).split("[?;]", 2);
+      Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties);
+      Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
+      Object location = locate(parts[0]);
+      Shared known = OPEN.get(location);
+      if (known != null
+          && !apply(options, known.database.store().options())
+              .equals(known.database.store().options())) {
+        throw new UsageException("the store is already open with other options");
+      }
+      Shared shared =
+          OPEN.computeIfAbsent(location, _ -> new Shared(Database.owning(open(location, options))));
+      Connection connection =
+          new JdbcConnection(shared.database, url, () -> release(location, shared));
+      shared.connections++;
+      if (keepOpen instanceof Boolean keep) {
+        shared.keepOpen = keep;
+      }
+      return connection;
+    } catch (IOException | RuntimeException e) {
+      throw Errors.of(
+          new SqlException(
+              SqlState.UNABLE_TO_CONNECT,
+              "cannot open " + url.split("[?;]", 2)[0] + ": " + e.getMessage(),
+              e));
+    }
+  }
+
+  private static synchronized void release(Object location, Shared shared) {
+    if (--shared.connections == 0 && !shared.keepOpen) {
+      OPEN.remove(location);
+      shared.database.close();
+    }
+  }
+
+  /// Unknown properties are ignored, because pools and tools pass their own.
+  private static Map<String, String> options(String query, Properties properties) {
+    Map<String, String> options = new LinkedHashMap<>();
+    OPTIONS.stream()
+        .filter(properties::containsKey)
+        .forEach(name -> options.put(name, String.valueOf(properties.get(name))));
+    for (String option : query.split("[&;]", -1)) {
+      String[] pair = option.split("=", 2);
+      if (pair.length == 2 && OPTIONS.contains(pair[0])) {
+        options.put(pair[0], pair[1]);
+      } else if (!option.isEmpty()) {
+        throw new UsageException(
+            "expected option=value, found "
+                + Names.quote(pair[0])
+                + Names.suggest(pair[0], OPTIONS));
+      }
+    }
+    return options;
+  }
+
+  /// Returns a key that is equal for all spellings of one location.
+  private static Object locate(String location) throws IOException {
+    if (location.isBlank()) {
+      throw new UsageException("expected jdbc:varve:DIR or jdbc:varve:mem:NAME");
+    }
+    if (location.startsWith(MEMORY)) {
+      return location.equals(MEMORY) ? new Object() : location;
+    }
+    return Path.of(location).toFile().getCanonicalFile().toPath();
+  }
+
+  private static Store open(Object location, Map<String, String> options) {
+    StoreOptions requested = apply(options, StoreOptions.defaults());
+    if (!(location instanceof Path directory)) {
+      return Varve.inMemory(requested);
+    }
+    return options.isEmpty() ? Varve.builder(directory).open() : Varve.open(directory, requested);
+  }
+
+  private static StoreOptions apply(Map<String, String> options, StoreOptions base) {
+    StoreOptions result = base;
+    for (Map.Entry<String, String> option : options.entrySet()) {
+      result = result.with(option.getKey(), option.getValue());
+    }
+    return result;
+  }
+}

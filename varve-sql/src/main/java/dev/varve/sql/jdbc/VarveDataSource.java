@@ -1,0 +1,73 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.sql.session.Database;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/// Connections to a [Database] that the application has opened and will close.
+///
+/// @threads safe
+public final class VarveDataSource implements DataSource {
+  private final Database database;
+  private volatile @Nullable PrintWriter logWriter;
+  private volatile int loginTimeout;
+
+  /// Creates a source whose connections are sessions of the database.
+  public VarveDataSource(Database database) {
+    this.database = database;
+  }
+
+  @Override
+  public Connection getConnection() throws SQLException {
+    return Errors.call(() -> new JdbcConnection(database, VarveDriver.PREFIX, () -> {}));
+  }
+
+  /// An embedded database has no users, so both arguments are ignored.
+  @Override
+  public Connection getConnection(String user, String password) throws SQLException {
+    return getConnection();
+  }
+
+  @Override
+  public @Nullable PrintWriter getLogWriter() {
+    return logWriter;
+  }
+
+  @Override
+  public void setLogWriter(@Nullable PrintWriter writer) {
+    logWriter = writer;
+  }
+
+  @Override
+  public int getLoginTimeout() {
+    return loginTimeout;
+  }
+
+  @Override
+  public void setLoginTimeout(int seconds) {
+    loginTimeout = seconds;
+  }
+
+  @Override
+  public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+    throw Errors.unsupported("java.util.logging");
+  }
+
+  @Override
+  public <T> T unwrap(Class<T> type) throws SQLException {
+    if (!isWrapperFor(type)) {
+      throw Errors.invalid("not a wrapper for " + type.getName());
+    }
+    return type.cast(type.isInstance(this) ? this : database);
+  }
+
+  @Override
+  public boolean isWrapperFor(Class<?> type) {
+    return type.isInstance(this) || type.isInstance(database);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.varve.sql.jdbc;
+
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.sql.DriverPropertyInfo;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/// The driver. `DriverManager` finds it on the class path.
+public final class VarveDriver implements Driver {
+  static final String PREFIX = "jdbc:varve:";
+  static final String VERSION =
+      Objects.requireNonNullElse(
+          VarveDriver.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
+
+  static {
+    try {
+      DriverManager.registerDriver(new VarveDriver());
+    } catch (SQLException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /// Creates a driver. All instances share their open stores.
+  public VarveDriver() {}
+
+  static int version(int part) {
+    return Integer.parseInt(VERSION.split("\\D", -1)[part]);
+  }
+
+  @Override
+  public @Nullable Connection connect(String url, @Nullable Properties properties)
+      throws SQLException {
+    return acceptsURL(url)
+        ? OpenDatabases.connect(url, properties == null ? new Properties() : properties)
+        : null;
+  }
+
+  @Override
+  public boolean acceptsURL(String url) {
+    return url.startsWith(PREFIX);
+  }
+
+  @Override
+  public DriverPropertyInfo[] getPropertyInfo(String url, @Nullable Properties properties) {
+    return OpenDatabases.OPTIONS.stream()
+        .map(
+            name ->
+                new DriverPropertyInfo(
+                    name, properties == null ? null : properties.getProperty(name)))
+        .toArray(DriverPropertyInfo[]::new);
+  }
+
+  @Override
+  public int getMajorVersion() {
+    return version(0);
+  }
+
+  @Override
+  public int getMinorVersion() {
+    return version(1);
+  }
+
+  @Override
+  public boolean jdbcCompliant() {
+    return false;
+  }
+
+  @Override
+  public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+    throw Errors.unsupported("java.util.logging");
+  }
+}

@@ -1,0 +1,161 @@
+package dev.varve.sql.session;
+
+import dev.varve.kv.Isolation;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.ddl.TableText;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Executes transaction control, `SET`, `SHOW` and `DESCRIBE`.
+record Controls(Session session) {
+  private static final List<String> SETTINGS = List.of("statement_timeout", "lock_timeout");
+  private static final List<String> SUBJECTS =
+      List.of(
+          "tables",
+          "views",
+          "indexes",
+          "columns",
+          "statement_timeout",
+          "lock_timeout",
+          "transaction_isolation");
+
+  SqlResult execute(Statement.Control control) {
+    switch (control) {
+      case Statement.Begin begin -> {
+        session.begin();
+        session.configure(isolation(begin.isolation()), begin.readOnly());
+      }
+      case Statement.SetTransaction set when set.session() ->
+          session.modes(isolation(set.isolation()), set.readOnly());
+      case Statement.SetTransaction set ->
+          session.configure(isolation(set.isolation()), set.readOnly());
+      case Statement.Commit _ -> session.commit();
+      case Statement.Rollback rollback ->
+          Optional.ofNullable(rollback.savepoint())
+              .map(Name::text)
+              .ifPresentOrElse(session::rollbackTo, session::rollback);
+      case Statement.Savepoint savepoint -> session.savepoint(savepoint.name().text());
+      case Statement.Release release -> session.release(release.name().text());
+      case Statement.SetOption option -> set(option.name(), option.value());
+      case Statement.Show show -> {
+        return show(show);
+      }
+    }
+    return FixedResult.count(0);
+  }
+
+  private static @Nullable Isolation isolation(@Nullable String name) {
+    return name == null ? null : Isolation.valueOf(name.toUpperCase(Locale.ROOT).replace(' ', '_'));
+  }
+
+  private void set(Name name, String value) {
+    switch (name.text()) {
+      case "statement_timeout" -> session.interrupts.statementTimeoutMillis(millis(value));
+      case "lock_timeout" -> session.interrupts.lockTimeoutMillis(millis(value));
+      default -> throw unknown(name, SETTINGS);
+    }
+  }
+
+  private static long millis(String value) {
+    Interval time = Interval.parse(value.matches("[\\d.]+") ? value + "ms" : value);
+    if (time.wholeDays() < 0) {
+      throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "a timeout cannot be negative");
+    }
+    return time.wholeDays() * 86_400_000 + Math.ceilDiv(time.microsOfDay(), 1000);
+  }
+
+  private SqlResult show(Statement.Show show) {
+    String subject = show.subject().text();
+    return switch (subject) {
+      case "tables" ->
+          session.execute(
+              "SELECT table_name AS name, table_type AS type, engine FROM information_schema.tables"
+                  + " ORDER BY 1");
+      case "views" ->
+          session.execute(
+              "SELECT table_name AS name, view_definition AS definition FROM"
+                  + " information_schema.views");
+      case "index", "indexes" ->
+          session.execute(
+              "SELECT table_name, index_name, index_kind, column_names, is_unique, is_ready FROM"
+                  + " information_schema.indexes WHERE table_name = coalesce(?, table_name)",
+              show.table() == null ? null : table(show).name());
+      case "columns" -> describe(show);
+      case "create table" -> single("statement", TableText.of(session.schema(), table(show)));
+      case "statement_timeout" ->
+          single(subject, session.interrupts.statementTimeoutMillis() + "ms");
+      case "lock_timeout" -> single(subject, session.interrupts.lockTimeoutMillis() + "ms");
+      case "transaction_isolation" ->
+          single(subject, session.isolation().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+      default -> throw unknown(show.subject(), SUBJECTS);
+    };
+  }
+
+  private SqlResult describe(Statement.Show show) {
+    View view = show.table() == null ? null : session.schema().findView(show.table().text());
+    List<Column> columns = view != null ? view.asColumns() : table(show).columns();
+    Index primary = view != null ? null : table(show).primaryKey();
+    List<Object[]> rows = new ArrayList<>();
+    for (Column c : columns) {
+      String key = primary != null && primary.columns().contains(rows.size()) ? "PRIMARY" : null;
+      rows.add(
+          new Object[] {
+            c.name(),
+            c.type().toString(),
+            c.notNull() ? "NO" : "YES",
+            key,
+            c.autoIncrement() ? "AUTO_INCREMENT" : c.defaultSql()
+          });
+    }
+    return SqlResult.of(header("name", "type", "nullable", "key", "default"), rows);
+  }
+
+  private Table table(Statement.Show show) {
+    Name name = show.table();
+    if (name == null) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "expected FROM and a table name")
+          .at(show.subject().position());
+    }
+    try {
+      return session.schema().table(name.text());
+    } catch (SqlException e) {
+      throw e.at(name.position());
+    }
+  }
+
+  private static SqlResult single(String column, String value) {
+    return SqlResult.of(header(column), Collections.singletonList(new Object[] {value}));
+  }
+
+  private static List<ResultColumn> header(String... names) {
+    return Arrays.stream(names)
+        .map(name -> new ResultColumn(name, SqlType.TEXT, "", true))
+        .toList();
+  }
+
+  private static SqlException unknown(Name name, List<String> known) {
+    return new SqlException(
+            SqlState.UNDEFINED_OBJECT,
+            "unknown name "
+                + Names.quote(name.text())
+                + "; expected one of "
+                + String.join(", ", known))
+        .at(name.position());
+  }
+}

@@ -1,0 +1,145 @@
+package dev.varve.sql.session;
+
+import dev.varve.Varve;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.Isolation;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.storage.IndexKind;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.nio.file.Path;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A handle to the tables of a store. All handles to one store share locks, functions and index
+/// kinds.
+///
+/// @threads safe
+/// @lifetime until [#close]
+public final class Database implements AutoCloseable {
+  private static final IdentityHashMap<Store, Shared> OPEN = new IdentityHashMap<>();
+
+  private static final class Shared {
+    final FunctionRegistry functions = new FunctionRegistry();
+    final SqlStore tables;
+    int handles;
+
+    Shared(Storage storage) {
+      tables =
+          new SqlStore(
+              storage, (sql, columns) -> RowExpression.compile(sql, columns, functions)::evaluate);
+      try {
+        new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
+      } catch (UsageException | DiskFullException _) {
+        // The store cannot be written now. Queries ignore these indexes; a later open drops them.
+      }
+    }
+  }
+
+  private final Store store;
+  private final boolean ownsStore;
+  private final Shared shared;
+  private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+  private boolean closed;
+
+  private Database(Storage storage, boolean ownsStore) {
+    store = storage.store();
+    this.ownsStore = ownsStore;
+    synchronized (OPEN) {
+      shared = OPEN.computeIfAbsent(store, _ -> new Shared(storage));
+      shared.handles++;
+    }
+  }
+
+  /// Opens or creates a store with the default options.
+  public static Database open(Path directory) {
+    return owning(Varve.open(directory));
+  }
+
+  /// Creates a database that is lost when it closes.
+  public static Database inMemory() {
+    return owning(Varve.inMemory());
+  }
+
+  /// Runs SQL on a store, and closes the store with the database.
+  public static Database owning(Store store) {
+    try {
+      return new Database(() -> store, true);
+    } catch (RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /// Runs SQL on the application's store, which stays open when the database closes.
+  public static Database on(Store store) {
+    return through(() -> store);
+  }
+
+  /// Like [#on], with another commit path. The store's first handle decides the path.
+  public static Database through(Storage storage) {
+    return new Database(storage, false);
+  }
+
+  /// Returns the store, for keyspaces, backups and statistics.
+  public Store store() {
+    return store;
+  }
+
+  /// Returns the registry of scalar functions.
+  public FunctionRegistry functions() {
+    return shared.functions;
+  }
+
+  /// Makes an index kind available until the store's last handle closes.
+  public void register(IndexKind kind) {
+    shared.tables.register(kind);
+  }
+
+  /// Opens a session in auto-commit mode.
+  public synchronized Session session() {
+    if (closed) {
+      throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
+    }
+    Session session = new Session(shared.tables, shared.functions, sessions::remove);
+    sessions.add(session);
+    return session;
+  }
+
+  /// Compares all indexes and foreign keys with their rows. Writers are not blocked.
+  public TableVerifier.Report verify() {
+    try (SqlTransaction transaction =
+        shared.tables.begin(Isolation.SNAPSHOT, true, new Interrupts())) {
+      return transaction.run(0, TableVerifier::verify);
+    }
+  }
+
+  /// Closes this handle's sessions, which rolls back their transactions.
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    sessions.forEach(Session::cancel);
+    sessions.forEach(Session::close);
+    synchronized (OPEN) {
+      if (--shared.handles == 0) {
+        OPEN.remove(store);
+      }
+    }
+    if (ownsStore) {
+      store.close();
+    }
+  }
+}

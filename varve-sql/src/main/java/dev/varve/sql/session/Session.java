@@ -1,0 +1,423 @@
+package dev.varve.sql.session;
+
+import dev.varve.kv.Isolation;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.ddl.DdlExecutor;
+import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Result;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs statements, one at a time, in at most one transaction. Every failure is a [SqlException].
+///
+/// A failed statement changes nothing and leaves the transaction usable, except that SQLSTATEs
+/// 40001 and 40P01 abort it.
+///
+/// @threads safe; calls other than [#cancel] wait for each other
+/// @lifetime until [#close]
+public final class Session implements AutoCloseable {
+  private static final int CACHED_COMMANDS = 128;
+  private static final int CACHED_LENGTH = 4096;
+
+  private record Savepoint(String name, SqlTransaction.Mark mark) {}
+
+  final Interrupts interrupts = new Interrupts();
+  final Set<StreamingResult> results = new HashSet<>();
+
+  private final SqlStore store;
+  private final FunctionRegistry functions;
+  private final Consumer<Session> onClose;
+  private final LinkedHashMap<String, Command> commands = new LinkedHashMap<>(16, 0.75f, true);
+  private final List<Savepoint> savepoints = new ArrayList<>();
+  private @Nullable SqlTransaction transaction;
+  private Isolation isolation = Isolation.READ_COMMITTED;
+  private boolean readOnly;
+  private boolean autoCommit = true;
+  private long lastInsertId;
+  private volatile boolean closed;
+
+  Session(SqlStore store, FunctionRegistry functions, Consumer<Session> onClose) {
+    this.store = store;
+    this.functions = functions;
+    this.onClose = onClose;
+  }
+
+  /// Parses one statement, or finds it among those used recently.
+  public synchronized Command prepare(String sql) {
+    requireOpen();
+    try {
+      Command command =
+          sql.length() > CACHED_LENGTH
+              ? new Command(sql)
+              : commands.computeIfAbsent(sql, Command::new);
+      if (commands.size() > CACHED_COMMANDS) {
+        commands.pollFirstEntry();
+      }
+      return command;
+    } catch (RuntimeException | StackOverflowError e) {
+      throw Failures.translate(e).in(sql);
+    }
+  }
+
+  /// Plans a query or DML to learn its column and parameter types. Returns null for other commands.
+  public synchronized @Nullable Prepared describe(Command command) {
+    List<SqlType> unknown = Collections.nCopies(command.parameterCount(), SqlType.NULL);
+    Function<StatementContext, Prepared> plan =
+        context -> Prepared.prepare(command.statement(), context, functions, unknown);
+    return command.isPlanned()
+        ? guarded(command.sql(), new Cancellation(0), () -> run(plan))
+        : null;
+  }
+
+  /// Runs one statement with the application's objects as parameters.
+  public SqlResult execute(String sql, @Nullable Object... parameters) {
+    return execute(
+        prepare(sql),
+        Arrays.stream(parameters).map(Values::of).toArray(),
+        new Cancellation(0),
+        null);
+  }
+
+  /// Runs a prepared statement.
+  ///
+  /// @param values results of [Values#of], which must not change while the result is open
+  /// @param written if not null, receives the complete rows that were inserted or updated
+  public synchronized SqlResult execute(
+      Command command,
+      @Nullable Object[] values,
+      Cancellation cancellation,
+      @Nullable List<Object[]> written) {
+    return guarded(
+        command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
+  }
+
+  /// Runs a statement once for each row of values, and reports each update count. Outside a
+  /// transaction the runs commit together or not at all.
+  public synchronized void executeBatch(
+      Command command,
+      List<Object[]> rows,
+      Cancellation cancellation,
+      @Nullable List<Object[]> written,
+      LongConsumer counts) {
+    atomically(
+        () ->
+            guarded(
+                command.sql(),
+                cancellation,
+                () -> {
+                  for (Object[] values : rows) {
+                    try (SqlResult result = dispatch(command, values, cancellation, written)) {
+                      counts.accept(result.updateCount());
+                    }
+                  }
+                  return rows.size();
+                }));
+  }
+
+  /// Runs an action in the open transaction. In auto-commit mode it gets a transaction of its own.
+  public synchronized void atomically(Runnable action) {
+    if (current() != null) {
+      action.run();
+      return;
+    }
+    begin();
+    try {
+      action.run();
+      commit();
+    } finally {
+      rollback();
+    }
+  }
+
+  private <T> T guarded(String sql, Cancellation cancellation, Supplier<T> action) {
+    requireOpen();
+    interrupts.enter(cancellation);
+    try {
+      return action.get();
+    } catch (RuntimeException | StackOverflowError e) {
+      throw Failures.translate(e).in(sql);
+    } finally {
+      interrupts.exit();
+    }
+  }
+
+  private SqlResult dispatch(
+      Command command,
+      @Nullable Object[] values,
+      Cancellation cancellation,
+      @Nullable List<Object[]> written) {
+    if (values.length != command.parameterCount()) {
+      throw new SqlException(
+          SqlState.UNDEFINED_PARAMETER,
+          "expected " + command.parameterCount() + " parameter values, found " + values.length);
+    }
+    if (!command.isPlanned()) {
+      return runUnplanned(command.statement());
+    }
+    int before = written == null ? 0 : written.size();
+    return run(
+        context -> {
+          if (written != null) {
+            written.subList(before, written.size()).clear();
+            context.onRow((_, row) -> written.add(row.clone()));
+          }
+          SqlResult result =
+              start(command.plan(context, functions, values), context, values, cancellation);
+          lastInsertId = context.generatedId();
+          return result;
+        });
+  }
+
+  private SqlResult runUnplanned(Statement statement) {
+    if (statement instanceof Statement.Control control) {
+      return new Controls(this).execute(control);
+    }
+    if (statement instanceof Ddl.CreateIndex create && current() == null && !readOnly) {
+      new OnlineIndexBuild(store, functions, interrupts).run(create);
+      return FixedResult.count(0);
+    }
+    return FixedResult.count(
+        run(context -> new DdlExecutor(context, functions).execute((Ddl) statement)));
+  }
+
+  private SqlResult start(
+      Prepared plan,
+      StatementContext context,
+      @Nullable Object[] values,
+      Cancellation cancellation) {
+    Result rows = plan.execute(context, values);
+    if (!plan.returnsRows()) {
+      try (rows) {
+        return FixedResult.count(rows.updateCount());
+      }
+    }
+    StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
+    try {
+      result.start();
+    } catch (RuntimeException | Error e) {
+      result.close();
+      throw e;
+    }
+    results.add(result);
+    return result;
+  }
+
+  private <T> T run(Function<StatementContext, T> body) {
+    SqlTransaction open = current();
+    if (open != null) {
+      return open.run(lastInsertId, body);
+    }
+    try (SqlTransaction own = store.begin(isolation, readOnly, interrupts)) {
+      T result = own.run(lastInsertId, body);
+      finish(own);
+      return result;
+    }
+  }
+
+  private @Nullable SqlTransaction current() {
+    if (transaction == null && !autoCommit) {
+      begin();
+    }
+    return transaction;
+  }
+
+  private SqlTransaction requireTransaction() {
+    SqlTransaction open = current();
+    if (open == null) {
+      throw new SqlException(
+          SqlState.NO_ACTIVE_SQL_TRANSACTION,
+          "there is no transaction in progress; use BEGIN first");
+    }
+    return open;
+  }
+
+  /// Starts a transaction, unless one is open.
+  public synchronized void begin() {
+    requireOpen();
+    if (transaction == null) {
+      transaction = store.begin(isolation, readOnly, interrupts);
+    }
+  }
+
+  /// Changes the modes of the open transaction; null keeps a mode.
+  void configure(@Nullable Isolation level, @Nullable Boolean onlyReads) {
+    SqlTransaction old = requireTransaction();
+    Isolation newLevel = level == null ? old.isolation() : level.effective();
+    boolean newReadOnly = onlyReads == null ? old.isReadOnly() : onlyReads;
+    if (newLevel != old.isolation() || newReadOnly != old.isReadOnly()) {
+      if (old.isStarted()) {
+        throw new SqlException(
+            SqlState.ACTIVE_SQL_TRANSACTION,
+            "a transaction's modes cannot change after its first statement");
+      }
+      transaction = store.begin(newLevel, newReadOnly, interrupts);
+    }
+  }
+
+  /// Commits the open transaction, if any. The transaction ends even if this fails.
+  public synchronized void commit() {
+    requireOpen();
+    SqlTransaction ending = detach();
+    if (ending != null) {
+      finish(ending);
+    }
+  }
+
+  private void finish(SqlTransaction ending) {
+    try {
+      ending.commit();
+    } catch (RuntimeException e) {
+      closeResults(ending, null);
+      throw Failures.translate(e);
+    }
+  }
+
+  /// Rolls back the open transaction, if any, and closes its results.
+  public synchronized void rollback() {
+    try (SqlTransaction ending = detach()) {
+      if (ending != null) {
+        closeResults(ending, null);
+      }
+    }
+  }
+
+  private @Nullable SqlTransaction detach() {
+    SqlTransaction ending = transaction;
+    transaction = null;
+    savepoints.clear();
+    return ending;
+  }
+
+  private void closeResults(SqlTransaction owner, SqlTransaction.@Nullable Mark after) {
+    results.stream()
+        .filter(result -> result.context().isAfter(owner, after))
+        .toList()
+        .forEach(SqlResult::close);
+  }
+
+  /// Sets a savepoint, which hides any earlier one of the same name.
+  public synchronized void savepoint(String name) {
+    savepoints.add(new Savepoint(name, requireTransaction().mark()));
+  }
+
+  /// Undoes everything after a savepoint, which stays.
+  public synchronized void rollbackTo(String name) {
+    savepoints.subList(find(name) + 1, savepoints.size()).clear();
+    closeResults(requireTransaction(), savepoints.getLast().mark());
+    requireTransaction().rollbackTo(savepoints.getLast().mark());
+  }
+
+  /// Forgets a savepoint and all later ones.
+  public synchronized void release(String name) {
+    savepoints.subList(find(name), savepoints.size()).clear();
+  }
+
+  private int find(String name) {
+    for (int i = savepoints.size() - 1; i >= 0; i--) {
+      if (savepoints.get(i).name().equals(name)) {
+        return i;
+      }
+    }
+    throw new SqlException(
+        SqlState.INVALID_SAVEPOINT_SPECIFICATION,
+        "savepoint " + Names.quote(name) + " does not exist");
+  }
+
+  /// Returns whether a transaction is open.
+  public synchronized boolean inTransaction() {
+    return transaction != null;
+  }
+
+  /// Returns whether the open transaction uses so much memory that a bulk load should commit.
+  public synchronized boolean isTransactionLarge() {
+    return transaction != null && transaction.isLarge();
+  }
+
+  /// Returns whether a statement outside `BEGIN` commits by itself.
+  public synchronized boolean autoCommit() {
+    return autoCommit;
+  }
+
+  /// Sets auto-commit mode. A change commits the open transaction.
+  public synchronized void autoCommit(boolean value) {
+    if (value != autoCommit) {
+      commit();
+      autoCommit = value;
+    }
+  }
+
+  /// Returns the level of the open transaction, or else of the next.
+  public synchronized Isolation isolation() {
+    return transaction != null ? transaction.isolation() : isolation;
+  }
+
+  /// Returns whether the open transaction, or else the next, rejects writes.
+  public synchronized boolean readOnly() {
+    return transaction != null ? transaction.isReadOnly() : readOnly;
+  }
+
+  /// Sets the modes of all transactions, including one that has not run a statement yet. Null keeps
+  /// a mode.
+  public synchronized void modes(@Nullable Isolation level, @Nullable Boolean onlyReads) {
+    if (transaction != null) {
+      configure(level, onlyReads);
+    }
+    isolation = level == null ? isolation : level.effective();
+    readOnly = onlyReads == null ? readOnly : onlyReads;
+  }
+
+  /// Returns the schema that the next statement would see.
+  public synchronized Schema schema() {
+    requireOpen();
+    return transaction != null ? transaction.schema() : store.schema();
+  }
+
+  /// Cancels the running statement. Any thread may call this.
+  public void cancel() {
+    interrupts.cancel();
+  }
+
+  /// Returns whether the session is closed.
+  public boolean isClosed() {
+    return closed;
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the connection is closed");
+    }
+  }
+
+  /// Rolls back and closes all results.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    rollback();
+    List.copyOf(results).forEach(SqlResult::close);
+    onClose.accept(this);
+  }
+}

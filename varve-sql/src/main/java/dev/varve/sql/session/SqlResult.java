@@ -1,0 +1,39 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.plan.ResultColumn;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The rows or the update count of a statement.
+///
+/// @lifetime rows hold a snapshot until they are read to the end or closed; a commit leaves them
+///   readable
+public interface SqlResult extends AutoCloseable {
+  /// Returns the columns, or an empty list for a statement without rows.
+  List<ResultColumn> columns();
+
+  /// Returns the number of rows inserted, updated or deleted.
+  long updateCount();
+
+  /// Returns the next row, or null at the end.
+  @Nullable Object @Nullable [] next();
+
+  /// Reads all remaining rows.
+  default List<List<@Nullable Object>> toList() {
+    List<List<@Nullable Object>> rows = new ArrayList<>();
+    for (Object[] row = next(); row != null; row = next()) {
+      rows.add(Arrays.asList(row));
+    }
+    return rows;
+  }
+
+  @Override
+  void close();
+
+  /// Returns a result over rows in memory.
+  static SqlResult of(List<ResultColumn> columns, List<Object[]> rows) {
+    return new FixedResult(columns, rows.iterator(), 0);
+  }
+}

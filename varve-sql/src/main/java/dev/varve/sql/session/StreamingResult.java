@@ -1,0 +1,102 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.exec.Result;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Rows that are computed as they are read.
+final class StreamingResult implements SqlResult {
+  private final Session session;
+  private final List<ResultColumn> columns;
+  private final Result rows;
+  private final StatementContext context;
+  private final Cancellation cancellation;
+  private @Nullable Object @Nullable [] first;
+  private boolean exhausted;
+  private boolean closed;
+
+  StreamingResult(
+      Session session,
+      List<ResultColumn> columns,
+      Result rows,
+      StatementContext context,
+      Cancellation cancellation) {
+    this.session = session;
+    this.columns = columns;
+    this.rows = rows;
+    this.context = context;
+    this.cancellation = cancellation;
+  }
+
+  /// Computes the first row, so that most errors are thrown by the execution itself.
+  void start() {
+    first = rows.next();
+    exhausted = first == null;
+
+    context.keepOpen();
+  }
+
+  @Override
+  public List<ResultColumn> columns() {
+    return columns;
+  }
+
+  @Override
+  public long updateCount() {
+    return Math.max(0, rows.updateCount());
+  }
+
+  @Override
+  public @Nullable Object @Nullable [] next() {
+    Object[] row = first;
+    first = null;
+    return row != null ? row : fetch();
+  }
+
+  private @Nullable Object @Nullable [] fetch() {
+    synchronized (session) {
+      if (closed && !exhausted) {
+        throw new SqlException(
+            SqlState.INVALID_CURSOR_STATE, "the result was closed or rolled back");
+      }
+      session.interrupts.enter(cancellation);
+      Object[] row = null;
+      try {
+        session.interrupts.check();
+        row = exhausted ? null : rows.next();
+        exhausted = row == null;
+        return row;
+      } catch (RuntimeException | StackOverflowError e) {
+        throw Failures.translate(e);
+      } finally {
+        session.interrupts.exit();
+        if (row == null) {
+          close();
+        }
+      }
+    }
+  }
+
+  StatementContext context() {
+    return context;
+  }
+
+  @Override
+  public void close() {
+    synchronized (session) {
+      if (!closed) {
+        closed = true;
+        first = null;
+        session.results.remove(this);
+        try (context) {
+          rows.close();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.varve.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.varve.sql.session.Database;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Imports point one way, and reach only the core's public API.
+class ArchitectureTest {
+  private static final String ROOT = "dev.varve.sql.";
+  private static final List<String> ORDER =
+      List.of(
+          "type",
+          "syntax",
+          "catalog",
+          "function",
+          "storage",
+          "plan",
+          "exec",
+          "ddl",
+          "session",
+          "jdbc");
+
+  @Test
+  void packages_import_only_lower_layers_and_the_public_core() {
+    JavaClasses classes =
+        new ClassFileImporter()
+            .importUrl(Database.class.getProtectionDomain().getCodeSource().getLocation());
+    assertTrue(classes.contain(Database.class));
+    Set<String> violations = new TreeSet<>();
+    for (JavaClass from : classes) {
+      for (Dependency dependency : from.getDirectDependenciesFromSelf()) {
+        String to = dependency.getTargetClass().getBaseComponentType().getPackageName();
+        boolean allowed =
+            to.startsWith(ROOT)
+                ? rank(to) <= rank(from.getPackageName())
+                : !to.startsWith("dev.varve.") || to.equals("dev.varve.kv");
+        if (!allowed) {
+          violations.add(from.getName() + " -> " + to);
+        }
+      }
+    }
+    assertEquals(Set.of(), violations);
+  }
+
+  private static int rank(String name) {
+    int rank = ORDER.indexOf(name.substring(ROOT.length()).split("\\.", -1)[0]);
+    assertTrue(rank >= 0, name + " is missing from ORDER");
+    return rank;
+  }
+}

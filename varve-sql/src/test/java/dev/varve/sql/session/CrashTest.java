@@ -1,0 +1,173 @@
+package dev.varve.sql.session;
+
+import static dev.varve.sql.session.Scripts.outcome;
+import static dev.varve.sql.session.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileOperation;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.StoreOptions;
+import dev.varve.sql.catalog.Table;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The crash harness for SQL. It cuts the power at file operations during random DML and DDL. Each
+/// image must recover to the state after a whole transaction, no earlier than the last acknowledged
+/// one, with indexes that match their rows.
+class CrashTest {
+  private static final StoreOptions OPTIONS =
+      StoreOptions.defaults()
+          .withSegment(ByteSize.parse("64KiB"))
+          .withMemory(ByteSize.ofMebibytes(32));
+  private static final List<CrashImage.Mode> MODES = List.of(CrashImage.Mode.values());
+  private static final List<String> DML =
+      List.of(
+          "INSERT INTO p (a, s) VALUES (#, repeat('x', # * 40)), (#, NULL)",
+          "INSERT INTO c SELECT id, # FROM p WHERE a > #",
+          "UPDATE p SET a = # WHERE a < #",
+          "UPDATE c SET n = n + #",
+          "DELETE FROM p WHERE a = #");
+  private static final List<String> DDL =
+      List.of(
+          "CREATE INDEX i ON p (a, s)",
+          "CREATE UNIQUE INDEX u ON p (a)",
+          "CREATE INDEX ON c (n DESC)",
+          "DROP INDEX IF EXISTS i, u",
+          "ALTER TABLE p ADD x INT DEFAULT #",
+          "ALTER TABLE p DROP x",
+          "ALTER TABLE c ALTER n TYPE numeric(9, 2)",
+          "ALTER TABLE p SET (engine = rbtree)",
+          "ALTER TABLE p SET (engine = btree)",
+          "TRUNCATE c",
+          "CREATE TABLE copy AS SELECT * FROM p",
+          "CREATE VIEW v AS SELECT a FROM copy",
+          "DROP TABLE copy CASCADE");
+
+  private record Image(MemoryFileSystem files, int earliest, int latest, String label) {}
+
+  private final List<Image> images = new CopyOnWriteArrayList<>();
+  private final List<String> states = new ArrayList<>();
+  private volatile int acknowledged;
+
+  @Test
+  void power_cuts_keep_whole_transactions() {
+    crash(1, 70, 4);
+  }
+
+  @Test
+  @Tag("soak")
+  void power_cuts_at_every_file_operation() {
+    for (int seed = 0; seed < Integer.getInteger("seeds", 20); seed++) {
+      new CrashTest().crash(seed, 120, 1);
+    }
+  }
+
+  private static Database open(FileSystem files) {
+    return Database.owning(Varve.builder(Path.of("db")).fileSystem(files).options(OPTIONS).open());
+  }
+
+  private void crash(long seed, int steps, int oneIn) {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    Random cuts = new Random(seed);
+    Random random = new Random(~seed);
+    int checked = 0;
+    try (Database database =
+            open(new FaultFileSystem(disk, operation -> cut(disk, operation, cuts, oneIn)));
+        Session session = database.session()) {
+      states.add(dump(session));
+      for (int step = 0; step < steps; step++) {
+        transaction(session, step, random);
+        acknowledged = step + 1;
+        states.add(dump(session));
+        if (step % 25 == 24) {
+          database.store().flush();
+        }
+        checked += recover(acknowledged);
+      }
+    }
+    assertTrue(checked + recover(Integer.MAX_VALUE) > steps / oneIn, "too few power cuts");
+    assertTrue(Set.copyOf(states).size() > steps / 4, "the workload changes too little");
+  }
+
+  private void cut(MemoryFileSystem disk, FileOperation operation, Random random, int oneIn) {
+    if (operation.kind().changes() && random.nextInt(oneIn) == 0) {
+      CrashImage image = new CrashImage(random.nextLong(), MODES.get(random.nextInt(MODES.size())));
+      int earliest = acknowledged;
+      MemoryFileSystem files = disk.crash(image);
+      images.add(new Image(files, earliest, acknowledged + 1, image + " at " + operation));
+    }
+  }
+
+  private static void transaction(Session session, int step, Random random) {
+    if (step == 0) {
+      run(session, "CREATE TABLE p (id SERIAL PRIMARY KEY, a INT, s TEXT)");
+    } else if (step == 1) {
+      run(
+          session,
+          "CREATE TABLE c (p INT REFERENCES p ON DELETE CASCADE, n INT) WITH (engine = lsm)");
+    } else if (random.nextBoolean()) {
+      statement(session, random);
+    } else {
+      session.atomically(() -> IntStream.range(0, 4).forEach(_ -> statement(session, random)));
+    }
+  }
+
+  private static void statement(Session session, Random random) {
+    List<String> pool = random.nextInt(3) == 0 ? DDL : DML;
+    String result =
+        outcome(
+            session,
+            Pattern.compile("#")
+                .matcher(pool.get(random.nextInt(pool.size())))
+                .replaceAll(_ -> "" + random.nextInt(20)));
+    assertTrue(result.matches("|!(23505|42P0|4270).*"), result);
+  }
+
+  private int recover(int known) {
+    List<Image> due = images.stream().filter(image -> image.latest() <= known).toList();
+    for (Image image : due) {
+      try (Database database = open(image.files());
+          Session session = database.session()) {
+        assertTrue(
+            states
+                .subList(image.earliest(), Math.min(image.latest() + 1, states.size()))
+                .contains(dump(session)),
+            image.label());
+        if (session.schema().findTable("p") != null) {
+          run(session, "INSERT INTO p (a) VALUES (-1)");
+        }
+        assertEquals(List.of(), database.verify().problems(), image.label());
+      }
+    }
+    images.removeAll(due);
+    return due.size();
+  }
+
+  private static String dump(Session session) {
+    StringBuilder state =
+        new StringBuilder(run(session, "SHOW VIEWS") + run(session, "SHOW INDEXES"));
+    session.schema().tables().stream()
+        .map(Table::name)
+        .sorted()
+        .forEach(
+            name ->
+                state
+                    .append(run(session, "SHOW CREATE TABLE " + name))
+                    .append(run(session, "SELECT * FROM " + name)));
+    return state.toString();
+  }
+}
