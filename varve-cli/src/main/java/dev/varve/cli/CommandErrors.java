@@ -2,6 +2,7 @@ package dev.varve.cli;
 
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.VarveException;
+import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -68,6 +69,10 @@ final class CommandErrors {
     int code =
         switch (failure) {
           case VarveException e -> said(e, ExitCode.of(e));
+          case SqlException e -> {
+            root.console().error(e.reason());
+            yield SqlCommand.exitCode(e.state());
+          }
           case AbsentException e -> said(e, ExitCode.DIFFERS);
           case CancellationException e -> {
             root.console().error("interrupted; acknowledged writes are kept");

@@ -3,11 +3,13 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
+import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.load.LoadFormat;
 import dev.varve.cli.load.LoadJob;
 import dev.varve.cli.load.LoadReport;
 import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.load.Row;
+import dev.varve.cli.sql.TableLoad;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
@@ -15,27 +17,39 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// Loads rows from a file.
 @Command(
     name = "load",
     header = "Load rows from a CSV, TSV, JSON or kv file.",
     description =
-        "Store each row as a JSON object under the value of its key column. If a key repeats, the"
-            + " last row wins. Run the same command again to resume an interrupted load. A file of"
-            + " 16 MiB or more is loaded into an empty lsm keyspace in one commit. Exits with 1 if"
-            + " rows were rejected.")
+        "With --table, insert typed rows into a SQL table. With -k, store each row as a JSON object"
+            + " under the value of its key column. If a key repeats, the last row wins. Run the"
+            + " same command again to resume an interrupted load. A file of 16 MiB or more is"
+            + " loaded into an empty lsm keyspace in one commit. Exits with 1 if rows were"
+            + " rejected.")
 final class LoadCommand implements Callable<Integer> {
   private static final int SHOWN_MAX = 20;
   private static final String STANDARD_INPUT = "-";
 
   private final VarveCommand root;
-  @Mixin private KeyspaceChoice keyspace = new KeyspaceChoice();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-k", "--keyspace"},
+      paramLabel = "KEYSPACE",
+      description = "The keyspace.")
+  private String keyspace = "";
+
+  @Mixin private TableChoice table = new TableChoice();
   @Mixin private KeyspaceChoice.Writing writing = new KeyspaceChoice.Writing();
   @Mixin private ReadChoice reading = new ReadChoice();
 
@@ -78,23 +92,38 @@ final class LoadCommand implements Callable<Integer> {
     if (batchRows < 1 || batchRows > 1_000_000) {
       throw new UsageException("--batch must be 1 to 1,000,000, not " + batchRows);
     }
-    if (keyspace.name().equals(LoadJob.POSITIONS)) {
+    if (keyspace.equals(LoadJob.POSITIONS)) {
       throw new UsageException(
           "the keyspace "
               + LoadJob.POSITIONS
               + " is reserved for load progress; choose another name");
     }
     writing.check();
+    TableLoad.Settings tableSettings = table.settings(spec.commandLine().getParseResult());
     LoadFormat chosen = format();
     Console console = root.console();
     try (LoadSource source = source(chosen);
         StoreAccess.Lease lease = root.access().existingOrNew();
         Meter meter = console.meter()) {
+      if (tableSettings != null) {
+        return loadTable(tableSettings, lease.store(), source, meter);
+      }
       LoadReport report = run(lease.store(), source, meter);
       meter.wipe();
       show(report, source);
       return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
     }
+  }
+
+  private int loadTable(TableLoad.Settings settings, Store store, LoadSource source, Meter meter)
+      throws IOException {
+    long start = System.nanoTime();
+    Consumer<InputRecord.Malformed> onRejected =
+        row -> rejected(new Row.Malformed(row.line(), row.reason(), row.isFatal()), meter);
+    TableLoad.Report report =
+        new TableLoad(settings, meter, root.console()::note, onRejected).run(store, source);
+    meter.wipe();
+    return TableChoice.show(root.console(), report, System.nanoTime() - start);
   }
 
   private LoadFormat format() {
@@ -123,7 +152,7 @@ final class LoadCommand implements Callable<Integer> {
     LoadJob job =
         new LoadJob(
             store,
-            writing.existingOrNew(store, keyspace.name()),
+            writing.existingOrNew(store, keyspace),
             new LoadJob.Settings(batchRows, strict, writing.durability(store)),
             new LoadJob.Listener(meter, this::found, row -> rejected(row, meter)));
     boolean bulk = job.isBulk(source);
@@ -171,7 +200,7 @@ final class LoadCommand implements Callable<Integer> {
     if (console.isJson()) {
       console.json(
           new JsonLine()
-              .put("keyspace", keyspace.name())
+              .put("keyspace", keyspace)
               .put("loaded", report.loaded())
               .put("replaced", report.replaced())
               .put("rejected", report.rejected())
@@ -185,7 +214,7 @@ final class LoadCommand implements Callable<Integer> {
         "loaded "
             + Amounts.count(report.loaded(), "row")
             + " into "
-            + keyspace.name()
+            + keyspace
             + (report.replaced() == 0
                 ? ""
                 : " (" + Amounts.count(report.replaced()) + " replaced an earlier value)")

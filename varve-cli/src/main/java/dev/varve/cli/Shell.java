@@ -106,7 +106,10 @@ final class Shell {
         Main.commandLine(new VarveCommand(console, access), words)
             .getSubcommands()
             .get(words.getFirst());
-    boolean given = words.stream().anyMatch(w -> w.startsWith("-k") || w.startsWith("--keyspace"));
+    boolean given =
+        words.stream()
+            .anyMatch(
+                w -> w.startsWith("-k") || w.startsWith("--keyspace") || w.startsWith("--table"));
     if (current == null
         || given
         || command == null

@@ -15,6 +15,7 @@ final class Subcommands {
           new Subcommand("delete", DeleteCommand::new),
           new Subcommand("scan", ScanCommand::new),
           new Subcommand("count", CountCommand::new),
+          new Subcommand("sql", SqlCommand::new),
           new Subcommand("load", LoadCommand::new),
           new Subcommand("dump", DumpCommand::new),
           new Subcommand("changes", ChangesCommand::new),

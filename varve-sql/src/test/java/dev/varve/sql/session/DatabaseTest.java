@@ -82,7 +82,7 @@ class DatabaseTest {
       SqlResult open = database.session().execute("SELECT * FROM t");
       check(
           database,
-          """
+"""
 BEGIN
 INSERT INTO t (s) VALUES ('x')
 TRUNCATE t
@@ -117,7 +117,8 @@ COMMIT
       check(
           database,
           TABLE
-              + """
+              +
+"""
 CREATE TABLE big (s TEXT)
 BEGIN
 INSERT INTO big SELECT repeat(a.s, 50000) FROM t a, t b, t c => !53200

@@ -1,0 +1,121 @@
+package dev.varve.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.sql.ResultPrinter.Format;
+import dev.varve.cli.sql.ScriptRunner;
+import dev.varve.cli.sql.SqlPrompt;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.type.SqlState;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Runs SQL from an argument, a file, a pipe or a prompt.
+@Command(
+    name = "sql",
+    header = "Run SQL statements, or open a SQL shell.",
+    description =
+        "Without STATEMENTS or -f, reads standard input; on a terminal this is a shell. A script"
+            + " stops at its first error. --json prints one object per result row.")
+final class SqlCommand implements Callable<Integer> {
+  private final VarveCommand root;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "STATEMENTS",
+      description = "Statements, separated by semicolons.")
+  private @Nullable String statements;
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "A UTF-8 script; - is standard input.")
+  private @Nullable String file;
+
+  @Option(
+      names = "--csv",
+      description =
+          "Print results as CSV. Text that a spreadsheet would run as a formula gets a leading"
+              + " apostrophe.")
+  private boolean csv;
+
+  @Option(names = "--raw", description = "With --csv: print all text unchanged.")
+  private boolean raw;
+
+  SqlCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Console console = root.console();
+    Format format = format(console);
+    try (BufferedReader script = script(console);
+        StoreAccess.Lease lease = root.access().existingOrNew();
+        Database database = Database.on(lease.store());
+        ScriptRunner runner = new ScriptRunner(database, console, format)) {
+      SqlState failure = null;
+      if (script == null) {
+        new SqlPrompt(database, runner, console).run();
+      } else {
+        failure = runner.run(script);
+      }
+      if (runner.inTransaction()) {
+        console.error("the open transaction was rolled back; only COMMIT keeps its changes");
+      }
+      console.interruption().check();
+      return failure != null
+          ? exitCode(failure)
+          : runner.inTransaction() ? ExitCode.DIFFERS : ExitCode.DONE;
+    } catch (CharacterCodingException e) {
+      throw new UsageException("the script is not valid UTF-8; convert it", e);
+    }
+  }
+
+  private Format format(Console console) {
+    if (csv && console.isJson()) {
+      throw new UsageException("give either --json or --csv");
+    }
+    if (raw && !csv) {
+      throw new UsageException("--raw needs --csv");
+    }
+    return raw ? Format.RAW_CSV : csv ? Format.CSV : console.isJson() ? Format.JSON : Format.TABLE;
+  }
+
+  /// Returns null for the shell.
+  private @Nullable BufferedReader script(Console console) throws IOException {
+    if (statements != null && file != null) {
+      throw new UsageException("give either STATEMENTS or -f FILE");
+    }
+    if (statements != null) {
+      return new BufferedReader(new StringReader(statements));
+    }
+    if (file != null && !file.equals("-")) {
+      return Files.newBufferedReader(Path.of(file));
+    }
+    boolean terminal =
+        file == null && console.streams().inIsTerminal() && console.streams().outIsTerminal();
+    return terminal
+        ? null
+        : new BufferedReader(new InputStreamReader(console.streams().in(), UTF_8.newDecoder()));
+  }
+
+  static int exitCode(SqlState state) {
+    return switch (state) {
+      case DISK_FULL, IO_ERROR, DATA_CORRUPTED, INTERNAL_ERROR -> ExitCode.FAILED;
+      default -> ExitCode.USAGE;
+    };
+  }
+}

@@ -1,0 +1,100 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.sql.Notation;
+import dev.varve.cli.sql.TableLoad;
+import dev.varve.cli.text.Amounts;
+import dev.varve.kv.UsageException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+
+/// The options and the report of `load --table`.
+final class TableChoice {
+  @Option(
+      names = "--table",
+      paramLabel = "NAME",
+      description =
+          "Load into a SQL table. A missing table is created with inferred types, and with --key as"
+              + " its primary key.")
+  private @Nullable String table;
+
+  @Option(
+      names = "--dates",
+      paramLabel = "ORDER",
+      description = "With --table: dmy or mdy, for dates such as 01/02/2026.")
+  private @Nullable String dates;
+
+  @Option(
+      names = "--decimal",
+      paramLabel = "MARK",
+      description = "With --table: point or comma, for numbers such as 1,234.")
+  private @Nullable String decimal;
+
+  /// Checks the combination of options. Returns null if the target is a keyspace.
+  TableLoad.@Nullable Settings settings(ParseResult given) {
+    if (table == null && !given.hasMatchedOption("--keyspace")) {
+      throw new UsageException("missing option: give --keyspace KEYSPACE (-k) or --table NAME");
+    }
+    for (String option :
+        table == null
+            ? List.of("--dates", "--decimal")
+            : List.of("--keyspace", "--batch", "--preset", "--durability")) {
+      if (given.hasMatchedOption(option)) {
+        throw new UsageException(
+            option + (table == null ? " needs --table" : " cannot be combined with --table"));
+      }
+    }
+    if (table == null) {
+      return null;
+    }
+    Set<Notation> notations = EnumSet.allOf(Notation.class);
+    choose(notations, "--dates must be dmy or mdy", dates, Notation.DMY, Notation.MDY);
+    choose(notations, "--decimal must be point or comma", decimal, Notation.POINT, Notation.COMMA);
+    return new TableLoad.Settings(
+        table,
+        given.matchedOptionValue("--key", null),
+        given.matchedOptionValue("--engine", null),
+        notations,
+        given.matchedOptionValue("--strict", false));
+  }
+
+  private static void choose(
+      Set<Notation> notations, String rule, @Nullable String choice, Notation one, Notation other) {
+    if (choice == null) {
+      return;
+    }
+    if (!one.name().equalsIgnoreCase(choice) && !other.name().equalsIgnoreCase(choice)) {
+      throw new UsageException(rule + ", not '" + choice + "'");
+    }
+    notations.remove(one.name().equalsIgnoreCase(choice) ? other : one);
+  }
+
+  static int show(Console console, TableLoad.Report report, long nanos) {
+    if (console.isJson()) {
+      console.json(
+          new JsonLine()
+              .put("table", report.table())
+              .put("loaded", report.loaded())
+              .put("rejected", report.rejected())
+              .put("complete", report.complete())
+              .put("nanos", nanos));
+    } else {
+      console.line(
+          "loaded "
+              + Amounts.count(report.loaded(), "row")
+              + " into table "
+              + report.table()
+              + ", rejected "
+              + Amounts.count(report.rejected())
+              + ", in "
+              + Amounts.nanos(nanos)
+              + (report.complete() ? "" : "; stopped at a rejected row"));
+    }
+    return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
+  }
+}

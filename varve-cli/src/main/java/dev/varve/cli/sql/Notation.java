@@ -1,0 +1,91 @@
+package dev.varve.cli.sql;
+
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.math.BigDecimal;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A way of writing typed values in a file.
+public enum Notation {
+  BOOLEAN("(?i)true|false"),
+  POINT(
+      "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:[,'\\u00a0\\u202f]\\d{3})+|(?=\\.\\d))(?:\\.\\d+(?:[eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?"),
+  COMMA(
+      "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:[.'\\u00a0\\u202f]\\d{3})+|[1-9]\\d{0,2}(?:"
+          + " \\d{3})+(?=,))(?:,\\d+(?:[eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?"),
+  YMD("(?<y>\\d{4})[-/](?<m>\\d\\d?)[-/](?<d>\\d\\d?)" + Notation.CLOCK),
+  DMY("(?<d>\\d\\d?)[-/.](?<m>\\d\\d?)[-/.](?<y>\\d{4})" + Notation.CLOCK),
+  MDY("(?<m>\\d\\d?)[-/.](?<d>\\d\\d?)[-/.](?<y>\\d{4})" + Notation.CLOCK),
+  UUID("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  private static final String CLOCK =
+      "(?:[ T](?<hour>\\d\\d?)(?<rest>:\\d\\d(?::\\d\\d(?:\\.\\d{1,6}0{0,3})?)?)"
+          + " ?(?:(?<half>[AP]M)|(?<zone>Z|UTC|[+-]\\d\\d(?::?\\d\\d)?))?)?";
+  private static final int LENGTH_MAX = 200;
+
+  private final Pattern pattern;
+
+  Notation(String pattern) {
+    this.pattern = Pattern.compile(pattern);
+  }
+
+  boolean isNumber() {
+    return this == POINT || this == COMMA;
+  }
+
+  boolean isDate() {
+    return this == YMD || this == DMY || this == MDY;
+  }
+
+  /// Returns the value, or null if the text is not in this notation.
+  @Nullable Object parse(String text) {
+    Matcher match = pattern.matcher(text);
+    if (text.length() > LENGTH_MAX || !match.matches()) {
+      return null;
+    }
+    try {
+      return switch (this) {
+        case BOOLEAN -> Casts.convert(text, SqlType.BOOLEAN);
+        case POINT, COMMA -> number(text, this == POINT ? '.' : ',');
+        case YMD, DMY, MDY -> date(match);
+        case UUID -> Casts.convert(text, SqlType.UUID);
+      };
+    } catch (SqlException _) {
+      return null;
+    }
+  }
+
+  private static Object number(String text, char separator) {
+    StringBuilder plain = new StringBuilder();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == separator || c == '-' || Character.isLetterOrDigit(c)) {
+        plain.append(c == separator ? '.' : c);
+      }
+    }
+    BigDecimal number = new BigDecimal(plain.toString());
+    return number.scale() == 0 && number.unscaledValue().bitLength() < Long.SIZE
+        ? (Object) number.longValue()
+        : Casts.bounded(number);
+  }
+
+  private static Object date(Matcher match) {
+    String day = match.group("y") + "-" + match.group("m") + "-" + match.group("d");
+    if (match.group("hour") == null) {
+      return Casts.convert(day, SqlType.DATE);
+    }
+    int hour = Integer.parseInt(match.group("hour"));
+    if (match.group("half") != null) {
+      hour = hour % 12 + ("PM".equals(match.group("half")) ? 12 : 0);
+    }
+    String zone = Objects.requireNonNullElse(match.group("zone"), "");
+    return Casts.convert(
+        day + " " + hour + match.group("rest") + zone,
+        zone.isEmpty() ? SqlType.TIMESTAMP : SqlType.TIMESTAMPTZ);
+  }
+}

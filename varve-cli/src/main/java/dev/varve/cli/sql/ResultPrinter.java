@@ -1,0 +1,144 @@
+package dev.varve.cli.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.Table;
+import dev.varve.cli.text.Amounts;
+import dev.varve.cli.text.Escapes;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Prints rows as they arrive.
+public final class ResultPrinter {
+  /// The output formats. `CSV` keeps spreadsheets from running text as a formula.
+  public enum Format {
+    TABLE,
+    JSON,
+    CSV,
+    RAW_CSV
+  }
+
+  /// A table is aligned in pages of about this many characters.
+  private static final int PAGE_SIZE = 1 << 19;
+
+  private final Console console;
+  private final SqlResult result;
+  private final List<ResultColumn> columns;
+
+  ResultPrinter(Console console, SqlResult result) {
+    this.console = console;
+    this.result = result;
+    columns = result.columns();
+  }
+
+  void print(Format format) {
+    switch (format) {
+      case TABLE -> table();
+      case JSON -> json();
+      case CSV, RAW_CSV -> csv(format == Format.CSV);
+    }
+  }
+
+  private @Nullable Object @Nullable [] next() {
+    return console.isOutputGone() ? null : result.next();
+  }
+
+  private String text(Object[] row, int column) {
+    return Values.toText(row[column], columns.get(column).type());
+  }
+
+  private String[] cells(IntFunction<String> cell) {
+    String[] cells = new String[columns.size()];
+    Arrays.setAll(cells, cell);
+    return cells;
+  }
+
+  private void table() {
+    String alignment = String.join("", cells(i -> columns.get(i).type().isNumeric() ? "r" : "l"));
+    long count = 0;
+    Object[] row = next();
+    do {
+      Table page = new Table("", alignment).row(cells(i -> printable(columns.get(i).name())));
+      page.row(cells(i -> "-".repeat(columns.get(i).name().length())));
+      for (long size = 0; row != null && size < PAGE_SIZE; row = next(), count++) {
+        size += addRow(page, row);
+      }
+      console.table(page);
+    } while (row != null);
+    console.flush();
+    console.note("(" + Amounts.count(count, "row") + ")");
+  }
+
+  private long addRow(Table page, Object[] row) {
+    String[] cells = cells(i -> row[i] == null ? "NULL" : text(row, i));
+    if (cells.length == 1) {
+      for (String line : cells[0].split("\n", -1)) {
+        page.row(printable(line));
+      }
+    } else {
+      page.row(cells(i -> printable(cells[i])));
+    }
+    return Arrays.stream(cells).mapToLong(cell -> cell.length() + 16).sum();
+  }
+
+  /// Escapes the characters that a terminal would interpret.
+  static String printable(String text) {
+    return text.codePoints().allMatch(Escapes::isPrintable)
+        ? text
+        : Escapes.escape(text.getBytes(UTF_8));
+  }
+
+  private void json() {
+    Set<String> used = new HashSet<>();
+    String[] keys = cells(i -> Json.of(unique(columns.get(i).name(), used)) + ":");
+    for (Object[] row = next(); row != null; row = next()) {
+      StringJoiner line = new StringJoiner(",", "{", "}");
+      for (int i = 0; i < keys.length; i++) {
+        line.add(
+            keys[i]
+                + (row[i] instanceof Double d && Double.isFinite(d)
+                    ? text(row, i)
+                    : Json.of(row[i]).text()));
+      }
+      console.line(line.toString());
+    }
+  }
+
+  /// Returns the name, with a number appended if it is already used, and marks the result as used.
+  static String unique(String name, Set<String> used) {
+    String candidate = name;
+    for (int n = 2; !used.add(candidate); n++) {
+      candidate = name + "_" + n;
+    }
+    return candidate;
+  }
+
+  private void csv(boolean guard) {
+    console.line(String.join(",", cells(i -> field(columns.get(i).name(), guard))));
+    for (Object[] row = next(); row != null; row = next()) {
+      StringJoiner line = new StringJoiner(",");
+      for (int i = 0; i < row.length; i++) {
+        line.add(row[i] == null ? "" : field(text(row, i), guard && row[i] instanceof String));
+      }
+      console.line(line.toString());
+    }
+  }
+
+  private static String field(String text, boolean guard) {
+    String safe =
+        guard && !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
+    return safe.isEmpty() || safe.chars().anyMatch(c -> c < ' ' || c == ',' || c == ';' || c == '"')
+        ? '"' + safe.replace("\"", "\"\"") + '"'
+        : safe;
+  }
+}
