@@ -1,10 +1,17 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
+import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot and the schema that describes it, shared by a transaction and its open results.
@@ -29,10 +36,47 @@ final class ReadView {
 
   KeyspaceView of(Space space) {
     if (lastView == null || lastEngine != space.engine()) {
-      lastView = store.keyspace(space.engine()).at(snapshot);
+      lastView = atSnapshot(store.keyspace(space.engine()));
       lastEngine = space.engine();
     }
     return lastView;
+  }
+
+  private KeyspaceView atSnapshot(Keyspace keyspace) {
+    try {
+      return keyspace.at(snapshot);
+    } catch (UsageException _) {
+      return new Absent(keyspace);
+    }
+  }
+
+  /// A keyspace created after the snapshot, for the first table with its engine.
+  private record Absent(Keyspace keyspace) implements KeyspaceView {
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      return null;
+    }
+
+    @Override
+    public boolean contains(byte[] key) {
+      return false;
+    }
+
+    @Override
+    public List<byte @Nullable []> getAll(Collection<byte[]> keys) {
+      return Collections.nCopies(keys.size(), null);
+    }
+
+    @Override
+    public long count() {
+      return 0;
+    }
+
+    /// No table or index has the id 0.
+    @Override
+    public Cursor cursor(KeyRange range) {
+      return keyspace.cursor(KeyRange.prefix(new byte[1]));
+    }
   }
 
   ReadView retain() {
