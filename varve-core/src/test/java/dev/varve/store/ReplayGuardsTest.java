@@ -33,12 +33,17 @@ final class ReplayGuardsTest {
       BudgetFixture.fill(store.keyspace("k"), 0, entries);
       MutationWriter writer = new MutationWriter(1024);
       commit.accept(writer);
-      Log log = ((OpenStore) store).core().log();
-      log.lock(0);
-      long _ = log.append(0, RecordKind.COMMIT, writer.array(), writer.byteSize(), true, false);
-      log.unlock(0);
+      appendUnchecked(store, writer);
       new BudgetFixture(1 << 20, false).open(fs.kill()).close();
     }
+  }
+
+  /// Appends a commit to the log without validating or applying it.
+  static void appendUnchecked(Store store, MutationWriter commit) throws IOException {
+    Log log = ((OpenStore) store).core().log();
+    log.lock(0);
+    long _ = log.append(0, RecordKind.COMMIT, commit.array(), commit.byteSize(), true, false);
+    log.unlock(0);
   }
 
   private static void assertCorrupt(int entries, String text, Consumer<MutationWriter> commit) {
