@@ -171,6 +171,14 @@ final class SharedResourcesTest {
   }
 
   @Test
+  void a_store_does_not_keep_the_buffer_of_a_large_commit() {
+    try (Store store = open(SharedResources.of(ByteSize.ofMebibytes(4)))) {
+      store.keyspace("k").put(key(0), new byte[MIB / 2]);
+      assertTrue(((OpenStore) store).core().pipeline().scratch(0).array().length < 1024);
+    }
+  }
+
+  @Test
   void values_out_of_range_are_rejected() {
     assertThrows(UsageException.class, () -> SharedResources.of(ByteSize.ofKibibytes(1)));
     assertThrows(UsageException.class, () -> SharedResources.of(ByteSize.ofMebibytes(1), 1));

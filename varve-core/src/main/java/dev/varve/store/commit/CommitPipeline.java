@@ -68,6 +68,7 @@ public final class CommitPipeline {
   private static final int SCRATCH_BYTES_KEPT = 1 << 20;
 
   private static final int SCRATCH_BYTES = 512;
+  private static final int SCRATCH_BYTES_SMALL = 8 << 10;
 
   /** With less than a 16th of the memory left, engines are asked what they can spare. */
   private static final int RECLAIM_SHIFT = 4;
@@ -353,6 +354,7 @@ public final class CommitPipeline {
           reader.reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()),
           plan);
       recent.record(sequence, writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
+      dropIfLarge(lane, writer);
       commits++;
       acceptedBytes += writer.byteSize();
       flushes = flusher.wrote(writer.byteSize());
@@ -433,6 +435,16 @@ public final class CommitPipeline {
         && applier.hasRoom(
             new MutationReader()
                 .reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end()));
+  }
+
+  /** A lane's buffer is outside the budget, and the stores that share the budget may be many. */
+  private void dropIfLarge(int lane, MutationWriter writer) {
+    int bytes = writer.array().length;
+    if (bytes > SCRATCH_BYTES_SMALL
+        && bytes > Math.min(SCRATCH_BYTES_KEPT, buffers.scratchBytesPerStore())) {
+      scratch[lane] = new MutationWriter(SCRATCH_BYTES);
+      MutationReader _ = reader.reset(scratch[lane].array(), 0, 0);
+    }
   }
 
   private void awaitTurn(long sequence) {

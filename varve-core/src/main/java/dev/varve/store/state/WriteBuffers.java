@@ -24,6 +24,8 @@ public final class WriteBuffers {
   /** Less than this part of the budget is flushed only for a write that would be rejected. */
   private static final int WORTH_SHIFT = 6;
 
+  private static final int SCRATCH_SHIFT = 4;
+
   private static final long NAP_NANOS = 4_000_000;
 
   /** A writer gives up after ten seconds in which no flush completed. */
@@ -107,6 +109,11 @@ public final class WriteBuffers {
     }
     flushLargest(buffers, missing(bytes));
     return !budget.fits(bytes);
+  }
+
+  /// Returns how large an encoding buffer a store may keep between commits.
+  public long scratchBytesPerStore() {
+    return (budget.bytesMax() >> SCRATCH_SHIFT) / Math.max(1, stores.size());
   }
 
   /// Returns the number of keyspaces in all stores.
