@@ -1,5 +1,7 @@
 package dev.varve.sql.session;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.ddl.DdlExecutor;
@@ -46,7 +48,7 @@ public final class Session implements AutoCloseable {
   private record Savepoint(String name, SqlTransaction.Mark mark) {}
 
   final Interrupts interrupts = new Interrupts();
-  final Set<StreamingResult> results = new HashSet<>();
+  final Deque<StreamingResult> results = new ArrayDeque<>();
 
   private final SqlStore store;
   private final FunctionRegistry functions;
@@ -216,13 +218,12 @@ public final class Session implements AutoCloseable {
       }
     }
     StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
-    try {
+    results.add(result); try {
       result.start();
     } catch (RuntimeException | Error e) {
       result.close();
       throw e;
     }
-    results.add(result);
     return result;
   }
 
@@ -417,7 +418,7 @@ public final class Session implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     rollback();
-    List.copyOf(results).forEach(SqlResult::close);
+    List.copyOf(results).reversed().forEach(SqlResult::close);
     onClose.accept(this);
   }
 }

@@ -92,7 +92,7 @@ final class StreamingResult implements SqlResult {
       if (!closed) {
         closed = true;
         first = null;
-        session.results.remove(this);
+        session.results.removeLastOccurrence(this);
         try (context) {
           rows.close();
         }

@@ -35,6 +35,9 @@ public final class SqlStore {
   final RowRules.Compiler compiler;
   final LockWaits lockWaits = new LockWaits();
 
+  /// The number of open transactions that hold a lock.
+  final AtomicInteger writers = new AtomicInteger();
+
   /// The memory reserved by all open transactions.
   final AtomicLong uncommittedBytes = new AtomicLong();
 
@@ -45,6 +48,7 @@ public final class SqlStore {
   private volatile Schema schema = new Schema(List.of(), List.of());
   private volatile boolean changingSchema;
   private volatile long commits;
+private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(Storage storage, RowRules.Compiler compiler) {
@@ -202,7 +206,8 @@ public final class SqlStore {
     }
     changingSchema = changed != null;
     try {
-      CompletableFuture<Void> durable = storage.commit(batch);
+      CompletableFuture<Void> durable = storage.commit(batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+lastDurable = durable;
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }

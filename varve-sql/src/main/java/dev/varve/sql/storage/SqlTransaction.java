@@ -238,7 +238,13 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   WriteSet writes(SpaceState state) {
-    return sets.computeIfAbsent(state.space, _ -> state.join(this));
+    WriteSet writes = sets.get(state.space);
+if (writes == null) {
+  writes = state.join(this);
+  sets.put(state.space, writes);
+  if (sets.size() == 1) { store.writers.incrementAndGet(); }
+}
+return writes;
   }
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
@@ -420,7 +426,7 @@ public final class SqlTransaction implements AutoCloseable {
     if (holdsCatalog) {
       store.forgetUnused();
     }
-    sets.forEach((_, writes) -> writes.space.leave(writes));
+    if (!sets.isEmpty()) { sets.forEach((_, writes) -> writes.space.leave(writes)); store.writers.decrementAndGet(); }
     if (reservation != null) {
       reservation.close();
       store.uncommittedBytes.addAndGet(-reserved);

@@ -23,7 +23,14 @@ public interface Storage {
 
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
-  default CompletableFuture<Void> commit(WriteBatch batch) {
+  ///
+  /// @param alone true if no other transaction is writing. The call may then sync on the caller's
+  ///   thread, which saves two thread switches; otherwise commits should share a sync.
+  default CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+    if (alone) {
+      store().write(batch);
+      return CompletableFuture.completedFuture(null);
+    }
     long sequence = store().writeAsync(batch);
     return switch (store().options().durability()) {
       case SYNC, GROUP -> store().whenDurable(sequence);

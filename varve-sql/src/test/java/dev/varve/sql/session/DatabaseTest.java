@@ -142,11 +142,11 @@ SELECT * FROM big => x
                   }
 
                   @Override
-                  public CompletableFuture<Void> commit(WriteBatch batch) {
+                  public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
                     if (fail.get()) {
                       throw new DiskFullException("full", new IOException());
                     }
-                    return Storage.super.commit(batch);
+                    return Storage.super.commit(batch, alone);
                   }
                 })) {
       check(database, TABLE);
