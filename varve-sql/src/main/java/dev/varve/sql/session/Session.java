@@ -1,7 +1,5 @@
 package dev.varve.sql.session;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.ddl.DdlExecutor;
@@ -21,13 +19,13 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -218,7 +216,8 @@ public final class Session implements AutoCloseable {
       }
     }
     StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
-    results.add(result); try {
+    results.add(result);
+    try {
       result.start();
     } catch (RuntimeException | Error e) {
       result.close();

@@ -48,7 +48,7 @@ public final class SqlStore {
   private volatile Schema schema = new Schema(List.of(), List.of());
   private volatile boolean changingSchema;
   private volatile long commits;
-private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(Storage storage, RowRules.Compiler compiler) {
@@ -206,8 +206,9 @@ private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(
     }
     changingSchema = changed != null;
     try {
-      CompletableFuture<Void> durable = storage.commit(batch, changed == null && writers.get() == 1 && lastDurable.isDone());
-lastDurable = durable;
+      CompletableFuture<Void> durable =
+          storage.commit(batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+      lastDurable = durable;
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }

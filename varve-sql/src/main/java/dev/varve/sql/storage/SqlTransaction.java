@@ -239,12 +239,14 @@ public final class SqlTransaction implements AutoCloseable {
 
   WriteSet writes(SpaceState state) {
     WriteSet writes = sets.get(state.space);
-if (writes == null) {
-  writes = state.join(this);
-  sets.put(state.space, writes);
-  if (sets.size() == 1) { store.writers.incrementAndGet(); }
-}
-return writes;
+    if (writes == null) {
+      writes = state.join(this);
+      sets.put(state.space, writes);
+      if (sets.size() == 1) {
+        store.writers.incrementAndGet();
+      }
+    }
+    return writes;
   }
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
@@ -426,7 +428,10 @@ return writes;
     if (holdsCatalog) {
       store.forgetUnused();
     }
-    if (!sets.isEmpty()) { sets.forEach((_, writes) -> writes.space.leave(writes)); store.writers.decrementAndGet(); }
+    if (!sets.isEmpty()) {
+      sets.forEach((_, writes) -> writes.space.leave(writes));
+      store.writers.decrementAndGet();
+    }
     if (reservation != null) {
       reservation.close();
       store.uncommittedBytes.addAndGet(-reserved);
