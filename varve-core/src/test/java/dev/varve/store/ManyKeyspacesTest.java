@@ -4,17 +4,21 @@ import static dev.varve.store.BudgetFixture.MIB;
 import static dev.varve.store.BudgetFixture.assertFilled;
 import static dev.varve.store.BudgetFixture.fill;
 import static dev.varve.store.BudgetFixture.key;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.KeyspaceStats;
+import dev.varve.kv.MutationWriter;
 import dev.varve.kv.Store;
+import dev.varve.store.commit.StoreCore;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +50,25 @@ final class ManyKeyspacesTest {
       all.forEach(keyspace -> assertFilled(keyspace, 100));
     }
     budget.assertWithinBudget();
+  }
+
+  @Test
+  void a_writer_whose_memory_others_took_after_its_wait_is_not_rejected() {
+    try (Store store = new BudgetFixture(8 * MIB, false).open(new MemoryFileSystem())) {
+      List<Keyspace> all = create(store, EngineKind.LSM, 4);
+      all.forEach(keyspace -> fill(keyspace, 0, 500));
+      StoreCore core = ((OpenStore) store).core();
+      int lane = core.pipeline().lock();
+      try {
+        core.budget().use(8 * MIB - core.budget().used());
+        MutationWriter writer = core.pipeline().scratch(lane);
+        writer.put(all.getFirst().id(), key(-1), new byte[MIB]);
+        long _ = core.pipeline().commit(lane, writer, Durability.NONE, false);
+      } finally {
+        core.pipeline().unlock(lane);
+      }
+      assertEquals(501, all.getFirst().count());
+    }
   }
 
   @Test

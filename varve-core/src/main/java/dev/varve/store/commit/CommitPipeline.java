@@ -73,9 +73,6 @@ public final class CommitPipeline {
   /** With less than a 16th of the memory left, engines are asked what they can spare. */
   private static final int RECLAIM_SHIFT = 4;
 
-  /** While flushes give memory back, a 16th more than the budget may be in use. */
-  private static final int BORROW_SHIFT = 4;
-
   /** So often it is looked whether transactions have run for too long. */
   private static final int LATE_MASK = 255;
 
@@ -424,9 +421,7 @@ public final class CommitPipeline {
    * a flush: so he borrows a little of what that gives back.
    */
   private boolean fits(long bytes) {
-    return budget.fits(bytes)
-        || budget.fitsSoon(
-            bytes - Math.min(buffers.drainingBytes(), budget.bytesMax() >> BORROW_SHIFT));
+    return budget.fits(bytes) || budget.fitsSoon(bytes - buffers.borrowable());
   }
 
   /** A batch that passes is taken whole, so it must not be a large one. */

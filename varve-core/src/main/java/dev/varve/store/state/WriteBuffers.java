@@ -25,6 +25,8 @@ public final class WriteBuffers {
   private static final int WORTH_SHIFT = 6;
 
   private static final int SCRATCH_SHIFT = 4;
+  private static final int BORROW_SHIFT = 1;
+  private static final int STALLED_BORROW_SHIFT = 4;
 
   private static final long NAP_NANOS = 4_000_000;
 
@@ -38,6 +40,9 @@ public final class WriteBuffers {
   private final MemoryBudget budget;
   private final Set<KeyspaceTable> stores = ConcurrentHashMap.newKeySet();
   private final AtomicLong flushes = new AtomicLong();
+
+  /** The count of flushes when a writer last gave up waiting for another. */
+  private volatile long stalledAt = -1;
 
   WriteBuffers(MemoryBudget budget) {
     this.budget = budget;
@@ -81,7 +86,8 @@ public final class WriteBuffers {
       event.begin();
     }
     long seen = flushes.get();
-    int naps = 0;
+    // After one writer has timed out, the next ones wait only briefly until a flush completes.
+    int naps = seen == stalledAt ? NAPS_MAX - NAPS_MAX / 10 : 0;
     while (naps < NAPS_MAX && wanted.getAsBoolean() && !budget.fitsAsIs(bytes)) {
       if (naps % NAPS_PER_SCAN == 0 && !flushFor(bytes)) {
         break;
@@ -90,6 +96,9 @@ public final class WriteBuffers {
       long now = flushes.get();
       naps = now == seen ? naps + 1 : 0;
       seen = now;
+    }
+    if (naps == NAPS_MAX) {
+      stalledAt = seen;
     }
     if (event != null) {
       event.stopped = true;
@@ -109,6 +118,13 @@ public final class WriteBuffers {
     }
     flushLargest(buffers, missing(bytes));
     return !budget.fits(bytes);
+  }
+
+  /// Returns by how much a commit may exceed the budget. Writers that waited for the same free
+  /// memory cannot wait again once they hold a lane, so they borrow what flushes will free.
+  public long borrowable() {
+    int shift = stalledAt == flushes.get() ? STALLED_BORROW_SHIFT : BORROW_SHIFT;
+    return Math.min(total(buffers()) + drainingBytes(), budget.bytesMax() >> shift);
   }
 
   /// Returns how large an encoding buffer a store may keep between commits.
