@@ -173,7 +173,8 @@ public final class PlanText {
             case IN ->
                 of(s.arg(0)) + " IN (" + list(s.args().subList(1, s.args().size()), ", ") + ")";
             case LIKE, ILIKE -> of(s.arg(0)) + " " + s.op() + " " + of(s.arg(1));
-            case NOT, CASE, COALESCE -> s.op() + "(" + list(s.args(), ", ") + ")";
+            case NOT, CASE, COALESCE, PREFIX, PREFIX_END ->
+                s.op() + "(" + list(s.args(), ", ") + ")";
             default -> "(" + list(s.args(), " " + s.op().symbol() + " ") + ")";
           };
     };

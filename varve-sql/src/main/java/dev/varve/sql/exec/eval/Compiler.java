@@ -170,6 +170,19 @@ public final class Compiler {
       case CASE -> Evaluator.of(type, (batch, row) -> choose(args, batch, row).value(batch, row));
       case COALESCE -> Evaluator.of(type, (batch, row) -> coalesce(args, batch, row));
       case IN -> Evaluator.of(type, (batch, row) -> contains(args, batch, row));
+      case PREFIX ->
+          Evaluator.of(
+              type,
+              (_, _) ->
+                  first.value() instanceof String pattern
+                          && args[1].value() instanceof String escape
+                      ? LikePattern.prefix(pattern, escape)
+                      : null);
+      case PREFIX_END ->
+          Evaluator.of(
+              type,
+              (_, _) ->
+                  first.value() instanceof String prefix ? LikePattern.prefixEnd(prefix) : null);
       case LIKE, ILIKE -> like(new LikePattern(op == Op.ILIKE), args);
     };
   }

@@ -64,6 +64,23 @@ final class LikePattern {
     this.ignoreCase = ignoreCase;
   }
 
+  /// Returns the literal start of a pattern, up to a character whose successor is not simple.
+  static String prefix(String pattern, String escape) {
+    String special = "%_" + escape;
+    int end = 0;
+    while (end < pattern.length()
+        && special.indexOf(pattern.charAt(end)) < 0
+        && pattern.charAt(end) < Character.MIN_SURROGATE - 1) {
+      end++;
+    }
+    return pattern.substring(0, end);
+  }
+
+  static @Nullable String prefixEnd(String prefix) {
+    int last = prefix.length() - 1;
+    return last < 0 ? null : prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
+  }
+
   /// Compiles a pattern unless it is the current one.
   LikePattern use(String newPattern, String newEscape) {
     if (newPattern.equals(pattern) && newEscape.equals(escape)) {

@@ -88,9 +88,20 @@ public final class OperatorBuilder {
   }
 
   private Operator project(Node node, List<? extends Scalar> values) {
-    return node.layout.equals(values)
-        ? node.operator
-        : new Pipes.Project(node.operator, compiler(node.layout).compileAll(values));
+    if (node.layout.equals(values)) {
+      return node.operator;
+    }
+    Evaluator[] compiled = compiler(node.layout).compileAll(values);
+    boolean wide =
+        values.stream()
+            .anyMatch(
+                v ->
+                    !(v instanceof Var)
+                        && v.type().layout() == SqlType.Layout.OBJECT
+                        && !v.type().isNumeric());
+    return wide
+        ? new Pipes.WideProject(environment, node.operator, compiled)
+        : new Pipes.Project(node.operator, compiled);
   }
 
   /// Returns an operator that yields at least those of the needed columns that the plan has.
@@ -192,8 +203,19 @@ public final class OperatorBuilder {
     Node input = build(filter.input(), plus(needed, filter.conditions()));
     List<Var> layout = among(input.layout, needed);
     Evaluator condition = compiler(input.layout).compile(Scalars.join(Op.AND, filter.conditions()));
-    return new Node(
-        new Pipes.Filter(input.operator, condition, positions(layout, input.layout)), layout);
+    List<Scalar> fixed =
+        filter.conditions().stream()
+            .filter(
+                c ->
+                    !Scalars.any(c, part -> part instanceof Var || part instanceof Subquery)
+                        && !Scalars.isVolatile(c))
+            .toList();
+    Operator rows =
+        fixed.isEmpty()
+            ? input.operator
+            : new Pipes.Gate(
+                input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
+    return new Node(new Pipes.Filter(rows, condition, positions(layout, input.layout)), layout);
   }
 
   private Node compute(Rel.Compute compute, Set<Var> needed) {

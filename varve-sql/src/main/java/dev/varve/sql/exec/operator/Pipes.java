@@ -5,6 +5,7 @@ import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Sorter;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -37,6 +38,77 @@ final class Pipes {
       }
       out.size = batch.size;
       return out;
+    }
+  }
+
+  /// Computes columns that can be much larger than their input, in slices of bounded size.
+  static final class WideProject extends Operator.Pipe {
+    private final Evaluator[] values;
+    private final Batch slice;
+    private final Environment environment;
+    private final Batch out;
+    private @Nullable Batch batch;
+    private int at;
+    private int rows = 1;
+
+    WideProject(Environment environment, Operator input, Evaluator[] values) {
+      super(input, Arrays.stream(values).map(value -> value.type).toList());
+      this.values = values;
+      this.environment = environment;
+      slice = new Batch(input.types);
+      out = new Batch(values.length);
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      super.open(expectedRows);
+      batch = null;
+      rows = 1;
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      if (batch == null || at == batch.size) {
+        batch = input.next();
+        at = 0;
+      }
+      if (batch == null) {
+        return null;
+      }
+      out.size = Math.min(rows, batch.size - at);
+      Batch part = out.size == batch.size ? batch : slice.clear().append(batch, at, out.size);
+      at += out.size;
+      for (int i = 0; i < values.length; i++) {
+        out.columns[i] = values[i].vector(part, Batch.allRows(), part.size);
+      }
+      rows =
+          Math.clamp(
+              (long) out.size * Batch.TARGET_BYTES / out.bytes(0, out.size), 1, nextBatch(rows));
+      return environment.produced(out);
+    }
+  }
+
+  /// Runs its input only if a condition that reads no columns holds.
+  static final class Gate extends Operator.Pipe {
+    private final Evaluator condition;
+    private boolean passes;
+
+    Gate(Operator input, Evaluator condition) {
+      super(input, input.types);
+      this.condition = condition;
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      passes = condition.value() instanceof Boolean holds && holds;
+      if (passes) {
+        super.open(expectedRows);
+      }
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      return passes ? input.next() : null;
     }
   }
 

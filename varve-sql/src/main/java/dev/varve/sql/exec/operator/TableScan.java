@@ -5,6 +5,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.IndexRange;
@@ -115,7 +116,8 @@ final class TableScan extends Operator {
     int end = arguments.length;
     Object high = range.high() == null ? null : arguments[--end];
     Object low = range.low() == null ? null : arguments[--end];
-    if ((range.high() != null && high == null) || (range.low() != null && low == null)) {
+    if ((range.high() != null && high == null && !range.high().value().is(Op.PREFIX_END))
+        || (range.low() != null && low == null)) {
       return List.of();
     }
     List<IndexRange> ranges = new ArrayList<>();

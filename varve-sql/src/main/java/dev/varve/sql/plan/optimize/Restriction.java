@@ -35,11 +35,7 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
               new Restriction(
                   column, swap ? apply.op().mirrored() : apply.op(), values, condition));
       case IN -> List.of(new Restriction(column, Op.EQ, values, condition));
-      case LIKE ->
-          values.get(0) instanceof Scalar.Constant(String pattern, SqlType _)
-                  && values.get(1) instanceof Scalar.Constant(String escape, SqlType _)
-              ? prefix(column, pattern, escape)
-              : List.of();
+      case LIKE -> prefix(column, values);
       default -> List.of();
     };
   }
@@ -48,24 +44,20 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
     return !Scalars.reads(value, columns) && !Scalars.isVolatile(value);
   }
 
-  private static List<Restriction> prefix(Var column, String pattern, String escape) {
-    String special = "%_" + escape;
-    int end = 0;
-    while (end < pattern.length()
-        && special.indexOf(pattern.charAt(end)) < 0
-        && pattern.charAt(end) < Character.MIN_SURROGATE - 1) {
-      end++;
-    }
-    if (end == 0) {
+  private static List<Restriction> prefix(Var column, List<Scalar> patternAndEscape) {
+    Scalar start = patternAndEscape.getFirst();
+    if (!Scalars.columns(patternAndEscape).isEmpty()
+        || (start instanceof Scalar.Constant(String text, SqlType _)
+            && (text.startsWith("%") || text.startsWith("_")))) {
       return List.of();
     }
-    String after = pattern.substring(0, end - 1) + (char) (pattern.charAt(end - 1) + 1);
+    Scalar prefix = new Scalar.Apply(Op.PREFIX, patternAndEscape, SqlType.TEXT);
     return List.of(
+        new Restriction(column, Op.GE, List.of(prefix), null),
         new Restriction(
             column,
-            Op.GE,
-            List.of(new Scalar.Constant(pattern.substring(0, end), SqlType.TEXT)),
-            null),
-        new Restriction(column, Op.LT, List.of(new Scalar.Constant(after, SqlType.TEXT)), null));
+            Op.LT,
+            List.of(new Scalar.Apply(Op.PREFIX_END, List.of(prefix), SqlType.TEXT)),
+            null));
   }
 }

@@ -1,0 +1,172 @@
+package dev.varve.sql.query;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Mutated and oversized statements must end in a result or an ordinary SQL error.
+final class BadInputTest {
+  private static final int ROUNDS = Integer.getInteger("varve.fuzz", 20_000);
+
+  @Test
+  void mutated_statements_cause_no_internal_error() throws IOException {
+    List<String> corpus = new ArrayList<>();
+    for (String script : List.of("queries", "changes", "errors")) {
+      ScriptTest.lines(script).forEach(line -> corpus.add(ScriptTest.parts(line)[0]));
+    }
+    List<String> words = corpus.stream().flatMap(sql -> tokens(sql).stream()).toList();
+    Random random = new Random(1);
+    Map<String, String> failures = new TreeMap<>();
+    int succeeded = 0;
+    try (TestDatabase db = new TestDatabase()) {
+      for (String script : List.of("queries", "changes")) {
+        ScriptTest.lines(script).stream()
+            .filter(line -> ScriptTest.parts(line).length == 1)
+            .forEach(db::run);
+      }
+      for (int i = 0; i < ROUNDS; i++) {
+        String sql = mutate(tokens(corpus.get(random.nextInt(corpus.size()))), words, random);
+        try {
+          attempt(db, sql);
+          succeeded++;
+        } catch (RuntimeException e) {
+          if (!(e instanceof SqlException error)
+              || error.state() == SqlState.INTERNAL_ERROR
+              || error.position() > sql.length()) {
+            failures.putIfAbsent(e.toString(), sql + "\n");
+          }
+        }
+      }
+    }
+    assertEquals(Map.of(), failures);
+    assertTrue(succeeded > ROUNDS / 50);
+  }
+
+  private static List<String> tokens(String sql) {
+    return new ArrayList<>(List.of(sql.split(" +|(?=[(),])|(?<=\\()", -1)));
+  }
+
+  private static String mutate(List<String> tokens, List<String> words, Random random) {
+    int at = random.nextInt(tokens.size());
+    switch (random.nextInt(9)) {
+      case 0 -> tokens.remove(at);
+      case 1 -> tokens.subList(at, tokens.size()).clear();
+      case 2 ->
+          tokens.set(
+              at, tokens.get(at) + (char) random.nextInt(random.nextBoolean() ? 128 : 65_536));
+      case 3 -> tokens.add(at, words.get(random.nextInt(words.size())));
+      case 4, 5 ->
+          tokens.set(
+              at,
+              List.of(
+                      "NULL",
+                      "'1'",
+                      "1.5",
+                      "-1",
+                      "1e300",
+                      "9223372036854775807",
+                      "true",
+                      "count(*)",
+                      "(SELECT id)",
+                      "now()",
+                      "rank() OVER ()")
+                  .get(random.nextInt(11)));
+      default -> tokens.set(at, words.get(random.nextInt(words.size())));
+    }
+    return String.join(" ", tokens);
+  }
+
+  /// A statement that might not end is only planned, and DDL is only parsed.
+  private static void attempt(TestDatabase db, String sql) {
+    Statement statement = Parser.parse(sql).statement();
+    if (statement instanceof Query || statement instanceof Statement.Dml) {
+      db.session.begin();
+      try {
+        db.rows(
+            sql.contains("RECURSIVE") || sql.contains("generate_series") ? "EXPLAIN " + sql : sql);
+      } catch (SqlException e) {
+        throw new SqlException(e.state(), e.reason());
+      } finally {
+        db.session.rollback();
+      }
+    }
+  }
+
+  @Test
+  void statements_past_a_limit_are_rejected() {
+    int n = 20_000;
+    List<String> statements =
+        List.of(
+            "SELECT " + "(".repeat(n),
+            "SELECT " + "NOT ".repeat(n),
+            "SELECT " + "- ".repeat(n),
+            "SELECT 1" + "+1".repeat(n),
+            "SELECT 1" + "::int".repeat(n),
+            "SELECT 1" + " UNION SELECT 1".repeat(n),
+            "SELECT * FROM " + "(".repeat(n),
+            "SELECT * FROM t" + " JOIN t".repeat(n),
+            "SELECT * FROM t" + ", t".repeat(n),
+            "(".repeat(n),
+            "WITH a AS (".repeat(n),
+            "SELECT " + "abs(".repeat(n),
+            "SELECT " + "[".repeat(n),
+            "SELECT " + "CASE ".repeat(n),
+            "SELECT 1" + ",1".repeat(n),
+            "SELECT " + "x".repeat(n),
+            "SELECT $65536",
+            "SELECT " + "(".repeat(40) + "true" + " BETWEEN false AND true)".repeat(40),
+            "SELECT (".repeat(70) + "1" + ")".repeat(70),
+            "SELECT 1" + " ".repeat(Parser.MAX_LENGTH));
+    try (TestDatabase db = new TestDatabase()) {
+      for (String sql : statements) {
+        SqlException e = assertThrows(SqlException.class, () -> db.rows(sql));
+        assertTrue(e.state().code().startsWith("54"), e::getMessage);
+      }
+    }
+  }
+
+  @Test
+  void large_statements_within_the_limits_run() {
+    try (TestDatabase db = new TestDatabase()) {
+      db.run("CREATE TABLE t (id INT PRIMARY KEY)");
+      assertEquals("count 5000", db.text("INSERT INTO t VALUES " + repeated(5000, "(#)", ",")));
+      assertEquals(
+          "5000", db.text("SELECT count(*) FROM t WHERE " + repeated(10_000, "id = #", " OR ")));
+      assertEquals(
+          "0",
+          db.text("SELECT count(*) FROM t WHERE id NOT IN (" + repeated(10_000, "#", ",") + ")"));
+      assertEquals("491", db.text("SELECT 1" + "+1".repeat(490)));
+      assertEquals("1", db.text("SELECT " + "abs(".repeat(190) + "1" + ")".repeat(190)));
+      assertEquals(
+          "1", db.text("SELECT id FROM t WHERE id IN (".repeat(60) + "1" + ")".repeat(60)));
+      assertEquals(490, db.rows(repeated(490, "SELECT #", " UNION ")).size());
+      assertEquals(
+          "1",
+          db.text(
+              "SELECT count(*) FROM t "
+                  + repeated(80, "JOIN t t# ON t#.id = t.id", " ")
+                  + " WHERE t.id = 1"));
+    }
+  }
+
+  private static String repeated(int count, String template, String separator) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> template.replace("#", Integer.toString(i)))
+        .collect(Collectors.joining(separator));
+  }
+}
