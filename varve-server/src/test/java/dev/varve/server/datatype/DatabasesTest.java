@@ -200,15 +200,17 @@ class DatabasesTest {
         "copy list x",
         "dump list",
         "srandmember set -9223372036854775807",
+        "hrandfield hash -9223372036854770000",
         "lcs text text"
       })
   void oversized_results_are_rejected(String command) {
     expect("0", "setbit sparse 4294967295 1");
     repeat(50, "rpush list " + "x".repeat(100_000));
     shard.run("sadd set a");
+    shard.run("hset hash a 1");
     shard.run("setrange text 9000 x");
     assertTrue(shard.run(command).startsWith("-OOM"));
-    expect("4", "dbsize");
+    expect("5", "dbsize");
   }
 
   @Test
@@ -218,6 +220,25 @@ class DatabasesTest {
     expect("-ERR key is longer than 65000 bytes", "rename " + longest + " x" + longest);
     repeat(3, "zadd z 1 " + longest + longest + "#");
     expect("1", "zrank z " + longest + longest + "2");
+  }
+
+  @Test
+  void scan_finds_the_empty_key_and_infixes_and_bounds_matching() {
+    shard.call(Args.of("set", "", "v"));
+    expect("['0', ['']]", "scan 0");
+    shard.run("mset there 1 " + "a".repeat(60_000) + " 2");
+    expect("['0', ['there']]", "scan 0 match *he*");
+    expect("[]", "keys " + "a*".repeat(500) + "b");
+    assertTrue(
+        shard.run("keys *" + "a".repeat(30_000) + "b").startsWith("-ERR pattern is too long"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-2", "2147483647", "9223372036854775807"})
+  void bad_key_counts_are_rejected(String count) {
+    Args args = Args.of("zinterstore", "out", count, "a", "b");
+    assertTrue(shard.find(args).orElseThrow().keys().find(args).size() <= 3);
+    assertTrue(shard.call(args) instanceof Reply.Failure);
   }
 
   @Test

@@ -11,7 +11,6 @@ import static dev.varve.server.reply.CommandException.syntax;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
-import dev.varve.server.command.Glob;
 import dev.varve.server.command.Keys;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Entry;
@@ -207,7 +206,7 @@ final class KeyCommands {
             0,
             Long.MAX_VALUE,
             (key, type) -> {
-              if (Glob.matches(args.get(1), key)) {
+              if (ScanPage.matches(args.get(1), key)) {
                 context.db().allowance().charge(key.length);
                 keys.add(key);
               }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The options and results of one call of `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`.
 final class ScanPage {
+  private static final long MATCH_STEPS_MAX = 1 << 26;
+
   private final List<Reply> items = new ArrayList<>();
   private final Allowance allowance;
   private byte[] pattern = {'*'};
@@ -30,6 +32,14 @@ final class ScanPage {
 
   private ScanPage(Context context) {
     allowance = context.db().allowance();
+  }
+
+  /// Matches a name, unless the worst case would stall the shard for seconds.
+  static boolean matches(byte[] pattern, byte[] name) {
+    if ((long) pattern.length * name.length > MATCH_STEPS_MAX) {
+      throw error("pattern is too long to match against a name of " + name.length + " bytes");
+    }
+    return Glob.matches(pattern, name);
   }
 
   static long cursor(Args args, int at) {
@@ -55,7 +65,7 @@ final class ScanPage {
                 page.count,
                 (key, type) -> {
                   if ((page.type == null || page.type.equals(type.label()))
-                      && Glob.matches(page.pattern, key)) {
+                      && matches(page.pattern, key)) {
                     page.add(key);
                   }
                 }));
@@ -78,7 +88,7 @@ final class ScanPage {
             cursor,
             page.count,
             name -> {
-              if (Glob.matches(page.pattern, name)) {
+              if (matches(page.pattern, name)) {
                 page.add(name);
                 if (values != null) {
                   page.add(values.apply(name));
