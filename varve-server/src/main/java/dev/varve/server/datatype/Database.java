@@ -74,7 +74,7 @@ public final class Database {
   }
 
   public Allowance allowance() {
-    return owner.allowance;
+    return storage.allowance;
   }
 
   /// Returns the number of keys, including expired keys that were not removed yet.
@@ -154,6 +154,7 @@ public final class Database {
     }
   }
 
+  /// Removes expired keys until their [Storage#weight] reaches `limit`, and returns that weight.
   int removeExpired(int limit) {
     byte[] end = expiryKey(now(), Bytes.EMPTY);
     if (expiring == 0 || Arrays.compareUnsigned(expiryFloor, end) >= 0) {
@@ -161,7 +162,8 @@ public final class Database {
     }
     int removed = 0;
     try (Scan scan = storage.expiry.scan(KeyRange.of(expiryFloor, end), false)) {
-      for (; removed < limit && scan.next(); removed++) {
+      for (; removed < limit && scan.next(); removed += Storage.weight(expiryFloor)) {
+        owner.expiredKeys++;
         expiryFloor = scan.key();
         entry(Bytes.tail(expiryFloor, EXPIRY_PREFIX)).delete();
       }

@@ -12,13 +12,15 @@ public final class Databases {
 
   final Storage storage;
   final KeyListener listener;
-  final Allowance allowance;
+  long expiredKeys;
 
   private final View view;
   private final Database[] databases = new Database[COUNT];
   private long epoch;
   private long now;
-  private long expiredKeys;
+
+  /// The database in which expiry continues. Taking turns keeps one from starving the others.
+  private int turn;
 
   /// Opens the databases.
   ///
@@ -27,8 +29,7 @@ public final class Databases {
   public Databases(View view, KeyListener listener, long readLimitBytes) {
     this.view = view;
     this.listener = listener;
-    storage = new Storage(view);
-    allowance = new Allowance(readLimitBytes);
+    storage = new Storage(view, new Allowance(readLimitBytes));
     Arrays.setAll(databases, index -> new Database(this, index));
     load();
   }
@@ -44,7 +45,7 @@ public final class Databases {
   /// Starts a command that sees `nowMillis` as the current time.
   public void begin(long nowMillis) {
     now = nowMillis;
-    allowance.reset();
+    storage.allowance.reset();
     if (epoch != view.epoch()) {
       load();
     }
@@ -61,13 +62,12 @@ public final class Databases {
   /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
   public boolean maintain(long nowMillis) {
     begin(nowMillis);
-    boolean more = false;
-    for (Database database : databases) {
-      int removed = database.removeExpired(STEP);
-      expiredKeys += removed;
-      more |= removed == STEP;
+    int left = STEP;
+    for (int i = 0; i < COUNT && left > 0; i++) {
+      left -= databases[turn].removeExpired(left);
+      turn = (turn + 1) % COUNT;
     }
-    return storage.clean(STEP) || more;
+    return storage.clean(STEP) || left <= 0;
   }
 
   /// Returns the number of expired keys that [#maintain] has removed since startup.

@@ -110,7 +110,7 @@ public final class Entry {
 
   /// Copies the value and its expiry to a different key.
   public void copyTo(Entry target) {
-    saveAs(target, parts.copy(allowance()));
+    saveAs(target, parts.copy());
   }
 
   private void saveAs(Entry target, Parts targetParts) {

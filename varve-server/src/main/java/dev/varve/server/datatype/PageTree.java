@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// a link: the child's number, its count and, in a sorted tree, a lower bound of its items. The
 /// bound of a page's first link is ignored.
 final class PageTree {
-  private static final int PAGE_BYTES = 2048;
+  static final int PAGE_BYTES = 2048;
   private static final int COUNT_AT = 8;
   private static final int BOUND_AT = 16;
 

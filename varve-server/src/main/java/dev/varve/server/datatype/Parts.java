@@ -70,7 +70,9 @@ final class Parts {
     if (dirty == null) {
       dirty = new HashMap<>();
     }
-    dirty.put(number, page);
+    if (dirty.put(number, page) == null) {
+      storage.allowance.charge(PageTree.PAGE_BYTES);
+    }
   }
 
   void deletePage(long number) {
@@ -98,11 +100,11 @@ final class Parts {
     }
   }
 
-  Parts copy(Allowance allowance) {
+  Parts copy() {
     long copyId = id == 0 ? 0 : storage.newId();
     forEach(
         (key, value) -> {
-          allowance.charge((long) key.length + value.length);
+          storage.allowance.charge((long) key.length + value.length);
           storage.parts.put(Bytes.prefixed(Bytes.tail(key, Long.BYTES), copyId), value);
         });
     return new Parts(storage, copyId, lastNumber);

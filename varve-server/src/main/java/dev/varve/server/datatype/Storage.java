@@ -24,12 +24,14 @@ final class Storage {
   final Table parts;
   final Table expiry;
   final Table state;
+  final Allowance allowance;
 
   private long lastId;
   private long queueHead;
   private long queueTail;
 
-  Storage(View view) {
+  Storage(View view, Allowance allowance) {
+    this.allowance = allowance;
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
     keys = view.table("keys", lsm);
     parts = view.table("parts", lsm);
@@ -97,7 +99,12 @@ final class Storage {
     return Bytes.ofLongs(0, position);
   }
 
-  /// Removes up to `limit` entries of deleted data and returns whether more remain.
+  /// Returns how many entries the removal of a key counts as, so that steps are bounded in bytes.
+  static int weight(byte[] key) {
+    return 1 + key.length / 64;
+  }
+
+  /// Removes about `limit` entries of deleted data and returns whether more remain.
   boolean clean(int limit) {
     int left = limit;
     while (left > 0 && backlog() > 0) {
@@ -116,8 +123,8 @@ final class Storage {
     int removed = 0;
     try (Scan scan =
         table.scan(KeyRange.prefix(prefix).intersect(KeyRange.atLeast(resume)), false)) {
-      for (; scan.next(); removed++) {
-        if (removed == limit) {
+      for (; scan.next(); removed += weight(scan.key())) {
+        if (removed >= limit) {
           parts.put(jobKey(queueHead), Bytes.prefixed(scan.key(), kind));
           return removed;
         }

@@ -241,6 +241,27 @@ class DatabasesTest {
     assertTrue(shard.call(args) instanceof Reply.Failure);
   }
 
+  /// A step over the shard's write limit would fail each time that it is retried.
+  @Test
+  void maintenance_steps_stay_small_with_long_keys() {
+    for (shard.selected = 0; shard.selected < Databases.COUNT; shard.selected++) {
+      repeat(10, "set " + "k".repeat(60_000) + "# v px 1");
+    }
+    shard.databases().flush(0);
+    shard.now += 2;
+    shard.writtenBytes = 0;
+    assertTrue(shard.databases().maintain(shard.now));
+    assertTrue(shard.writtenBytes < 500_000, "wrote " + shard.writtenBytes);
+    assertEquals(0, shard.settle());
+  }
+
+  @Test
+  void changed_pages_count_toward_the_memory_limit() {
+    repeat(3000, "rpush k x " + "y".repeat(2000));
+    assertTrue(shard.run("lrem k 0 x").startsWith("-OOM"));
+    expect("6000", "llen k");
+  }
+
   @Test
   void newer_format_is_rejected() {
     shard.run("set a b");

@@ -160,6 +160,7 @@ public final class MemoryShard implements View, Context, KeyListener {
     private void record(byte[] key, byte[] old) {
       Limits.checkKey(key);
       writes++;
+      writtenBytes += key.length;
       undo.add(() -> map.compute(key, (_, _) -> old));
     }
 

@@ -41,6 +41,7 @@ class PageTreeTest {
         model.subList(from, to).clear();
       }
       parts.flush();
+      shard.databases().begin(shard.now);
       tree = new PageTree(parts, tree.root(), sorted);
       height = Math.max(height, tree.root().tag());
       assertRange(model, tree, random.nextInt(model.size() + 1), random.nextBoolean());
