@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 final class BlockDecoder {
+  private final DecoderTables tables;
   private final byte[] array;
   private final byte[] target;
   private final int begin;
@@ -32,7 +33,8 @@ final class BlockDecoder {
   /** Where what is being read stands. */
   private int at;
 
-  BlockDecoder(byte[] array, byte[] target, int begin, int limit) {
+  BlockDecoder(DecoderTables tables, byte[] array, byte[] target, int begin, int limit) {
+    this.tables = tables;
     this.array = array;
     this.target = target;
     this.begin = begin;
@@ -100,9 +102,7 @@ final class BlockDecoder {
 
   private void makeRoom(int count) throws MalformedException {
     require(count <= FrameEncoder.BLOCK_BYTES_MAX && count <= limit - out);
-    if (literals.length < count) {
-      literals = new byte[count];
-    }
+    literals = tables.literals(count);
     literalCount = count;
     literalAt = 0;
   }
@@ -123,9 +123,9 @@ final class BlockDecoder {
     int end = at + size;
     HuffmanDecoder table = huffman;
     if (described) {
-      table = HuffmanDecoder.read(array, at, end);
+      table = tables.huffman;
       huffman = table;
-      at = table.end;
+      at = table.read(array, at, end);
     }
     if (table == null) {
       throw new MalformedException();
@@ -163,6 +163,7 @@ final class BlockDecoder {
               modes >>> 6 & 3,
               literalTable,
               SequenceCodes.LITERAL_DECODER,
+              tables.literalLengths,
               SequenceCodes.LITERAL_LENGTH_MAX,
               to);
       offsetTable =
@@ -170,6 +171,7 @@ final class BlockDecoder {
               modes >>> 4 & 3,
               offsetTable,
               SequenceCodes.OFFSET_DECODER,
+              tables.offsets,
               SequenceCodes.OFFSET_MAX,
               to);
       matchTable =
@@ -177,6 +179,7 @@ final class BlockDecoder {
               modes >>> 2 & 3,
               matchTable,
               SequenceCodes.MATCH_DECODER,
+              tables.matchLengths,
               SequenceCodes.MATCH_LENGTH_MAX,
               to);
       bits.reset(array, at, to);
@@ -188,23 +191,28 @@ final class BlockDecoder {
   }
 
   private FseDecoder readTable(
-      int mode, @Nullable FseDecoder before, FseDecoder known, int symbolMax, int to)
+      int mode,
+      @Nullable FseDecoder before,
+      FseDecoder known,
+      FseDecoder own,
+      int symbolMax,
+      int to)
       throws MalformedException {
     return switch (mode) {
       case 0 -> known;
       case 1 -> {
         int symbol = take(1, to);
         require(symbol <= symbolMax);
-        yield new FseDecoder(symbol);
+        own.single(symbol);
+        yield own;
       }
       case 2 -> {
         int logMax =
             symbolMax == SequenceCodes.OFFSET_MAX
                 ? SequenceCodes.OFFSET_LOG_MAX
                 : SequenceCodes.LENGTH_LOG_MAX;
-        FseDecoder.Described described = FseDecoder.read(array, at, to, symbolMax, logMax);
-        at = described.end();
-        yield described.table();
+        at = own.read(array, at, to, symbolMax, logMax);
+        yield own;
       }
       default -> {
         if (before == null) {

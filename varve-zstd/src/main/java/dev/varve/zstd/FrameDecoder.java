@@ -17,12 +17,19 @@ final class FrameDecoder {
   private final int targetEnd;
   private int at;
 
-  FrameDecoder(byte[] array, int offset, int length, byte[] target, int from, int targetLength) {
+  FrameDecoder(
+      DecoderTables tables,
+      byte[] array,
+      int offset,
+      int length,
+      byte[] target,
+      int from,
+      int targetLength) {
     this.array = array;
     this.at = offset;
     this.end = offset + length;
     this.targetEnd = from + targetLength;
-    this.blocks = new BlockDecoder(array, target, from, targetEnd);
+    this.blocks = new BlockDecoder(tables, array, target, from, targetEnd);
   }
 
   private long take(int bytes) throws MalformedException {

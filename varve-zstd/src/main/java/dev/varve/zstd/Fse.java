@@ -7,9 +7,14 @@ final class Fse {
   /// The symbol of each state, for counts that add up to 2 to the power of `log`; -1 counts as one
   /// of the last states.
   static byte[] spread(short[] counts, int symbols, int log) {
+    return spread(counts, symbols, log, new byte[1 << log]);
+  }
+
+  /// The same, into `table`.
+  static byte[] spread(short[] counts, int symbols, int log, byte[] table) {
     int size = 1 << log;
     int high = size - 1;
-    byte[] table = new byte[size];
+
     for (int symbol = 0; symbol < symbols; symbol++) {
       if (counts[symbol] == -1) {
         table[high--] = (byte) symbol;

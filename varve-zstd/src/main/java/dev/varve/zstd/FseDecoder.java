@@ -2,27 +2,34 @@ package dev.varve.zstd;
 
 import static dev.varve.zstd.MalformedException.require;
 
+import java.util.Arrays;
+
 /// The states of a finite state entropy decoder.
 ///
-/// @threads immutable
+/// @threads one at a time; the predefined tables are never rebuilt and are shared
 final class FseDecoder {
-  /// A table, and where its description ended.
-  record Described(FseDecoder table, int end) {}
+  private static final int SYMBOLS_MAX = SequenceCodes.MATCH_LENGTH_MAX + 1;
+  private static final int STATES_MAX = 1 << SequenceCodes.LENGTH_LOG_MAX;
 
-  private static final int SYMBOLS_MAX = 256;
+  int log;
+  private final byte[] symbols = new byte[STATES_MAX];
+  private final byte[] bits = new byte[STATES_MAX];
+  private final short[] bases = new short[STATES_MAX];
+  private final short[] counts = new short[SYMBOLS_MAX];
+  private final int[] next = new int[SYMBOLS_MAX];
 
-  final int log;
-  private final byte[] symbols;
-  private final byte[] bits;
-  private final short[] bases;
+  /// Creates a table for [#read] or [#single] to fill.
+  FseDecoder() {}
 
-  FseDecoder(short[] counts, int symbolCount, int log) {
+  FseDecoder(short[] predefined, int symbolCount, int log) {
     this.log = log;
+    System.arraycopy(predefined, 0, counts, 0, symbolCount);
+    build(symbolCount);
+  }
+
+  private void build(int symbolCount) {
     int size = 1 << log;
-    this.symbols = Fse.spread(counts, symbolCount, log);
-    this.bits = new byte[size];
-    this.bases = new short[size];
-    int[] next = new int[symbolCount];
+    byte[] _ = Fse.spread(counts, symbolCount, log, symbols);
     for (int i = 0; i < symbolCount; i++) {
       next[i] = Math.abs(counts[i]);
     }
@@ -35,11 +42,11 @@ final class FseDecoder {
   }
 
   /// A table of one symbol, which needs no bits.
-  FseDecoder(int symbol) {
-    this.log = 0;
-    this.symbols = new byte[] {(byte) symbol};
-    this.bits = new byte[1];
-    this.bases = new short[1];
+  void single(int symbol) {
+    log = 0;
+    symbols[0] = (byte) symbol;
+    bits[0] = 0;
+    bases[0] = 0;
   }
 
   int symbol(int state) {
@@ -50,15 +57,14 @@ final class FseDecoder {
     return (bases[state] & 0xFFFF) + from.read(bits[state]);
   }
 
-  /// Reads a table's description.
+  /// Rebuilds this table from a description and returns where that ends.
   ///
   /// @param symbolMax the greatest symbol that may be
-  static Described read(byte[] array, int begin, int end, int symbolMax, int logMax)
-      throws MalformedException {
+  int read(byte[] array, int begin, int end, int symbolMax, int logMax) throws MalformedException {
     ForwardBits in = new ForwardBits(array, begin, end);
-    int log = in.read(4) + 5;
+    log = in.read(4) + 5;
     require(log <= logMax);
-    short[] counts = new short[SYMBOLS_MAX + 4];
+    Arrays.fill(counts, (short) 0);
     int remaining = (1 << log) + 1;
     int threshold = 1 << log;
     int width = log + 1;
@@ -92,7 +98,8 @@ final class FseDecoder {
       }
     }
     require(!in.isPastEnd());
-    return new Described(new FseDecoder(counts, symbol, log), in.end());
+    build(symbol);
+    return in.end();
   }
 
   /// Reads bits from the begin of a range on.

@@ -2,9 +2,11 @@ package dev.varve.zstd;
 
 import static dev.varve.zstd.MalformedException.require;
 
+import java.util.Arrays;
+
 /// A table that decodes Huffman codes of up to eleven bits.
 ///
-/// @threads immutable once it was read
+/// @threads one at a time
 final class HuffmanDecoder {
   private static final int BITS_MAX = 11;
   private static final int WEIGHTS_MAX = 255;
@@ -12,25 +14,19 @@ final class HuffmanDecoder {
   private static final int WEIGHTS_LOG_MAX = 6;
   private static final int DIRECT = 128;
 
-  private final int log;
+  private int log;
 
   /** Of each run of {@link #log} bits the symbol, and the length of its code above. */
-  private final short[] table;
+  private final short[] table = new short[1 << BITS_MAX];
 
-  /** Where the description ended. */
-  final int end;
+  private final byte[] weights = new byte[WEIGHTS_MAX + 1];
+  private final int[] starts = new int[WEIGHT_MAX + 2];
+  private final FseDecoder weightTable = new FseDecoder();
 
-  private HuffmanDecoder(int log, short[] table, int end) {
-    this.log = log;
-    this.table = table;
-    this.end = end;
-  }
-
-  /// Reads a table's description.
-  static HuffmanDecoder read(byte[] array, int begin, int limit) throws MalformedException {
+  /// Rebuilds this table from a description and returns where that ends.
+  int read(byte[] array, int begin, int limit) throws MalformedException {
     require(begin < limit);
     int head = array[begin] & 0xFF;
-    byte[] weights = new byte[WEIGHTS_MAX + 1];
     int end;
     int count;
     if (head >= DIRECT) {
@@ -44,28 +40,25 @@ final class HuffmanDecoder {
     } else {
       end = begin + 1 + head;
       require(end <= limit);
-      count = readWeights(array, begin + 1, end, weights);
+      count = readWeights(array, begin + 1, end);
     }
-    return of(weights, count, end);
+    build(count);
+    return end;
   }
 
-  private static int readWeights(byte[] array, int begin, int end, byte[] weights)
-      throws MalformedException {
-    FseDecoder.Described described =
-        FseDecoder.read(array, begin, end, WEIGHT_MAX + 1, WEIGHTS_LOG_MAX);
-    FseDecoder table = described.table();
+  private int readWeights(byte[] array, int begin, int end) throws MalformedException {
     BackwardBits in = new BackwardBits();
-    in.reset(array, described.end(), end);
-    int now = in.read(table.log);
-    int other = in.read(table.log);
+    in.reset(array, weightTable.read(array, begin, end, WEIGHT_MAX + 1, WEIGHTS_LOG_MAX), end);
+    int now = in.read(weightTable.log);
+    int other = in.read(weightTable.log);
     require(in.left() >= 0);
     int count = 0;
     while (true) {
       require(count < WEIGHTS_MAX - 1);
-      weights[count++] = (byte) table.symbol(now);
-      now = table.next(now, in);
+      weights[count++] = (byte) weightTable.symbol(now);
+      now = weightTable.next(now, in);
       if (in.left() < 0) {
-        weights[count++] = (byte) table.symbol(other);
+        weights[count++] = (byte) weightTable.symbol(other);
         return count;
       }
       int swapped = now;
@@ -74,30 +67,31 @@ final class HuffmanDecoder {
     }
   }
 
-  private static HuffmanDecoder of(byte[] weights, int count, int end) throws MalformedException {
+  private void build(int count) throws MalformedException {
     int sum = 0;
     for (int i = 0; i < count; i++) {
       require(weights[i] <= WEIGHT_MAX);
       sum += weights[i] == 0 ? 0 : 1 << (weights[i] - 1);
     }
     require(sum > 0);
-    int log = Fse.log2(sum) + 1;
+    log = Fse.log2(sum) + 1;
     int rest = (1 << log) - sum;
     require(log <= BITS_MAX && Integer.bitCount(rest) == 1);
     weights[count] = (byte) (Fse.log2(rest) + 1);
-    short[] table = new short[1 << log];
-    int at = 0;
-    for (int weight = 1; weight <= log; weight++) {
-      for (int symbol = 0; symbol <= count; symbol++) {
-        if (weights[symbol] == weight) {
-          short entry = (short) (((log + 1 - weight) << 8) | symbol);
-          java.util.Arrays.fill(table, at, at + (1 << (weight - 1)), entry);
-          at += 1 << (weight - 1);
-        }
-      }
+    // A counting sort: codes are ordered by weight, then by symbol.
+    Arrays.fill(starts, 0);
+    for (int symbol = 0; symbol <= count; symbol++) {
+      starts[weights[symbol] + 1] += (1 << weights[symbol]) >> 1;
     }
-    require(at == table.length);
-    return new HuffmanDecoder(log, table, end);
+    for (int weight = 1; weight <= log; weight++) {
+      starts[weight + 1] += starts[weight];
+    }
+    for (int symbol = 0; symbol <= count; symbol++) {
+      int weight = weights[symbol];
+      int at = starts[weight];
+      starts[weight] += (1 << weight) >> 1;
+      Arrays.fill(table, at, starts[weight], (short) (((log + 1 - weight) << 8) | symbol));
+    }
   }
 
   /// Decodes a stream, which must end with the last of the `count` symbols.

@@ -54,8 +54,8 @@ public final class ZstdCodec implements BlockCodec {
       byte[] source, int offset, int length, byte[] target, int targetOffset, int targetLength) {
     Objects.checkFromIndexSize(offset, length, source.length);
     Objects.checkFromIndexSize(targetOffset, targetLength, target.length);
-    try {
-      new FrameDecoder(source, offset, length, target, targetOffset, targetLength).decode();
+    try (DecoderTables tables = DecoderTables.take()) {
+      new FrameDecoder(tables, source, offset, length, target, targetOffset, targetLength).decode();
       return true;
     } catch (MalformedException _) {
       return false;

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.luben.zstd.Zstd;
+import com.sun.management.ThreadMXBean;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -205,5 +207,27 @@ final class ZstdCodecTest {
     assertTrue(found instanceof ZstdCodec, () -> String.valueOf(found));
     assertTrue(BlockCodecs.forWriting(BlockCodecs.ZSTD) != found, "a writer has its own");
     assertEquals("zstd", found.name());
+  }
+
+  @Test
+  void decoding_reuses_its_tables() {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; text.length() < 4096; i++) {
+      text.append("sensor ").append(i * i * 7919).append(';');
+    }
+    byte[] plain = text.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8);
+    ZstdCodec zstd = new ZstdCodec();
+    byte[] frame = new byte[zstd.compressedSizeMax(plain.length)];
+    int length = zstd.compress(plain, 0, plain.length, frame, 0);
+    byte[] decoded = new byte[plain.length];
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long allocated = 0;
+    for (int i = 0; i < 3; i++) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      assertTrue(zstd.decompress(frame, 0, length, decoded, 0, decoded.length));
+      allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    }
+    assertArrayEquals(plain, decoded);
+    assertTrue(allocated < 640, allocated + " bytes");
   }
 }
