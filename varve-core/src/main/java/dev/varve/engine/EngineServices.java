@@ -36,6 +36,9 @@ public interface EngineServices {
   /// Reports that the engine flushed, so log segments may be obsolete.
   void flushed();
 
+  /// Starts a flush of the whole store in the background. Not to be called during a commit.
+  default void flushStore() {}
+
   /// Fails the store because the state on disk is unknown.
   void fail(Throwable cause);
 }

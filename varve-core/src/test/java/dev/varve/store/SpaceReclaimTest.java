@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Deleted data and small files go away without `compact()`.
@@ -102,6 +103,16 @@ class SpaceReclaimTest {
     for (Keyspace data : all) {
       awaitShrunk(data);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RBTREE", "HASH"})
+  void deletes_shrink_the_file_of_an_in_memory_engine(EngineKind engine) throws Exception {
+    Keyspace data = filled("data", KeyspaceOptions.of(engine));
+    for (int i = 10; i < ENTRIES; i++) {
+      data.delete(key(i));
+    }
+    awaitShrunk(data);
   }
 
   @ParameterizedTest

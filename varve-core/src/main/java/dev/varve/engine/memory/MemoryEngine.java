@@ -16,9 +16,11 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RangeEstimate;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ public final class MemoryEngine implements Engine {
    * this record is there. */
 
   private static final int DELETE_PART_ENTRIES = 1024;
+  private static final long FREED_BYTES_MIN = 1 << 20;
+  private static final long FILE_BYTES_PER_ENTRY = 16;
+  private static final Duration SHRINK_DELAY = Duration.ofSeconds(1);
 
   private final EngineContext context;
   private final EmptyRanges emptyRanges;
@@ -43,6 +48,7 @@ public final class MemoryEngine implements Engine {
   private final KeyIndex index;
   private final Revisions revisions;
   private final MemorySnapshots snapshots;
+  private final AtomicBoolean shrinkRequested = new AtomicBoolean();
 
   // The writer's.
   private long entries;
@@ -194,6 +200,40 @@ public final class MemoryEngine implements Engine {
     revisions.reclaim(changes);
     changes = 0;
     account();
+    shrinkFileSoon();
+  }
+
+  @Override
+  public void started() {
+    shrinkFileSoon();
+  }
+
+  @Override
+  public void published() {
+    shrinkFileSoon();
+  }
+
+  /**
+   * Requests a flush once most of the file is deleted data; deletes write too little log for one.
+   */
+  private void shrinkFileSoon() {
+    if (isMostlyDeleted() && context.services().isStarted() && !shrinkRequested.getAndSet(true)) {
+      context
+          .services()
+          .submitAfter(
+              SHRINK_DELAY,
+              () -> {
+                shrinkRequested.set(false);
+                if (isMostlyDeleted()) {
+                  context.services().flushStore();
+                }
+              });
+    }
+  }
+
+  private boolean isMostlyDeleted() {
+    long live = keyBytesSeen.get() + valueBytesSeen.get() + FILE_BYTES_PER_ENTRY * count();
+    return snapshots.fileBytes() > 2 * live + FREED_BYTES_MIN;
   }
 
   private void account() {

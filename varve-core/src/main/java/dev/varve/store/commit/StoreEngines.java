@@ -145,6 +145,13 @@ final class StoreEngines {
     }
 
     @Override
+    public void flushStore() {
+      if (store.isStarted()) {
+        store.flusher().flushSoon();
+      }
+    }
+
+    @Override
     public void fail(Throwable cause) {
       Throwable _ = store.failure().fail(cause);
     }
