@@ -178,6 +178,7 @@ class DescriptorPoolTest {
         try {
           store.flush();
         } catch (DiskFullException e) {
+          assertTrue(String.valueOf(e.getMessage()).contains("ulimit"), e::toString);
           rejected++;
         }
         pool.failures.set(0);
