@@ -184,9 +184,9 @@ final class StoreMeasurement {
 
   private void scanThreeTimes(Path directory, String metric, boolean forward) throws Exception {
     try (OrderedStore store = (OrderedStore) product.open(directory, settings)) {
-      time(metric + ", first", entries, () -> scan(store, forward));
-      scan(store, forward);
-      time(metric + ", third", entries, () -> scan(store, forward));
+      for (String pass : List.of(", first", ", second", ", third")) {
+        time(metric + pass, entries, () -> scan(store, forward));
+      }
     }
   }
 

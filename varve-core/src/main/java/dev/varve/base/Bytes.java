@@ -24,7 +24,8 @@ public final class Bytes {
   }
 
   public static int getUnsignedShort(byte[] array, int offset) {
-    return (short) SHORT.get(array, offset) & 0xFFFF;
+    // Not a VarHandle, which is slow to compile and slow until then; scans call this for every key.
+    return (array[offset] & 0xFF) | (array[offset + 1] & 0xFF) << 8;
   }
 
   public static void putShort(byte[] array, int offset, int value) {
@@ -105,5 +106,25 @@ public final class Bytes {
     return key.length < bytesMax
         ? Arrays.copyOf(key, key.length + 1)
         : afterPrefix(Arrays.copyOf(key, bytesMax));
+  }
+
+  /// Returns how many of the ascending `heads` are less than `head`. It counts every eighth and
+  /// then one group, so there is no branch to mispredict and the loads do not wait for each other.
+  public static int countLess(long[] heads, long head) {
+    int first = 0;
+    for (int i = 7; i < heads.length; i += 8) {
+      first += 8 * lessThan(heads[i], head);
+    }
+    int less = first;
+    for (int i = first; i < Math.min(first + 7, heads.length); i++) {
+      less += lessThan(heads[i], head);
+    }
+    return less;
+  }
+
+  /** Returns 1 if {@code a < b}, else 0: the sign of the difference, corrected for overflow. */
+  private static int lessThan(long a, long b) {
+    long difference = a - b;
+    return (int) ((difference ^ ((a ^ b) & (difference ^ a))) >>> 63);
   }
 }

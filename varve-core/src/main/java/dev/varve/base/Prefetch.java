@@ -9,6 +9,7 @@ public final class Prefetch {
 
   private static final int LINE_BYTES = 64;
   private static final int LINE_WORDS = LINE_BYTES / Long.BYTES;
+  private static final int BLOCK_END = 3584;
   private static final int RARE = 0x5DEE_CE66;
 
   @SuppressWarnings("UnusedVariable") // It keeps the reads alive.
@@ -36,10 +37,42 @@ public final class Prefetch {
   /// All words of an array.
   public static void words(long[] array) {
     long sum = 0;
-    for (int at = 0; at < array.length; at += LINE_WORDS) {
+    int at = 0;
+    if (array.length > 6 * LINE_WORDS) {
+      sum =
+          array[LINE_WORDS]
+              + array[2 * LINE_WORDS]
+              + array[3 * LINE_WORDS]
+              + array[4 * LINE_WORDS]
+              + array[5 * LINE_WORDS]
+              + array[6 * LINE_WORDS];
+      at = 7 * LINE_WORDS;
+    }
+    for (; at < array.length; at += LINE_WORDS) {
       sum += array[at];
     }
     keep(sum);
+  }
+
+  /// The first twelve lines of a block of about 4 KiB, and one near its end, which is usually on
+  /// another page. Constant offsets let the loads start before the array's length has arrived.
+  public static void blockFront(byte[] array) {
+    if (array.length > BLOCK_END) {
+      keep(
+          fourLines(array, 0)
+              + fourLines(array, 4 * LINE_BYTES)
+              + fourLines(array, 8 * LINE_BYTES)
+              + array[BLOCK_END]);
+    } else {
+      bytes(array, 0, 12 * LINE_BYTES);
+    }
+  }
+
+  private static long fourLines(byte[] array, int from) {
+    return (long) array[from]
+        + array[from + LINE_BYTES]
+        + array[from + 2 * LINE_BYTES]
+        + array[from + 3 * LINE_BYTES];
   }
 
   private static void keep(long sum) {

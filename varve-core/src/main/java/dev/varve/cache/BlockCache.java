@@ -172,7 +172,7 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
     if (closed || size > bytesMax / shards.length / SHARE_MAX) {
       return;
     }
-    boolean grow = bytes.get() <= bytesMax - size && budget.mayGrow(bytes.get(), size);
+    boolean grow = hasFree(size);
     long hash = hash(place.file(), place.offset());
     account(shard(hash).put(place, block, grow ? 0 : size));
   }
@@ -221,6 +221,11 @@ public final class BlockCache implements AutoCloseable, MemoryReclaimer {
   /// How many bytes it uses, overhead included.
   public long bytes() {
     return bytes.get();
+  }
+
+  /// Returns whether `size` more bytes fit without evicting anything.
+  public boolean hasFree(long size) {
+    return bytes.get() <= bytesMax - size && budget.mayGrow(bytes.get(), size);
   }
 
   /// What it has done so far and holds now.

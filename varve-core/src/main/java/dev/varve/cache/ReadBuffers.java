@@ -15,7 +15,7 @@ public final class ReadBuffers {
   private final AtomicReferenceArray<byte[]> free = new AtomicReferenceArray<>(SLOTS);
 
   /// No array yet.
-  ReadBuffers() {}
+  public ReadBuffers() {}
 
   private static int slot() {
     return (int) Thread.currentThread().threadId() & SLOTS - 1;

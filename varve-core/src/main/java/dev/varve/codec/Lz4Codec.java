@@ -255,18 +255,18 @@ public final class Lz4Codec implements BlockCodec {
   /** Copies bytes that may overlap with what they become: a short distance repeats itself. */
   private static void copyMatch(byte[] target, int out, int distance, int count, int outEnd) {
     int from = out - distance;
-    int to = out;
-    int end = out + count;
-    if (distance >= 8 && outEnd - end >= 8) {
-      do {
-        Bytes.putLong(target, to, Bytes.getLong(target, from));
-        to += 8;
-        from += 8;
-      } while (to < end);
-      return;
-    }
-    while (to < end) {
-      target[to++] = target[from++];
+    if (count <= 16 && distance >= 8 && outEnd - out >= 16) {
+      Bytes.putLong(target, out, Bytes.getLong(target, from));
+      Bytes.putLong(target, out + 8, Bytes.getLong(target, from + 8));
+    } else if (distance >= count) {
+      System.arraycopy(target, from, target, out, count);
+    } else {
+      // Each copy doubles the repeated pattern.
+      for (int to = out, end = out + count; to < end; ) {
+        int length = Math.min(to - from, end - to);
+        System.arraycopy(target, from, target, to, length);
+        to += length;
+      }
     }
   }
 }

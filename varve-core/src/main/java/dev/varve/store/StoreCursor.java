@@ -19,6 +19,7 @@ final class StoreCursor implements Cursor {
   private final LeakDetector.Handle handle;
   private final ByteSlice key = new ByteSlice();
   private final ByteSlice value = new ByteSlice();
+  private boolean orderChecked;
   private boolean valid;
   private boolean closed;
 
@@ -60,7 +61,10 @@ final class StoreCursor implements Cursor {
 
   private void requireOrder(String call) {
     requireOpen();
-    view.requireOrder(call, sequence);
+    if (!orderChecked) {
+      view.requireOrder(call, sequence);
+      orderChecked = true;
+    }
   }
 
   private void requireEntry() {
@@ -108,7 +112,9 @@ final class StoreCursor implements Cursor {
 
   @Override
   public boolean previous() {
-    requireOrder("previous");
+    if (!orderChecked) {
+      requireOrder("previous");
+    }
     requireEntry();
     return stand(cursor.previous());
   }

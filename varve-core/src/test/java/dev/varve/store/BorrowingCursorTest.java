@@ -153,4 +153,15 @@ class BorrowingCursorTest {
       assertThrows(UsageException.class, () -> data.estimate(KeyRange.atLeast(key(1))));
     }
   }
+
+  @Test
+  void only_repeated_scans_fill_the_block_cache() {
+    Keyspace data = filled(EngineKind.LSM, ENTRIES);
+    store.flush();
+    long expected = sum(data);
+    long afterOne = store.stats().cache().blocks();
+    assertEquals(expected, sum(data));
+    assertTrue(store.stats().cache().blocks() > 10 * afterOne);
+    assertEquals(expected, sum(data));
+  }
 }

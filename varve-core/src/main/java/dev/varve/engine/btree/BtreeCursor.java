@@ -22,6 +22,9 @@ final class BtreeCursor implements EngineCursor {
   /** So many records are looked at together: the processor fetches them at once. */
   private static final int AHEAD = 12;
 
+  /** After this many fetches without a seek, whole leaves are fetched. */
+  private static final int SHORT_SCAN_FETCHES = 4;
+
   private final Tree tree;
   private final LeafLoader loader;
   private final long sequence;
@@ -44,6 +47,7 @@ final class BtreeCursor implements EngineCursor {
   private int aheadFrom;
 
   private int aheadTo;
+  private int fetches;
 
   /** Whether the end of the range, or its begin, is within what the leaf covers. */
   private boolean hasEnd;
@@ -52,6 +56,11 @@ final class BtreeCursor implements EngineCursor {
 
   /** The record at the rank. */
   private int record;
+
+  /* Where the record's parts are; the length of a value that is stored separately is -1. */
+  private int suffix;
+  private int suffixLength;
+  private int valueLength;
 
   /** Joins the prefix and suffix of a borrowed key. */
   private byte[] keyBuffer = LEAST;
@@ -102,13 +111,42 @@ final class BtreeCursor implements EngineCursor {
   /** What the moment sees of the key at the rank: a record, or 0. */
   private int lookUp(boolean forward) {
     if (rank < aheadFrom || rank >= aheadTo) {
-      aheadFrom = forward ? rank : Math.max(0, rank - AHEAD + 1);
-      aheadTo = Math.min(keys, aheadFrom + AHEAD);
-      for (int i = aheadFrom; i < aheadTo; i++) {
-        Prefetch.threeLines(entries.records(), order.newest(i));
-      }
+      fetchAhead(forward);
     }
-    return seen(order.newest(rank));
+    int newest = order.newest(rank);
+    byte[] records = entries.records();
+    if (!LeafRecord.isShortValue(records, newest, hidden, sequence)) {
+      return decode(seen(newest));
+    }
+    suffix = newest + LeafRecord.SHORT_HEAD_BYTES;
+    suffixLength = records[suffix - 2];
+    valueLength = records[suffix - 1];
+    return newest;
+  }
+
+  private void fetchAhead(boolean forward) {
+    aheadFrom = forward ? rank : Math.max(0, rank - AHEAD + 1);
+    aheadTo = Math.min(keys, aheadFrom + AHEAD);
+    if (++fetches > SHORT_SCAN_FETCHES) {
+      aheadFrom = 0;
+      aheadTo = keys;
+      Prefetch.bytes(entries.records(), 0, entries.recordBytes());
+      return;
+    }
+    for (int i = aheadFrom; i < aheadTo; i++) {
+      Prefetch.threeLines(entries.records(), order.newest(i));
+    }
+  }
+
+  private int decode(int found) {
+    if (found != 0) {
+      byte[] records = entries.records();
+      suffix = LeafRecord.suffix(records, found);
+      suffixLength = LeafRecord.suffixLength(records, found);
+      valueLength =
+          LeafRecord.isLarge(records, found) ? -1 : LeafRecord.valueLength(records, found);
+    }
+    return found;
   }
 
   private int seen(int newest) {
@@ -122,6 +160,7 @@ final class BtreeCursor implements EngineCursor {
   }
 
   private boolean startAt(byte[] key) {
+    fetches = 0;
     moveTo(key);
     return settleForward();
   }
@@ -134,6 +173,7 @@ final class BtreeCursor implements EngineCursor {
 
   /** Starts at the last key before `key`, or of all when that is null. */
   private boolean startBefore(byte @Nullable [] key) {
+    fetches = 0;
     moveBefore(key);
     return settleBackward();
   }
@@ -234,6 +274,7 @@ final class BtreeCursor implements EngineCursor {
     if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
       return seekToLast();
     }
+    fetches = 0;
     tree.place(key, place);
     enter();
     rank = rankOf(key);
@@ -257,12 +298,25 @@ final class BtreeCursor implements EngineCursor {
 
   @Override
   public byte[] key() {
-    return entries.key(record);
+    int prefixLength = entries.prefix().length;
+    return prefixLength == 0
+        ? Arrays.copyOfRange(entries.records(), suffix, suffix + suffixLength)
+        : copyKey(new byte[prefixLength + suffixLength]);
+  }
+
+  private byte[] copyKey(byte[] target) {
+    byte[] prefix = entries.prefix();
+    System.arraycopy(prefix, 0, target, 0, prefix.length);
+    System.arraycopy(entries.records(), suffix, target, prefix.length, suffixLength);
+    return target;
   }
 
   @Override
   public byte[] value() {
-    return loader.value(entries, record);
+    int value = suffix + suffixLength;
+    return valueLength < 0
+        ? loader.value(entries, record)
+        : Arrays.copyOfRange(entries.records(), value, value + valueLength);
   }
 
   @Override
@@ -272,27 +326,20 @@ final class BtreeCursor implements EngineCursor {
 
   @Override
   public ByteSlice borrowKey(ByteSlice slice) {
-    byte[] records = entries.records();
-    byte[] prefix = entries.prefix();
-    int suffix = LeafRecord.suffix(records, record);
-    int length = prefix.length + LeafRecord.suffixLength(records, record);
-    if (prefix.length == 0) {
-      return slice.wrap(records, suffix, length);
+    int length = entries.prefix().length + suffixLength;
+    if (length == suffixLength) {
+      return slice.wrap(entries.records(), suffix, length);
     }
     if (keyBuffer.length < length) {
       keyBuffer = new byte[2 * length];
     }
-    System.arraycopy(prefix, 0, keyBuffer, 0, prefix.length);
-    System.arraycopy(records, suffix, keyBuffer, prefix.length, length - prefix.length);
-    return slice.wrap(keyBuffer, 0, length);
+    return slice.wrap(copyKey(keyBuffer), 0, length);
   }
 
   @Override
   public ByteSlice borrowValue(ByteSlice slice) {
-    byte[] records = entries.records();
-    return LeafRecord.isLarge(records, record)
+    return valueLength < 0
         ? slice.wrap(value())
-        : slice.wrap(
-            records, LeafRecord.value(records, record), LeafRecord.valueLength(records, record));
+        : slice.wrap(entries.records(), suffix + suffixLength, valueLength);
   }
 }

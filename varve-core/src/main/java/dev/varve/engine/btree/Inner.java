@@ -162,26 +162,13 @@ final class Inner implements BranchNode {
       from = skip;
     }
     long head = Bytes.signedHead(key, offset + from, length - from);
-    int less = countLess(head);
+    int less = Bytes.countLess(heads, head);
     while (less < heads.length
-        && heads[less] >> 1 == head >> 1
+        && heads[less] == head
         && Bytes.compare(key, offset, length, separators[less], 0, separators[less].length) >= 0) {
       less++;
     }
     return less;
-  }
-
-  /**
-   * How many heads are less than one, by all but their last bit: so their difference does not
-   * overflow, and its sign can be added up, which several at a time do.
-   */
-  private int countLess(long head) {
-    long half = head >> 1;
-    long less = 0;
-    for (long other : heads) {
-      less += ((other >> 1) - half) >>> (Long.SIZE - 1);
-    }
-    return (int) less;
   }
 
   /// Which child covers the keys just before `key`.

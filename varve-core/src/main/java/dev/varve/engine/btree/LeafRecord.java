@@ -24,7 +24,18 @@ final class LeafRecord {
   /// What a record takes beside its key and value, at most, where both are short.
   static final int HEAD_BYTES_MAX = Long.BYTES + 2 + 2;
 
+  /// The header of a record without flags whose two lengths take one byte each.
+  static final int SHORT_HEAD_BYTES = Long.BYTES + 2;
+
   private LeafRecord() {}
+
+  /// Returns whether a record has a short header and a sequence number from `oldest` to `newest`.
+  static boolean isShortValue(byte[] records, int at, long oldest, long newest) {
+    long head = Bytes.getLong(records, at);
+    return head <= Math.min(newest, SEQUENCE_MASK)
+        && head >= oldest
+        && (records[at + Long.BYTES] | records[at + Long.BYTES + 1]) >= 0;
+  }
 
   /// How many bytes a record takes.
   ///

@@ -3,6 +3,7 @@ package dev.varve.engine.btree;
 import dev.varve.base.Bytes;
 import dev.varve.base.Prefetch;
 import dev.varve.base.Varints;
+import dev.varve.cache.ReadBuffers;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ final class PageCodec {
   static final int EMPTY_BYTES = 5;
 
   private static final int HAS_SEQUENCES = 1;
+  private static final int BUFFERED_BYTES_MAX = 16 << 10;
+  private static final ReadBuffers BUFFERS = new ReadBuffers();
 
   /** A page stays uncompressed unless compression saves one byte in this many. */
   private static final int SAVING_MIN = 8;
@@ -195,10 +198,7 @@ final class PageCodec {
   ///
   /// @throws MalformedPage when the bytes are no page
   static LeafEntries decode(byte[] page, LargeValues values) throws MalformedPage {
-    return new PageReader(unpacked(page), values).read();
-  }
 
-  private static byte[] unpacked(byte[] page) throws MalformedPage {
     long length = page.length < 2 ? Varints.MALFORMED : Varints.read(page, 1, page.length);
     if (length < 0 || length > Integer.MAX_VALUE - 16) {
       throw new MalformedPage("a page without its length");
@@ -212,10 +212,13 @@ final class PageCodec {
     if (!codec.canHold(page.length - at, (int) length)) {
       throw new MalformedPage(page.length - at + " bytes for " + length);
     }
-    byte[] plain = new byte[(int) length];
-    if (!codec.decompress(page, at, page.length - at, plain, 0, plain.length)) {
+    byte[] plain =
+        length > BUFFERED_BYTES_MAX ? new byte[(int) length] : BUFFERS.take((int) length);
+    if (!codec.decompress(page, at, page.length - at, plain, 0, (int) length)) {
       throw new MalformedPage("bytes that cannot be decompressed");
     }
-    return plain;
+    LeafEntries entries = new PageReader(plain, (int) length, values).read();
+    BUFFERS.give(plain);
+    return entries;
   }
 }

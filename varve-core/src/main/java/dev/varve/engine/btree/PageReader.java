@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 final class PageReader {
   private final byte[] plain;
+  private final int end;
   private final LargeValues values;
   private int at;
   private long recordCount;
@@ -23,7 +24,8 @@ final class PageReader {
   private int valueLength;
   private @Nullable LargeValue large;
 
-  PageReader(byte[] plain, LargeValues values) {
+  PageReader(byte[] plain, int end, LargeValues values) {
+    this.end = end;
     this.plain = plain;
     this.values = values;
   }
@@ -32,7 +34,7 @@ final class PageReader {
   ///
   /// @throws MalformedPage when the bytes are no page
   LeafEntries read() throws MalformedPage {
-    if (plain.length == 0 || (plain[0] & ~1) != 0) {
+    if (end == 0 || (plain[0] & ~1) != 0) {
       throw new MalformedPage("flags that are none");
     }
     boolean withSequences = plain[0] == 1;
@@ -45,7 +47,7 @@ final class PageReader {
     // Once to check, and to know how much room it takes.
     long recordBytes =
         LeafEntries.roomFor(walk(keys, prefixLength, withSequences, null), recordCount);
-    if (at != plain.length) {
+    if (at != end) {
       throw new MalformedPage("bytes behind the last key");
     }
     if (recordBytes > Integer.MAX_VALUE - 64) {
@@ -66,7 +68,7 @@ final class PageReader {
     int beforeLength = 0;
     for (int i = 0; i < keys; i++) {
       int suffixLength = length(Limits.KEY_BYTES_MAX - prefixLength, "the length of a key");
-      int revisions = withSequences ? length(plain.length, "the number of revisions") : 1;
+      int revisions = withSequences ? length(end, "the number of revisions") : 1;
       int suffix = at;
       at = skip(suffixLength);
       if (revisions == 0 || suffixLength + prefixLength == 0) {
@@ -101,7 +103,7 @@ final class PageReader {
       }
       return bytes(false, suffixLength);
     }
-    int[] offsets = new int[Math.min(revisions, plain.length)];
+    int[] offsets = new int[Math.min(revisions, end)];
     long bytes = 0;
     long newer = Long.MAX_VALUE;
     for (int i = 0; i < revisions; i++) {
@@ -168,14 +170,31 @@ final class PageReader {
   }
 
   private int skip(int bytes) throws MalformedPage {
-    if (bytes > plain.length - at) {
+    if (bytes > end - at) {
       throw new MalformedPage("an end within a key or a value");
     }
     return at + bytes;
   }
 
   private long number(String what) throws MalformedPage {
-    long value = Varints.read(plain, at, plain.length);
+    // Nearly every number takes one or two bytes.
+    if (at + 1 < end) {
+      int first = plain[at];
+      if (first >= 0) {
+        at++;
+        return first;
+      }
+      int second = plain[at + 1];
+      if (second > 0) {
+        at += 2;
+        return (first & 0x7F) | (second << 7);
+      }
+    }
+    return longNumber(what);
+  }
+
+  private long longNumber(String what) throws MalformedPage {
+    long value = Varints.read(plain, at, end);
     if (value < 0) {
       throw new MalformedPage(what + " cannot be read");
     }

@@ -271,7 +271,9 @@ final class FileSet {
       }
       SstableReader reader = run.reader(file);
       long hidden = reader.rangeTombstones().covering(key, 0, key.length, sequence);
-      if (reader.get(key, sequence, lookup)) {
+      if (run == runs[runs.length - 1]
+          ? reader.getLast(key, sequence, lookup)
+          : reader.get(key, sequence, lookup)) {
         return lookup.sequence() >= hidden;
       }
       if (hidden > 0) {

@@ -49,6 +49,7 @@ final class LookupPool {
 
   /// Gives room back.
   void give(SstableLookup lookup) {
+    lookup.release();
     if (!free.compareAndSet(slot(), null, lookup)) {
       drop(lookup);
     }

@@ -137,7 +137,7 @@ final class LsmCompaction implements CompactionEnvironment {
 
   /// Whether one is under way.
   boolean isRunning() {
-    return scheduler.stats().running() > 0;
+    return scheduler.isRunning();
   }
 
   /// What was done so far.

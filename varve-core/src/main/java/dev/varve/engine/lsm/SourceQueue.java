@@ -44,6 +44,11 @@ final class SourceQueue {
     return sources[0];
   }
 
+  /// Returns the source after the nearest; there must be one.
+  EntrySource second() {
+    return sources[1];
+  }
+
   /// Adds a source that was moved, unless it has nothing.
   void add(EntrySource source) {
     if (!source.isValid()) {

@@ -2,6 +2,7 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
+import dev.varve.engine.lsm.sstable.BlockRun;
 import dev.varve.engine.lsm.sstable.SstableCursor;
 import dev.varve.engine.lsm.sstable.Stamp;
 import dev.varve.kv.KeyRange;
@@ -50,6 +51,11 @@ final class SstableSource implements EntrySource {
       throw new IllegalStateException("the source stands on no entry");
     }
     return open;
+  }
+
+  /// Starts a run at the current entry, in the direction of the last move.
+  BlockRun blockRun() {
+    return own().run(forward);
   }
 
   private SstableCursor open() throws IOException {

@@ -26,11 +26,8 @@ public final class CompactionPolicy {
    * jobs with the same output level never overlap in keys: their lower inputs would be shared, and
    * where there are none their outputs are kept apart by `targets`. */
 
-  /**
-   * How many looks into an sstable cost as much as one entry of a merge that nobody waits for;
-   * about ten where somebody does.
-   */
-  private static final int LOOKS_PER_ENTRY = 2;
+  /** How many looks into an sstable cost as much as one entry of a merge. */
+  private static final int LOOKS_PER_ENTRY = 10;
 
   private CompactionPolicy() {}
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public final class CompactionScheduler implements AutoCloseable {
   private final RateLimit rate;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final List<RunningJob> running = new ArrayList<>();
+  private final List<RunningJob> running = new CopyOnWriteArrayList<>();
   private final CompactionCounters counters = new CompactionCounters();
   private final SetAside aside;
   private final ManualQueue manuals = new ManualQueue(lock, changed);
@@ -464,6 +465,11 @@ public final class CompactionScheduler implements AutoCloseable {
 
   void joins() {
     counters.joins();
+  }
+
+  /// Returns whether a compaction is running, without taking the lock.
+  public boolean isRunning() {
+    return !running.isEmpty() && running.stream().anyMatch(job -> job.threads > 0);
   }
 
   /// What was done so far.

@@ -1,6 +1,7 @@
 package dev.varve.engine.lsm.memtable;
 
 import dev.varve.base.BranchNode;
+import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -110,11 +111,7 @@ final class Inner implements BranchNode {
       }
     }
     long head = Leaf.head(key, offset, length, skip);
-    // Counting has no branch to be mispredicted, and loads that do not wait for each other.
-    int less = 0;
-    for (long other : heads) {
-      less += other < head ? 1 : 0;
-    }
+    int less = Bytes.countLess(heads, head);
     return less < heads.length && heads[less] == head
         ? childAmongEqual(arena, key, offset, length, less)
         : less;

@@ -346,11 +346,17 @@ final class Leaf {
 
   /// The same keys with another capacity and prefix.
   static long[] rebuilt(long[] leaf, RecordArena arena, int capacity, int skip) {
-    int[] addresses = sortedAddresses(leaf);
-    if (skip == skip(leaf)) {
-      return copy(leaf, addresses, 0, addresses.length, capacity);
+    int count = count(leaf);
+    if (skip != skip(leaf)) {
+      return of(arena, sortedAddresses(leaf), 0, count, capacity, skip);
     }
-    return of(arena, addresses, 0, addresses.length, capacity, skip);
+    long[] copy = make(capacity, skip);
+    System.arraycopy(leaf, ORDER, copy, ORDER, (count + 7) / 8);
+    System.arraycopy(leaf, heads(leaf), copy, heads(copy), count);
+    System.arraycopy(leaf, addresses(leaf), copy, addresses(copy), (count + 1) / 2);
+    System.arraycopy(leaf, prefix(leaf), copy, prefix(copy), leaf.length - prefix(leaf));
+    copy[CONTROL] = count;
+    return copy;
   }
 
   /// The keys of some ranks, of which `addresses` are the records in key order, with the same

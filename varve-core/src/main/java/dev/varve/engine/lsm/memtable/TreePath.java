@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.memtable;
 
+import dev.varve.base.Prefetch;
 import java.util.Arrays;
 
 /// The way from a tree's root to a leaf, and from there to the leaves beside it.
@@ -24,6 +25,7 @@ final class TreePath {
       push(inner, index);
       node = inner.child(index);
     }
+    Prefetch.words((long[]) node);
     leaf = (long[]) node;
   }
 

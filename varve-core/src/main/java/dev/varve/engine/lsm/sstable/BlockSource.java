@@ -173,6 +173,10 @@ final class BlockSource {
     return path;
   }
 
+  long fileSize() {
+    return fileSize;
+  }
+
   void close() throws IOException {
     file.close();
   }

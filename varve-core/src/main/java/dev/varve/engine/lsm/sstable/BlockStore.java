@@ -3,6 +3,7 @@ package dev.varve.engine.lsm.sstable;
 import dev.varve.cache.BlockCache;
 import dev.varve.cache.FileBlocks;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The blocks of one open file: from the cache, else from the device.
@@ -17,6 +18,9 @@ final class BlockStore {
   private final boolean warm;
 
   private FileBlocks data = new FileBlocks(0);
+
+  /** Bytes that scans have read past the cache. A lost update is harmless. */
+  private long scannedBytes;
 
   BlockStore(BlockSource source, BlockCache cache) {
     this.source = source;
@@ -79,15 +83,30 @@ final class BlockStore {
 
   /// The data block at a position, from the device.
   byte[] loadData(SstableIndex.Position position, boolean keep) throws IOException {
-    long offset = position.offset();
-    int number = position.number();
-    byte[] block = source.loadData(offset, position.size(), cache.buffers());
-    if (keep && number < 0) {
-      cache.put(file, offset, block);
-    } else if (keep) {
-      cache.put(file, offset, block, data, number);
+    byte[] block = source.loadData(position.offset(), position.size(), cache.buffers());
+    if (keep) {
+      cacheData(position, block);
     }
     return block;
+  }
+
+  /// Offers a valid block that a scan read ahead. A single pass over a file is never cached; later
+  /// passes are, while the cache has memory to spare.
+  void scanned(SstableIndex.Position position, byte[] array, int from, int to) {
+    scannedBytes += position.size();
+    if (scannedBytes > source.fileSize()
+        && !hasData(position)
+        && cache.hasFree(source.fileSize())) {
+      cacheData(position, Arrays.copyOfRange(array, from, to + BlockSeal.BYTES));
+    }
+  }
+
+  private void cacheData(SstableIndex.Position position, byte[] block) {
+    if (position.number() < 0) {
+      cache.put(file, position.offset(), block);
+    } else {
+      cache.put(file, position.offset(), block, data, position.number());
+    }
   }
 
   void close() throws IOException {

@@ -14,6 +14,7 @@ final class CursorBlocks {
   private static final int SEQUENTIAL_MIN = 2;
 
   private static final int AHEAD_MIN = 32 << 10;
+
   private static final byte[] NONE = {};
 
   final SstableIndex.Position position = new SstableIndex.Position();
@@ -203,7 +204,7 @@ final class CursorBlocks {
     source.checkSeal(BlockType.DATA, offset, ahead, from, length);
     if (BlockSource.isPlain(ahead, from, length)) {
       int to = from + length - BlockSeal.BYTES;
-      source.checkContent(BlockType.DATA, offset, block, ahead, from, to);
+      openPayload(ahead, from, to);
       return true;
     }
     int plainLength = BlockSource.plainLength(ahead, from, length);
@@ -212,8 +213,15 @@ final class CursorBlocks {
       plain = new byte[plainLength];
     }
     int to = source.decompress(offset, ahead, from, length, plain);
-    source.checkContent(BlockType.DATA, offset, block, plain, 0, to);
+    openPayload(plain, 0, to);
     return true;
+  }
+
+  private void openPayload(byte[] array, int from, int to) {
+    blocks.source().checkContent(BlockType.DATA, position.offset(), block, array, from, to);
+    if (keep) {
+      blocks.scanned(position, array, from, to);
+    }
   }
 
   /// Gives back the memory of what was read ahead.

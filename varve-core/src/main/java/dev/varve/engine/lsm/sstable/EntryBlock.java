@@ -27,7 +27,7 @@ final class EntryBlock {
   static final int SAME_VALUE_LENGTH = 1 << 5;
   private static final int GROUP_MASK = (1 << GROUP_SHIFT) - 1;
   private static final int PREFIX_BYTES = 2;
-  private static final int FETCHED_BYTES = 768;
+
   private static final int WALKED_BYTES_MAX = 16 << 10;
   private static final byte[] EMPTY = {};
 
@@ -56,7 +56,7 @@ final class EntryBlock {
   /// As [#open], for a search: has the processor fetch the front of the block, where everything
   /// that it looks at stands.
   void openToSearch(byte[] block, int from, int to) {
-    Prefetch.bytes(block, from, Math.min(to, from + FETCHED_BYTES));
+    Prefetch.blockFront(block);
     open(block, from, to);
   }
 
@@ -126,6 +126,9 @@ final class EntryBlock {
     if (!parse(block, from, to)) {
       return "parts that do not fit it";
     }
+    if (keyLength != 0 && valueLength >= 0 && hasValidGroups()) {
+      return Invariants.ENABLED ? disorder() : null;
+    }
     int at = 0;
     for (int i = 0; i < count; i++) {
       int group = i >>> GROUP_SHIFT;
@@ -172,6 +175,19 @@ final class EntryBlock {
       before = key;
     }
     return null;
+  }
+
+  /** Validates a block whose keys have one length, a group at a time. */
+  private boolean hasValidGroups() {
+    long at = 0;
+    for (int group = 0; group < groupCount(); group++) {
+      if (groupOffset(group) != at || prefix(group) > keyLength) {
+        return false;
+      }
+      long others = Math.min(GROUP_MASK, count - 1 - (group << GROUP_SHIFT));
+      at += keyLength + others * (keyLength - prefix(group));
+    }
+    return at == stamps - keys && keyLength <= dev.varve.kv.Limits.KEY_BYTES_MAX;
   }
 
   private int groupCount() {
@@ -230,6 +246,11 @@ final class EntryBlock {
 
   private int valueEnd(int i) {
     return valueLength >= 0 ? (i + 1) * valueLength : offset(valueEnds, i);
+  }
+
+  /// Drops the reference to the block.
+  void release() {
+    array = EMPTY;
   }
 
   /// How many bytes the block has.
@@ -291,6 +312,23 @@ final class EntryBlock {
     }
     long rest = rest(i);
     System.arraycopy(array, keys + begin(rest), target, prefix, length(rest));
+  }
+
+  /// Returns a copy of an entry's key.
+  byte[] key(int i) {
+    int group = i >>> GROUP_SHIFT;
+    int first = keys + groupOffset(group);
+    int prefix = prefix(group);
+    if (keyLength == 0) {
+      byte[] key = new byte[keyLength(i)];
+      copyKey(i, key);
+      return key;
+    }
+    // The stored part and the bytes before it, which the shared prefix then replaces.
+    int begin = first + (i & GROUP_MASK) * (keyLength - prefix);
+    byte[] key = Arrays.copyOfRange(array, begin, begin + keyLength);
+    System.arraycopy(array, first, key, 0, prefix);
+    return key;
   }
 
   /// Writes to `target` what the key of an entry does not share with the entry before or behind it

@@ -23,6 +23,7 @@ public final class SstableCursor implements AutoCloseable {
   private int at;
   private byte[] key = NO_KEY;
   private int keyLength;
+  private @Nullable BlockRun run;
 
   SstableCursor(
       SstableReader reader,
@@ -366,7 +367,21 @@ public final class SstableCursor implements AutoCloseable {
     }
   }
 
-  private boolean stand(int i) {
+  /// Starts a run at the current entry. The caller narrows it before use.
+  public BlockRun run(boolean forward) {
+    requireValid();
+    if (run == null) {
+      run = new BlockRun(this, block);
+    }
+    run.start(at, forward);
+    return run;
+  }
+
+  SstableReader reader() {
+    return reader;
+  }
+
+  boolean stand(int i) {
     at = i;
     keyLength = block.keyLength(i);
     ensureKey();

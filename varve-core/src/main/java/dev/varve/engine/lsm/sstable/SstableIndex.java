@@ -24,6 +24,14 @@ final class SstableIndex {
     private long size;
     private boolean continues;
 
+    /// Drops the references to the index.
+    void release() {
+      flat = null;
+      if (leaf != null) {
+        leaf.release();
+      }
+    }
+
     private EntryBlock leaf() {
       EntryBlock known = leaf;
       if (known == null) {

@@ -13,8 +13,11 @@ public final class SstableLookup {
 
   private final ReadCounts counts = new ReadCounts();
 
+  /** How many consecutive lookups that reached the oldest run found their key there. */
+  int oldestHits;
+
   private long stamp;
-  private byte[] array = new byte[0];
+
   private int offset;
   private int length;
 
@@ -24,7 +27,7 @@ public final class SstableLookup {
   void found(int i, long ingestedAt) {
     long inFile = block.stamp(i);
     stamp = ingestedAt == 0 ? inFile : Stamp.of(ingestedAt, Stamp.kind(inFile));
-    array = block.array();
+
     offset = block.valueOffset(i);
     length = block.valueLength(i);
   }
@@ -46,7 +49,7 @@ public final class SstableLookup {
 
   /// The array that its value stands in.
   public byte[] valueArray() {
-    return array;
+    return block.array();
   }
 
   /// Where its value begins in [#valueArray].
@@ -61,6 +64,12 @@ public final class SstableLookup {
 
   /// A copy of its value.
   public byte[] value() {
-    return Arrays.copyOfRange(array, offset, offset + length);
+    return Arrays.copyOfRange(block.array(), offset, offset + length);
+  }
+
+  /// Drops what the last lookup found, which would otherwise stay in memory outside the budget.
+  public void release() {
+    block.release();
+    position.release();
   }
 }

@@ -16,10 +16,10 @@ public record SstableOptions(int blockBytes, int codec, double falsePositives, i
   /// The greatest size of a block.
   public static final int BLOCK_BYTES_MAX = 16 << 20;
 
-  /// Blocks of 4 KiB, uncompressed; one false positive in a hundred; up to 1 MiB each of index and
+  /// Blocks of 4 KiB, uncompressed; one false positive in a hundred; up to 8 MiB each of index and
   /// filter in memory.
   public static final SstableOptions DEFAULTS =
-      new SstableOptions(4 << 10, BlockCodecs.NONE, 0.01, 1 << 20);
+      new SstableOptions(4 << 10, BlockCodecs.NONE, 0.01, 8 << 20);
 
   /// @throws IllegalArgumentException when a value is outside its limits
   public SstableOptions {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @lifetime until the last reference is released: [#open] hands out the first one, [#acquire]
 ///   others, a cursor has its own. Look-ups need one
 public final class SstableReader {
+  private static final int HITS_TO_SKIP_FILTER = 128;
   private static final VarHandle REFERENCES;
 
   static {
@@ -310,6 +311,22 @@ public final class SstableReader {
       counts.add(ReadCounts.FILTER_FALSE);
     }
     return false;
+  }
+
+  /// As [#get], for the last file that can have the key. While such lookups keep succeeding, the
+  /// filter would only cost a cache miss and is skipped.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public boolean getLast(byte[] key, long sequence, SstableLookup lookup) throws IOException {
+    if (lookup.oldestHits == HITS_TO_SKIP_FILTER
+        && index != null
+        && find(index, key, sequence, lookup)) {
+      lookup.counts().add(ReadCounts.FILES);
+      return true;
+    }
+    boolean found = get(key, sequence, lookup);
+    lookup.oldestHits = found ? Math.min(lookup.oldestHits + 1, HITS_TO_SKIP_FILTER) : 0;
+    return found;
   }
 
   private boolean find(SstableIndex own, byte[] key, long sequence, SstableLookup lookup)

@@ -123,9 +123,9 @@ final class CompactionPolicyTest {
             0, sstable(2, "b", "d", 2),
             1, sstable(3, "a", "d", 0));
     // Three sstables of ten entries; each look goes into two more than it would have to.
-    assertInstanceOf(Nothing.class, CompactionPolicy.pick(version, OPTIONS, afterLooks(29)));
+    assertInstanceOf(Nothing.class, CompactionPolicy.pick(version, OPTIONS, afterLooks(149)));
     Merge merge =
-        assertInstanceOf(Merge.class, CompactionPolicy.pick(version, OPTIONS, afterLooks(30)));
+        assertInstanceOf(Merge.class, CompactionPolicy.pick(version, OPTIONS, afterLooks(150)));
     assertEquals(Reason.READS, merge.reason());
     assertEquals(List.of(1L, 2L), numbers(merge.upper()));
     assertEquals(List.of(3L), numbers(merge.lower()));
