@@ -45,7 +45,8 @@ final class BackupCommand implements Callable<Integer> {
     Console console = root.console();
     BackupOptions options = BackupOptions.defaults().withFull(full).withEveryCommit(everyCommit);
     BackupReport report;
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease =
+            everyCommit ? root.access().existing() : root.access().reading();
         Meter meter = console.meter()) {
       report = lease.store().backup(to, options, meter);
     }

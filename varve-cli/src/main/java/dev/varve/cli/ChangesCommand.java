@@ -61,7 +61,8 @@ final class ChangesCommand implements Callable<Integer> {
       throw new UsageException(
           "changes does not support --raw; use --hex or --base64 for binary data");
     }
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease =
+            consumer != null ? root.access().existing() : root.access().reading();
         ChangeFeed feed = open(lease.store())) {
       long shown = 0;
       for (Commit commit = shown < limit ? feed.poll() : null;

@@ -31,7 +31,7 @@ final class CheckpointCommand implements Callable<Integer> {
   public Integer call() {
     Console console = root.console();
     CheckpointReport report;
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease = root.access().reading();
         Meter meter = console.meter()) {
       report = lease.store().checkpoint(to, meter);
     }

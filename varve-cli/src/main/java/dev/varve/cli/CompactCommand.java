@@ -10,7 +10,6 @@ import dev.varve.cli.text.ByteText;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,8 @@ final class CompactCommand implements Callable<Integer> {
     try (StoreAccess.Lease lease = root.access().existing();
         Meter meter = root.console().meter()) {
       Store store = lease.store();
-      List<Keyspace> chosen = name == null ? all(store) : List.of(KeyspaceChoice.find(store, name));
+      List<Keyspace> chosen =
+          name == null ? KeyspacesCommand.all(store) : List.of(KeyspaceChoice.find(store, name));
       store.flush(meter);
       for (Keyspace keyspace : chosen) {
         long before = keyspace.stats().fileBytes();
@@ -50,13 +50,6 @@ final class CompactCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE;
-  }
-
-  /// Includes the keyspaces of layers, such as SQL tables and server data.
-  private static List<Keyspace> all(Store store) {
-    List<Keyspace> all = new ArrayList<>(store.keyspaces());
-    store.layers().forEach(layer -> all.addAll(store.layerKeyspaces(layer).values()));
-    return all;
   }
 
   private void show(String keyspace, long before, long after) {

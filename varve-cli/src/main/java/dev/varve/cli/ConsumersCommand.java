@@ -44,7 +44,8 @@ final class ConsumersCommand implements Callable<Integer> {
     if (action != null && (!action.equals("forget") || name == null)) {
       throw new UsageException("usage: consumers [forget NAME]");
     }
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease =
+        name != null ? root.access().existing() : root.access().reading()) {
       if (name != null) {
         lease.store().forgetConsumer(name);
       }

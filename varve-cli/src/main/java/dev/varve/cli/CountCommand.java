@@ -24,7 +24,7 @@ final class CountCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       Keyspace existing = keyspace.existing(lease.store());
       KeyRange wanted = range.range(existing, choice.form(root.console()));
       long count = moment.view(lease.store(), existing).count(wanted);

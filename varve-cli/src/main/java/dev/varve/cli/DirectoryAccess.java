@@ -4,6 +4,7 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
@@ -35,6 +36,18 @@ final class DirectoryAccess implements StoreAccess {
     requireSomething(wanted);
     try (Meter meter = console.meter()) {
       return new Lease(Varve.openExisting(wanted, meter), true);
+    }
+  }
+
+  @Override
+  public Lease reading() {
+    Path wanted = directory();
+    requireSomething(wanted);
+    try (Meter meter = console.meter()) {
+      return new Lease(Varve.builder(wanted).readOnly().progress(meter).open(), true);
+    } catch (UsageException | LimitException needsRecovery) {
+      console.note("opening the store for writing to finish its recovery");
+      return existing();
     }
   }
 

@@ -41,7 +41,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       StoreStats stats = lease.store().stats();
       List<Advice> advice = lease.store().advice();
       if (console.isJson()) {

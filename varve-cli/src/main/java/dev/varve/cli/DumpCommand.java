@@ -38,7 +38,7 @@ final class DumpCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease = root.access().reading();
         Meter meter = console.meter()) {
       Keyspace existing = keyspace.existing(lease.store());
       KeyRange wanted = range.range(existing, ByteText.TEXT);

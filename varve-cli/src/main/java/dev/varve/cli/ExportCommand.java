@@ -59,7 +59,7 @@ final class ExportCommand implements Callable<Integer> {
       throw new UsageException("an export is binary; give a file name or redirect the output");
     }
     ExportReport report;
-    try (StoreAccess.Lease lease = root.access(store).existing();
+    try (StoreAccess.Lease lease = root.access(store).reading();
         Meter meter = console.meter()) {
       console.flush();
       report =

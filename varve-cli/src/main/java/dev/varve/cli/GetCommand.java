@@ -34,7 +34,7 @@ final class GetCommand implements Callable<Integer> {
     ByteText form = choice.form(root.console());
     byte[] wanted = form.parse("the key", key);
     Limits.checkKey(wanted);
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       Keyspace existing = keyspace.existing(lease.store());
       byte[] value = moment.view(lease.store(), existing).get(wanted);
       if (console.isJson()) {

@@ -8,10 +8,14 @@ import dev.varve.cli.text.ByteText;
 import dev.varve.cli.text.EntryCount;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceStats;
+import dev.varve.kv.Store;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// Lists the keyspaces.
 @Command(
@@ -21,6 +25,11 @@ import picocli.CommandLine.Command;
 final class KeyspacesCommand implements Callable<Integer> {
   private final VarveCommand root;
 
+  @Option(
+      names = "--all",
+      description = "Include the keyspaces that hold SQL tables, server data and expiring entries.")
+  private boolean all;
+
   KeyspacesCommand(VarveCommand root) {
     this.root = root;
   }
@@ -28,10 +37,10 @@ final class KeyspacesCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       Table table =
           new Table("", "lrrrr").row("keyspace", "engine", "entries", "keys+values", "memory");
-      for (Keyspace keyspace : lease.store().keyspaces()) {
+      for (Keyspace keyspace : all ? all(lease.store()) : lease.store().keyspaces()) {
         KeyspaceStats stats = keyspace.stats();
         if (console.isJson()) {
           console.json(json(keyspace, stats));
@@ -46,9 +55,20 @@ final class KeyspacesCommand implements Callable<Integer> {
       }
       if (!console.isJson()) {
         console.table(table);
+        if (!all && !lease.store().layers().isEmpty()) {
+          console.note(
+              "--all also lists the keyspaces of: " + String.join(", ", lease.store().layers()));
+        }
       }
     }
     return ExitCode.DONE;
+  }
+
+  /// Returns the user's keyspaces and those of all layers.
+  static List<Keyspace> all(Store store) {
+    List<Keyspace> all = new ArrayList<>(store.keyspaces());
+    store.layers().forEach(layer -> all.addAll(store.layerKeyspaces(layer).values()));
+    return all;
   }
 
   static String engine(KeyspaceStats stats) {

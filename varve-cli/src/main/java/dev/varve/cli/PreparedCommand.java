@@ -57,7 +57,8 @@ final class PreparedCommand implements Callable<Integer> {
     if (what != null && whose == null) {
       throw new UsageException("missing transaction ID; `varve prepared` lists them");
     }
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease =
+        what != null ? root.access().existing() : root.access().reading()) {
       return what == null || whose == null
           ? list(lease.store())
           : resolve(lease.store(), what.equals(COMMIT), whose);

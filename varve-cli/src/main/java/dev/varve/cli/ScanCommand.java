@@ -48,7 +48,7 @@ final class ScanCommand implements Callable<Integer> {
     if (limit < 0) {
       throw new UsageException("--limit must be at least 0, not " + limit);
     }
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       Keyspace existing = keyspace.existing(lease.store());
       KeyRange wanted = range.range(existing, form);
       if (reverse) {

@@ -55,7 +55,8 @@ final class SnapshotsCommand implements Callable<Integer> {
     if (what != null && whose == null) {
       throw new UsageException("missing snapshot name");
     }
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease =
+        what != null ? root.access().existing() : root.access().reading()) {
       if (what != null && whose != null) {
         if (what.equals(CREATE)) {
           try (Meter meter = root.console().meter()) {

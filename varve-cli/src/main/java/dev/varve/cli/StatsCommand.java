@@ -29,7 +29,7 @@ final class StatsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing()) {
+    try (StoreAccess.Lease lease = root.access().reading()) {
       StoreStats stats = lease.store().stats();
       RecoveryReport recovery = lease.store().recovery();
       if (console.isJson()) {

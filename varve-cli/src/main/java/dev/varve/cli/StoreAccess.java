@@ -7,6 +7,11 @@ interface StoreAccess {
   /// The store, which must exist.
   Lease existing();
 
+  /// Returns the existing store for a command that does not write.
+  default Lease reading() {
+    return existing();
+  }
+
   /// The store, made when there is none.
   Lease existingOrNew();
 

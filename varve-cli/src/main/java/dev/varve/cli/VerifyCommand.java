@@ -29,7 +29,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Console console = root.console();
-    try (StoreAccess.Lease lease = root.access().existing();
+    try (StoreAccess.Lease lease = root.access().reading();
         Meter meter = console.meter()) {
       VerifyReport report = lease.store().verify(deep, meter);
       meter.wipe();

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.kv.Codecs;
 import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
@@ -72,6 +75,40 @@ final class MaintenanceTest {
     assertEquals(2, varve("consumers forget").code());
     ok("consumers forget index");
     assertEquals("", ok("--json consumers"));
+  }
+
+  @Test
+  void reading_commands_share_the_store_with_other_readers() {
+    ok("put -k a k v");
+    try (Store _ = Varve.builder(store).readOnly().open()) {
+      List.of(
+              "get -k a k",
+              "scan -k a",
+              "count -k a",
+              "dump -k a",
+              "keyspaces",
+              "stats",
+              "doctor",
+              "verify --deep",
+              "export -",
+              "changes",
+              "snapshots",
+              "prepared",
+              "consumers")
+          .forEach(this::ok);
+      assertEquals(4, varve("put -k a k w").code());
+    }
+  }
+
+  @Test
+  void the_keyspaces_of_layers_are_listed_on_request_and_compacted() {
+    try (Store open = Varve.open(store)) {
+      open.layerKeyspace("app", "rows", KeyspaceOptions.of(EngineKind.LSM));
+      open.expiringKeyspace("sessions", Codecs.STRING, Codecs.STRING);
+    }
+    assertTrue(varve("keyspaces").err().contains("--all"));
+    assertTrue(ok("keyspaces --all").contains("sessions"));
+    assertTrue(ok("compact").contains("rows"));
   }
 
   @Test
