@@ -114,8 +114,10 @@ launch() {
   case $subcommand in
     # A server needs short pauses, so it gets the JVM's default collector.
     serve | cluster) gc= ;;
-    # These end before the optimizing compiler pays off.
-    get | put | delete | drop | consumers | help | version | completion) tuning=-XX:TieredStopAtLevel=1 ;;
+    # These end before most just-in-time compilation pays off.
+    get | put | delete | drop | consumers | help | version | completion)
+      tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'
+      ;;
   esac
   wants_cache=${VARVE_AOT:-on}
   options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"

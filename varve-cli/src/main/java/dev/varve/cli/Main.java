@@ -24,6 +24,9 @@ public final class Main {
   /// Runs the command of this process.
   public static void main(String[] arguments) {
     readOtherModules();
+    // picocli would otherwise search every jar for Groovy, and load JDBC.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java.sql.*");
     Interruption interruption = new Interruption();
     interruption.listenToProcess();
     int code;
