@@ -17,8 +17,6 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -95,7 +93,7 @@ public final class TableLoad {
   private void profile(LoadSource source, ProfiledInput input, SpillFile spool) throws IOException {
     source.records().columns().forEach(input::position);
     long size = source.size();
-    try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(spool.output()))) {
+    try (DataOutputStream out = new DataOutputStream(spool.output())) {
       for (InputRecord record; complete && (record = source.records().next()) != null; ) {
         if (record instanceof InputRecord.Values values) {
           out.writeLong(values.line());
@@ -178,7 +176,7 @@ public final class TableLoad {
                 + ") VALUES (?"
                 + ", ?".repeat(input.columns.size() - 1)
                 + ")");
-    try (DataInputStream in = new DataInputStream(new BufferedInputStream(spool.input()))) {
+    try (DataInputStream in = new DataInputStream(spool.input())) {
       session.begin();
       for (long done = 0;
           done < records && (insertNext(session, insert, input, in) || !settings.strict());

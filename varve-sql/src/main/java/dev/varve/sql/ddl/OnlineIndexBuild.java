@@ -27,8 +27,7 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
 
   private void fill(Table table) {
     Index index = table.indexes().getLast();
-    try {
-      IndexBackfill backfill = new IndexBackfill(table, index);
+    try (IndexBackfill backfill = new IndexBackfill(store, table, index)) {
       boolean more = true;
       while (more) {
         more = transact(backfill::step);

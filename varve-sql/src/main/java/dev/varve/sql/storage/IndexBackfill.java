@@ -1,75 +1,134 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.KeyRange;
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.BitSet;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the existing rows to an index that writers already maintain, one chunk per transaction.
-public final class IndexBackfill {
-  private static final int CHUNK_ROWS = 8192;
+/// Adds the existing rows to an index that writers already maintain.
+///
+/// The entries of one snapshot are sorted and then committed in chunks, so the index is written
+/// sequentially. A row is read again only if a writer may have changed it since.
+public final class IndexBackfill implements AutoCloseable {
+  private static final int CHUNK_ENTRIES = 8192;
+  private static final int FILTER_BITS = 1 << 22;
 
   private final int tableId;
   private final Index index;
-  private @Nullable KeyRange remaining;
+  private final @Nullable SpaceState watched;
+  private final EntrySorter sorter;
+
+  /// Hashes of the row keys written since the build began.
+  private final BitSet written = new BitSet();
+
+  private boolean scanned;
 
   /// Prepares to fill a committed index that is not ready yet.
-  public IndexBackfill(Table table, Index index) {
+  public IndexBackfill(SqlStore store, Table table, Index index) {
     tableId = table.id();
     this.index = index;
+    sorter = new EntrySorter(store.storage.store());
+    watched = store.find(table.space());
+    if (watched != null) {
+      watched.backfills.add(this);
+    }
   }
 
-  /// Indexes the next chunk at `READ COMMITTED`, and returns whether rows remain. The caller must
-  /// commit before the next call.
+  /// Records a writer's rows, after its commit and before it releases their locks.
+  synchronized void note(WriteSet rows) {
+    for (WriteSet.Node node = rows.first(); node != null; node = node.next) {
+      if (node.version != null) {
+        written.set(hash(node.key));
+      }
+    }
+  }
+
+  private synchronized boolean mayHaveChanged(byte[] rowKey) {
+    return written.get(hash(rowKey));
+  }
+
+  private static int hash(byte[] key) {
+    CRC32C crc = new CRC32C();
+    crc.update(key);
+    return (int) crc.getValue() & (FILTER_BITS - 1);
+  }
+
+  /// Does the next part of the work in a new `READ COMMITTED` transaction, and returns whether more
+  /// remains. The caller must commit before the next call.
   public boolean step(StatementContext context) {
     Table table = context.schema().table(tableId);
-    if (!table.index(index.id()).space().equals(index.space())) {
+    Index current = table.index(index.id());
+    if (!current.space().equals(index.space())) {
       // The table was rewritten or truncated, which filled all its indexes.
       return false;
     }
-    TableRows rows = context.transaction.rows(table, context.schema());
-    KeyRange range = remaining != null ? remaining : existingRows(context, table);
-    try (Entries entries = context.entries(table.space(), range, false)) {
-      for (int count = 0; entries.next(); count++) {
-        context.checkCancelled();
-        // Waiting only for the first row keeps a chunk from blocking writers behind a slow one.
-        context.transaction.waits = count == 0;
-        if (count == CHUNK_ROWS || context.transaction.isLarge() || !add(context, rows, entries)) {
-          remaining = range.intersect(KeyRange.atLeast(entries.key()));
-          return true;
+    if (scanned) {
+      writeChunk(context, context.transaction.rows(table, context.schema()), current);
+    } else {
+      scan(context, table, current);
+    }
+    return sorter.peek() != null;
+  }
+
+  private void scan(StatementContext context, Table table, Index current) {
+    int[] columns = current.columns().stream().mapToInt(i -> i).toArray();
+    Object[] row = new Object[table.columns().size()];
+    try (RowCursor cursor = context.scan(table, columns)) {
+      while (cursor.next()) {
+        Object[] values = cursor.row();
+        for (int i = 0; i < columns.length; i++) {
+          row[columns[i]] = values[i];
         }
+        byte[] rowKey = cursor.key();
+        context
+            .transaction
+            .store
+            .entries(table, current, row, rowKey)
+            .forEach(key -> sorter.add(key, rowKey));
       }
     }
-    return false;
+    sorter.finish();
+    scanned = true;
   }
 
-  /// Ends at the current last row, so that the build does not chase appended rows.
-  private static KeyRange existingRows(StatementContext context, Table table) {
-    KeyRange all = Keys.all(table.space());
-    try (Entries last = context.entries(table.space(), all, true)) {
-      return last.next() ? all.intersect(KeyRange.atMost(last.key())) : all;
-    }
-  }
-
-  private boolean add(StatementContext context, TableRows rows, Entries entry) {
+  private void writeChunk(StatementContext context, TableRows rows, Index current) {
     try {
-      WriteSet.Node node = rows.lock(context, rows.writes, entry.key());
-      byte[] stored =
-          rows.writes.space.lastCommit > context.view.commit
-              ? rows.writes.latest(node)
-              : entry.value().toArray();
-      if (stored != null) {
-        rows.addEntries(
-            context, rows.table.index(index.id()), node.key, RowCodec.decode(rows.table, stored));
+      for (int i = 0;
+          i < CHUNK_ENTRIES && sorter.peek() != null && !context.transaction.isLarge();
+          i++) {
+        write(context, rows, current, requireNonNull(sorter.peek()));
+        sorter.take();
+        // Waiting only for the first row keeps a chunk from blocking writers behind a slow one.
+        context.transaction.waits = false;
       }
-      return true;
     } catch (SqlException e) {
       if (context.transaction.waits || e.state() != SqlState.LOCK_NOT_AVAILABLE) {
         throw e;
       }
-      return false;
     }
+  }
+
+  private void write(
+      StatementContext context, TableRows rows, Index current, EntrySorter.Item entry) {
+    WriteSet.Node row = rows.lock(context, rows.writes, entry.rowKey());
+    if (mayHaveChanged(row.key) || !rows.addEntry(context, current, entry.key(), row.key)) {
+      byte[] stored = rows.writes.latest(row);
+      if (stored != null) {
+        rows.addEntries(context, current, row.key, RowCodec.decode(rows.table, stored));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (watched != null) {
+      watched.backfills.remove(this);
+    }
+    sorter.close();
   }
 }

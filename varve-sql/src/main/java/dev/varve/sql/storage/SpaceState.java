@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Space;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ final class SpaceState {
   private volatile byte @Nullable [] ceiling;
 
   volatile @Nullable RowRules rules;
+
+  /// The online index builds on this table.
+  final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 
   private final List<WriteSet> writers = new ArrayList<>();
   private @Nullable SqlTransaction exclusive;
@@ -114,6 +118,7 @@ final class SpaceState {
   }
 
   synchronized void leave(WriteSet own) {
+    backfills.forEach(backfill -> backfill.note(own));
     writers.remove(own);
     if (exclusive == own.owner) {
       exclusive = null;

@@ -112,17 +112,25 @@ final class TableRows {
     }
   }
 
-  /// Entries that contain the row key need no lock, because the row's lock covers them.
   void addEntries(StatementContext context, Index index, byte[] rowKey, @Nullable Object[] row) {
-    WriteSet set = writes(index);
     for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
-      Node node = index.unique() ? lock(context, set, key) : set.space.lock(set, key, 0);
-      byte[] owner = index.unique() ? set.latest(node) : null;
-      if (owner != null && !Arrays.equals(owner, rowKey)) {
+      if (!addEntry(context, index, key, rowKey)) {
         throw duplicate(index, row);
       }
-      transaction.write(node, rowKey, 0);
     }
+  }
+
+  /// Returns false if another row has the key. Entries of a non-unique index need no lock, because
+  /// the row's lock covers them.
+  boolean addEntry(StatementContext context, Index index, byte[] key, byte[] rowKey) {
+    WriteSet set = writes(index);
+    Node node = index.unique() ? lock(context, set, key) : set.space.lock(set, key, 0);
+    byte[] owner = index.unique() ? set.latest(node) : null;
+    if (owner != null && !Arrays.equals(owner, rowKey)) {
+      return false;
+    }
+    transaction.write(node, rowKey, 0);
+    return true;
   }
 
   private void removeEntries(Index index, byte[] rowKey, @Nullable Object[] row) {

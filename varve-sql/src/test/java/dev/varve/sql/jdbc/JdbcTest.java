@@ -154,7 +154,9 @@ class JdbcTest {
         List.of(
             "INSERT INTO times VALUES (?, ?) RETURNING *",
             "UPDATE times SET wall = ?, instant = ? RETURNING *",
-            "SELECT * FROM times WHERE wall = ? AND instant = ?")) {
+            "SELECT * FROM times WHERE wall = ? AND instant = ?",
+            "SELECT * FROM times WHERE wall = ?::timestamp - INTERVAL '0s' AND instant ="
+                + " ?::timestamptz")) {
       PreparedStatement prepared = connection.prepareStatement(sql);
       prepared.setTimestamp(1, new Timestamp(0), tokyo);
       prepared.setTimestamp(2, new Timestamp(0), tokyo);
