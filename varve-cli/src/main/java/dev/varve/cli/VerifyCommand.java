@@ -4,8 +4,13 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
+import dev.varve.kv.Store;
 import dev.varve.kv.VerifyReport;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.TableVerifier;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,7 +24,9 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--deep",
-      description = "Also rebuild the state from the files and compare every entry.")
+      description =
+          "Also rebuild the state from the files and compare every entry, and compare each SQL"
+              + " index with its rows.")
   private boolean deep;
 
   VerifyCommand(VarveCommand root) {
@@ -33,6 +40,9 @@ final class VerifyCommand implements Callable<Integer> {
         Meter meter = console.meter()) {
       VerifyReport report = lease.store().verify(deep, meter);
       meter.wipe();
+      if (deep && report.isSound() && lease.store().layers().contains(Storage.LAYER)) {
+        report = withTables(report, lease.store());
+      }
       if (console.isJson()) {
         console.json(
             new JsonLine()
@@ -50,6 +60,28 @@ final class VerifyCommand implements Callable<Integer> {
         console.line(text(report, deep));
       }
       return report.isSound() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+  }
+
+  private VerifyReport withTables(VerifyReport files, Store store) {
+    long start = System.nanoTime();
+    try (Database database = Database.on(store)) {
+      TableVerifier.Report sql = database.verify();
+      root.console()
+          .note(
+              "compared SQL indexes ("
+                  + sql.indexes()
+                  + ") with "
+                  + Amounts.count(sql.rows(), "row")
+                  + " in "
+                  + Amounts.count(sql.tables(), "table"));
+      return new VerifyReport(
+          files.files(),
+          files.bytes(),
+          files.entries(),
+          sql.problems(),
+          Stream.concat(files.notices().stream(), sql.notices().stream()).toList(),
+          files.elapsed().plusNanos(System.nanoTime() - start));
     }
   }
 
