@@ -83,8 +83,8 @@ final class BackupCommandsTest {
   void what_cannot_be_done_is_said() throws IOException {
     put("one");
     says(3, "there are no backups in", Ran.varve("backups", text("missing")));
-    says(3, "is no directory of backups", Ran.varve("backups", text("store")));
-    says(3, "is no directory of backups", Ran.varve("-d", text("store"), "backup", text("store")));
+    says(3, "is not a backup directory", Ran.varve("backups", text("store")));
+    says(3, "is not a backup directory", Ran.varve("-d", text("store"), "backup", text("store")));
     says(2, "is not empty", Ran.varve("-d", text("store"), "checkpoint", text("store")));
     ok("-d", text("store"), "backup", text("backups"));
     says(2, "is not empty", Ran.varve("-d", text("store"), "restore", text("backups")));
@@ -103,7 +103,7 @@ final class BackupCommandsTest {
     Ran check = Ran.varve("backups", "--check", text("backups"));
     assertEquals(3, check.code(), check.toString());
     assertTrue(check.text().contains("CORRUPT"), check.toString());
-    says(3, "is damaged", restore("--backup", "1"));
+    says(3, "is corrupt", restore("--backup", "1"));
     assertFalse(Files.exists(temporary.resolve("to").resolve("CATALOG")));
   }
 

@@ -188,12 +188,12 @@ final class BadInputTest {
     flipped[flipped.length / 2] ^= 1;
     Files.write(catalog, flipped);
     Ran damaged = varve("get", "-k", "users", "ada");
-    assertSays(3, "is damaged at byte", damaged);
+    assertSays(3, "is corrupt at byte", damaged);
     assertTrue(damaged.err().contains("salvage"), damaged.err());
     Files.write(catalog, java.util.Arrays.copyOf(sound, 10));
-    assertSays(3, "is damaged", varve("get", "-k", "users", "ada"));
+    assertSays(3, "is corrupt", varve("get", "-k", "users", "ada"));
     Files.delete(catalog);
-    assertSays(3, "is damaged", varve("get", "-k", "users", "ada"));
+    assertSays(3, "is corrupt", varve("get", "-k", "users", "ada"));
     Path saved = temporary.resolve("saved");
     Ran salvage = varve("salvage", saved.toString());
     assertTrue(salvage.code() == 0 || salvage.code() == 1, salvage.toString());

@@ -132,7 +132,7 @@ final class ExportTest {
     byte[] cut = Arrays.copyOf(piped.out(), piped.out().length - 5);
     says(
         3,
-        "standard input is damaged at byte " + cut.length,
+        "standard input is corrupt at byte " + cut.length,
         Ran.with(cut, Map.of(), false, "import", "-", text("other")));
     assertEquals(Map.of(), contents(path("other")), "it was taken out again");
     says(2, "--overwrite needs a file", Ran.varve("import", "--overwrite", "-", text("to")));
@@ -162,7 +162,7 @@ final class ExportTest {
     Files.write(path("cut"), Arrays.copyOf(whole, whole.length - 1));
     Files.writeString(path("text"), "ident,name\n".repeat(30));
     for (String file : List.of("bad", "cut", "text")) {
-      says(3, path(file) + " is damaged at byte ", Ran.varve("import", text(file), text("new")));
+      says(3, path(file) + " is corrupt at byte ", Ran.varve("import", text(file), text("new")));
       assertFalse(Files.exists(path("new")), file);
       says(3, "byte", Ran.varve("import", "--overwrite", text(file), text("from")));
     }

@@ -72,7 +72,7 @@ public final class BackupCheck {
     List<String> notices = new ArrayList<>();
     for (BackupFileName.Data name : content.data()) {
       if (!needed.contains(name)) {
-        notices.add(name + " is needed by no backup that can be read; pruning removes it");
+        notices.add(name + " is unused by any readable backup; pruning removes it");
       }
     }
     content

@@ -81,9 +81,9 @@ final class BackupDirectory {
       throw new FormatException(
           path,
           path
-              + " is no directory of backups: it has other files, '"
+              + " is not a backup directory: it has other files, including '"
               + foreign
-              + "' among them. Nothing was changed; give a directory of backups, or an empty one");
+              + "'. Nothing was changed; give a backup directory or an empty one");
     }
     return content;
   }

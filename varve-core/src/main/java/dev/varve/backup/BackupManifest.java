@@ -94,7 +94,7 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
         || !Arrays.equals(
             new Sha256().of(bytes, end), Arrays.copyOfRange(bytes, end, bytes.length))) {
       throw CorruptionException.ofBackup(
-          path, Math.max(0, end), "the SHA-256 of what is before", "another");
+          path, Math.max(0, end), "the SHA-256 of the preceding bytes", "another");
     }
     ByteBuffer source = ByteBuffer.wrap(bytes, 0, end).order(ByteOrder.LITTLE_ENDIAN);
     try {

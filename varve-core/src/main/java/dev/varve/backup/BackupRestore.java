@@ -107,7 +107,7 @@ public final class BackupRestore {
             + what
             + " in "
             + directory.path()
-            + "; varve backups lists those that there are");
+            + "; varve backups lists the available ones");
   }
 
   private BackupReport write(

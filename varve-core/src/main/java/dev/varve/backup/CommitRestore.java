@@ -109,8 +109,8 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
           Path.of(new BackupFileName.Manifest(after.number()).toString()),
           "commit "
               + commit
-              + " is a bulk load whose files were merged with others before the next backup;"
-              + " restore to commit "
+              + " is a bulk load whose files were compacted before the next backup; restore to"
+              + " commit "
               + (commit - 1)
               + " or before, or to backup "
               + after.number());

@@ -44,11 +44,11 @@ public final class CommitMemory {
     bytes += partBytes;
     if (bytes > bytesMax) {
       throw new LimitException(
-          "the keys of this commit are so far apart that their leaves take more than "
+          "the B+Tree leaves that this commit changes need more than "
               + ByteSize.ofBytes(bytesMax).rounded()
-              + " of memory; nothing was written. Make commits of fewer than "
+              + " of memory; nothing was written. Commit fewer than "
               + parts
-              + " keys, or give the JVM more: -Xmx");
+              + " keys at a time, or raise -Xmx");
     }
   }
 }

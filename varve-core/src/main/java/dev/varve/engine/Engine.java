@@ -19,35 +19,33 @@ import org.jspecify.annotations.Nullable;
 ///   time. The others: any, and none of them waits for a writer.
 /// @lifetime until [#close]
 public interface Engine extends AutoCloseable {
-  /// Stands, in the place of a sequence number, for the newest commit that readers may see.
+  /// A sequence number that means the latest visible commit.
   long LATEST = Long.MAX_VALUE;
 
-  /// Which one it is.
+  /// Returns the kind of engine.
   EngineKind kind();
 
-  /// Whether there may ever be something for [#prepare] to do.
+  /// Returns whether there may ever be something for [#prepare] to do.
   default boolean prepares() {
     return false;
   }
 
-  /// Brings into memory what applying a mutation needs, so that this does not depend on the device
-  /// unless it is evicted in between. Called before the commit that has the mutation is logged,
-  /// where the engine [#prepares]; whoever calls has a lane.
+  /// Loads the data that a mutation needs, so that applying it does no I/O unless the data is
+  /// evicted. Called with a lane locked, before the commit is logged, if the engine [#prepares].
   ///
-  /// @throws dev.varve.kv.CorruptionException when what is needed is damaged: the commit is not
-  ///   made
-  /// @throws dev.varve.kv.StoreIoException when the device refuses: the commit is not made
+  /// @throws dev.varve.kv.CorruptionException if what is needed is corrupt: the commit is not made
+  /// @throws dev.varve.kv.StoreIoException if an I/O error occurs: the commit is not made
   /// @throws dev.varve.kv.LimitException as [CommitMemory#add]: the commit is not made
   default void prepare(MutationReader mutation, CommitMemory memory) {}
 
-  /// Reads from the device what [#prepare] would for a key, with no lane: so others do not wait.
+  /// Prefetches what [#prepare] needs for a key, without a lock.
   ///
   /// @throws dev.varve.kv.CorruptionException as [#prepare]
   /// @throws dev.varve.kv.StoreIoException as [#prepare]
   default void fetch(byte[] key, int offset, int length) {}
 
-  /// Does what can be done for a put or a delete beside other writers, with no lane; null where
-  /// that is nothing. Nothing changes that a reader could see.
+  /// Plans a put or delete without a lock or any visible effect. Returns null if there is nothing
+  /// to plan.
   ///
   /// @param valueLength in bytes, or [WritePlan#DELETE]
   /// @throws dev.varve.kv.CorruptionException as [#prepare]
@@ -58,27 +56,26 @@ public interface Engine extends AutoCloseable {
 
   /// Applies a mutation of a commit. Numbers never fall; several mutations may have the same one.
   ///
-  /// @throws OutOfMemoryError when there is no memory; the engine is then good for reading only
+  /// @throws OutOfMemoryError if there is no memory; the engine is then good for reading only
   void apply(long sequence, MutationReader mutation);
 
-  /// As [#apply(long, MutationReader)], with what was planned for this mutation. A plan that other
-  /// commits have overtaken, or that another engine made, is passed over.
+  /// Like [#apply(long, MutationReader)], with a plan. A stale plan, or one from another engine, is
+  /// ignored.
   default void apply(long sequence, MutationReader mutation, @Nullable WritePlan plan) {
     apply(sequence, mutation);
   }
 
-  /// Is told that all mutations of a commit were applied.
+  /// Called after the last mutation of a commit.
   void finish(long sequence);
 
-  /// Gives back the memory that only readers needed who have gone. While nobody applies.
+  /// Releases memory retained for finished readers. Called between commits.
   void reclaim();
 
-  /// Whether an entry of so many bytes finds room in memory that the engine holds already. Beside a
-  /// writer the answer is a guess.
+  /// Returns whether an entry of this size fits in memory the engine already holds; an estimate
+  /// during concurrent writes.
   boolean hasRoom(long entryBytes);
 
-  /// How many bytes of memory, about, its background is going to give back to a store that lacks
-  /// some.
+  /// Returns the approximate memory that background work is about to release.
   default long drainingBytes() {
     return 0;
   }
@@ -99,13 +96,13 @@ public interface Engine extends AutoCloseable {
   /// The value of a key at `sequence`, which is pinned, or at [#LATEST]; null when it has none.
   byte @Nullable [] get(byte[] key, long sequence);
 
-  /// Whether a key has a value at `sequence`, which is pinned, or at [#LATEST].
+  /// Returns whether a key has a value at `sequence`, which is pinned, or at [#LATEST].
   boolean contains(byte[] key, long sequence);
 
-  /// Walks over the entries of a range as of `sequence`, which must stay pinned meanwhile.
+  /// Opens a cursor over a range at `sequence`, which must stay pinned.
   EngineCursor cursor(KeyRange range, long sequence);
 
-  /// How many entries there are; exact where the engine is resident, else a guess.
+  /// Returns how many entries there are; exact where the engine is resident, else an estimate.
   long count();
 
   /// Estimates the size of a non-empty range in the latest state, without scanning it. The default
@@ -115,7 +112,7 @@ public interface Engine extends AutoCloseable {
     return new RangeEstimate(all.entries(), all.keyBytes() + all.valueBytes());
   }
 
-  /// Figures of this moment.
+  /// Returns the current statistics.
   EngineStats stats();
 
   /// Returns how many deleted entries its scans and range deletes have stepped over.
@@ -123,60 +120,58 @@ public interface Engine extends AutoCloseable {
     return 0;
   }
 
-  /// Writes, durably, what its files lack of the commits up to `sequence`, which is pinned. Answers
-  /// its state: what it needs to find these files again.
+  /// Durably writes the unflushed commits up to the pinned `sequence`. Returns the state that
+  /// identifies the engine's files.
   ///
-  /// @throws IOException when the device refuses; the state before remains good
+  /// @throws IOException if an I/O error occurs; the state before remains good
   byte[] flush(long sequence, ProgressListener listener) throws IOException;
 
-  /// Begins with the files that a state names. Before any other call.
+  /// Opens the files identified by a state. Called first.
   ///
-  /// @throws dev.varve.kv.CorruptionException when a file is damaged, missing or another's
-  /// @throws IOException when the device refuses
+  /// @throws dev.varve.kv.CorruptionException if a file is corrupt, missing or another's
+  /// @throws IOException if an I/O error occurs
   void load(byte[] state, ProgressListener listener) throws IOException;
 
-  /// Is told that the store takes commits from now on: it has been brought back, or is new.
+  /// Called when recovery is complete and the store accepts commits.
   default void started() {}
 
-  /// Is told, while nobody commits, that [#flush] will be called for the moment now.
+  /// Called between commits to announce a [#flush] at the current sequence number.
   default void prepareFlush() {}
 
-  /// Is told that what [#flush] answered last, which is not empty, is in the catalog, durably.
+  /// Called once the last non-empty result of [#flush] is durable in the catalog.
   default void published() {}
 
-  /// Waits a little, less than a second in all, when writing is ahead of what the engine can write
-  /// to its files. Called before a commit, with no lock held.
+  /// Stalls for less than a second if writes outpace flushes. Called before a commit, without
+  /// locks.
   ///
-  /// @param bytes how much the commit has, about
-  /// @param mayRefuse false for a commit that only takes away
-  /// @throws dev.varve.kv.DiskFullException when the engine cannot write because the device is full
-  /// @throws dev.varve.kv.StoreIoException when the device refuses
+  /// @param bytes the approximate size of the commit
+  /// @param mayRefuse false for a commit that only deletes
+  /// @throws dev.varve.kv.DiskFullException if the engine cannot write because the disk is full
+  /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
   default void awaitRoom(long bytes, boolean mayRefuse) {}
 
-  /// Begins to write entries aside, for an ingest; null where the engine has no files of its own,
-  /// and takes no ingest.
+  /// Starts writing files for an ingest. Returns null if the engine does not support ingestion.
   default @Nullable BulkWriter bulkWriter() {
     return null;
   }
 
-  /// Its files hold every commit up to this number; 0 where that is what the catalog says of them.
+  /// Returns the last commit in the engine's files, or 0 if the catalog's value applies.
   default long flushedThrough() {
     return 0;
   }
 
-  /// Rewrites its files so that of the keys in `range` nothing is left in them that nobody can see,
-  /// and reading them takes the fewest steps. Engines that have nothing to gain do nothing.
+  /// Compacts `range` to reclaim obsolete data and speed up reads, if the engine benefits.
   ///
-  /// @throws java.util.concurrent.CancellationException when the listener, or the end of the
-  ///   engine, stopped it; what was done remains
-  /// @throws IOException when the device refuses
+  /// @throws java.util.concurrent.CancellationException if the listener, or the end of the engine,
+  ///   stopped it; what was done remains
+  /// @throws IOException if an I/O error occurs
   default void compact(KeyRange range, ProgressListener listener) throws IOException {}
 
   /// The names of the files that a state, or only the log, names.
   Set<String> files(byte[] state);
 
-  /// Has nothing that its files hold overwritten from now on, until what is answered is closed:
-  /// whoever reads them apart from the engine finds them sound.
+  /// Prevents overwriting of file contents until the result is closed, so that they can be read
+  /// externally.
   default Hold hold() {
     return () -> {};
   }
@@ -187,15 +182,15 @@ public interface Engine extends AutoCloseable {
     void close();
   }
 
-  /// The files as of this moment, for a copy of them. Called while nobody commits; touches no file.
+  /// Captures the current files for copying. Called between commits; performs no I/O.
   ///
-  /// @param state what the catalog says
+  /// @param state the state in the catalog
   EngineImage image(byte[] state);
 
-  /// Reads the files that a state, or only the log, names and reports each problem. Answers how
+  /// Reads the files that a state, or only the log, names and reports each problem. Returns how
   /// many bytes were read.
   ///
-  /// @throws IOException when the device refuses
+  /// @throws IOException if an I/O error occurs
   long verify(byte[] state, Consumer<String> problems) throws IOException;
 
   /// Verifies as above. An engine with many files passes the size of each to `onFile` once it is
@@ -205,19 +200,18 @@ public interface Engine extends AutoCloseable {
     return verify(state, problems);
   }
 
-  /// Checks the structure in memory, while nobody applies; answers what is wrong, one sentence
-  /// each.
+  /// Checks the in-memory structure between commits and returns the problems found.
   List<String> validate();
 
-  /// Gives back space on the device that it kept for further writes, as far as that takes about a
-  /// second. Before [#stop], where the store closes and its files stay.
+  /// Releases spare disk space for up to about a second. Called before [#stop] when the store
+  /// closes.
   default void trim() {}
 
-  /// Ends its work in the background and waits for what runs. Before [#close] where the whole store
-  /// closes; not where a keyspace is dropped.
+  /// Stops background work and waits for it. Called before [#close] when the store closes, but not
+  /// on a drop.
   default void stop() {}
 
-  /// Gives its memory back. Reads that are under way end in order.
+  /// Releases the engine's memory. Reads in progress complete.
   @Override
   void close();
 }

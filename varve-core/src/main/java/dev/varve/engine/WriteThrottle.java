@@ -222,9 +222,9 @@ public final class WriteThrottle {
             + context.name()
             + "' holds "
             + backlog.text()
-            + " that cannot be written: the write was refused, reads and deletes go on";
+            + " that cannot be flushed: the write was rejected, reads and deletes still work";
     return why instanceof NoSpaceException full
-        ? new DiskFullException(what + ". Make space; writing resumes by itself", full)
+        ? new DiskFullException(what + ". Free disk space; writes resume automatically", full)
         : new StoreIoException(what, why instanceof IOException io ? io : new IOException(why));
   }
 }

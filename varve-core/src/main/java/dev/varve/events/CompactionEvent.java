@@ -14,7 +14,7 @@ import jdk.jfr.StackTrace;
 @Name("dev.varve.Compaction")
 @Label("Compaction")
 @Category("Varve")
-@Description("Files were merged into others, or moved a level down")
+@Description("Files were compacted or moved down a level")
 @StackTrace(false)
 public final class CompactionEvent extends Event {
   /// The keyspace's name.

@@ -15,7 +15,7 @@ import jdk.jfr.StackTrace;
 @Name("dev.varve.Eviction")
 @Label("Eviction")
 @Category("Varve")
-@Description("The block cache gave memory back to other parts of the store")
+@Description("The block cache released memory to other parts of the store")
 @StackTrace(false)
 public final class EvictionEvent extends Event {
   /// How many bytes were asked for.

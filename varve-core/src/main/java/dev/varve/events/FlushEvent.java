@@ -15,7 +15,7 @@ import jdk.jfr.StackTrace;
 @Name("dev.varve.Flush")
 @Label("Flush")
 @Category("Varve")
-@Description("What an engine had in memory was written to a file")
+@Description("An engine flushed its in-memory data")
 @StackTrace(false)
 public final class FlushEvent extends Event {
   /// The keyspace's name.

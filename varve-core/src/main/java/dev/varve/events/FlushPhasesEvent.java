@@ -14,7 +14,7 @@ import jdk.jfr.Timespan;
 @Name("dev.varve.FlushPhases")
 @Label("Flush Phases")
 @Category("Varve")
-@Description("How long the phases of a flush of the engine BTREE took")
+@Description("Phase durations of a BTREE flush")
 @StackTrace(false)
 public final class FlushPhasesEvent extends Event {
   /// The keyspace's name.

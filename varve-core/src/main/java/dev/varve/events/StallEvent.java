@@ -15,7 +15,7 @@ import jdk.jfr.Threshold;
 @Name("dev.varve.Stall")
 @Label("Stall")
 @Category("Varve")
-@Description("A writer was held up since flushes or compactions were behind")
+@Description("A writer stalled on lagging flushes or compactions")
 @StackTrace(false)
 @Threshold("5 ms")
 public final class StallEvent extends Event {

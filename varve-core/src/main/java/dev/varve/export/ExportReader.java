@@ -176,7 +176,7 @@ public final class ExportReader {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
-      throw damaged(partPosition, "text in UTF-8", "bytes that are none");
+      throw damaged(partPosition, "text in UTF-8", "invalid bytes");
     }
   }
 

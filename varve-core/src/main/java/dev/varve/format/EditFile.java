@@ -194,7 +194,7 @@ public final class EditFile implements AutoCloseable {
       throws IOException {
     if (edits < editsMin) {
       throw new CorruptionException(
-          path, at, "edit " + edits + " of " + editsMin, "none that is sound");
+          path, at, "edit " + edits + " of " + editsMin, "no valid block");
     }
     for (long from = at; frames.findFrom(from, edits); from = frames.next()) {
       if (frames.edit() > edits || !frames.isContinuation()) {
@@ -202,7 +202,7 @@ public final class EditFile implements AutoCloseable {
             path,
             at,
             "edit " + edits,
-            "none, and edit " + frames.edit() + " behind it at " + frames.position());
+            "none, followed by edit " + frames.edit() + " at " + frames.position());
       }
     }
   }
@@ -329,7 +329,7 @@ public final class EditFile implements AutoCloseable {
     } catch (NoSpaceException e) {
       FileSystemException unknown =
           new FileSystemException(
-              place.path.toString(), null, "an edit cannot be synced, for want of space");
+              place.path.toString(), null, "an edit cannot be synced: the disk is full");
       unknown.initCause(e);
       throw unknown;
     }

@@ -5,6 +5,7 @@ import dev.varve.base.Checksum;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// The first 64 bytes of every file; `docs/format/envelope.md` has the bytes.
@@ -75,7 +76,11 @@ public record Envelope(
           file, header.length, "a file of at least " + SIZE + " bytes", "its end");
     }
     if (Bytes.getLong(header, 0) != MAGIC) {
-      throw new CorruptionException(file, 0, "the mark of a file of Varve", "bytes that are none");
+      throw new CorruptionException(
+          file,
+          0,
+          "magic number " + HexFormat.of().toHexDigits(Long.reverseBytes(MAGIC)),
+          HexFormat.of().formatHex(header, 0, Long.BYTES));
     }
     int checksum = Checksum.of(header, 0, CHECKSUM);
     if (Bytes.getInt(header, CHECKSUM) != checksum) {

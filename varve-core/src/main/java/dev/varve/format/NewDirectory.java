@@ -51,8 +51,8 @@ public final class NewDirectory {
               + names.getFirst()
               + "'; "
               + what
-              + " needs an empty directory. Files without a CATALOG may be of an attempt that was"
-              + " cut short: remove them, or choose another directory");
+              + " needs an empty directory. Files without a CATALOG may be left from an interrupted"
+              + " attempt: remove them, or choose another directory");
     }
     fs.createDirectories(path);
   }

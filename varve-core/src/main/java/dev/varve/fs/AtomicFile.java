@@ -70,7 +70,7 @@ public final class AtomicFile implements AutoCloseable {
     } catch (NoSpaceException e) {
       FileSystemException unknown =
           new FileSystemException(
-              path.toString(), null, "its directory cannot be synced, for want of space");
+              path.toString(), null, "its directory cannot be synced: the disk is full");
       unknown.initCause(e);
       throw unknown;
     }

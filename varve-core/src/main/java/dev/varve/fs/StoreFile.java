@@ -33,7 +33,7 @@ public interface StoreFile extends AutoCloseable {
     int count = read(position, target);
     if (count < target.byteSize()) {
       throw new EOFException(
-          path() + " ends at " + (position + count) + ", within bytes asked for from " + position);
+          path() + " ends at " + (position + count) + ", within a read that starts at " + position);
     }
   }
 

@@ -9,10 +9,10 @@ import java.time.Duration;
 public record BackupRetention(int last, Duration newerThan) {
   public BackupRetention {
     if (last < 1) {
-      throw new UsageException("at least 1 backup is kept, not " + last);
+      throw new UsageException("at least 1 backup must be kept, not " + last);
     }
     if (newerThan.isNegative()) {
-      throw new UsageException("the age of backups that are kept is not negative");
+      throw new UsageException("the retention age must not be negative");
     }
   }
 

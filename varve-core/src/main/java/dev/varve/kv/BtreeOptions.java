@@ -40,11 +40,11 @@ public record BtreeOptions(int order, boolean adaptiveOrder, int fill, WarmUp wa
   public BtreeOptions {
     if (order < ORDER_MIN || order > ORDER_MAX) {
       throw new UsageException(
-          "'order' is from " + ORDER_MIN + " to " + ORDER_MAX + ", not " + order);
+          "'order' must be from " + ORDER_MIN + " to " + ORDER_MAX + ", not " + order);
     }
     if (fill < FILL_MIN || fill > FILL_MAX) {
       throw new UsageException(
-          "'fill' is from " + FILL_MIN + " to " + FILL_MAX + " hundredths, not " + fill);
+          "'fill' must be from " + FILL_MIN + " to " + FILL_MAX + " percent, not " + fill);
     }
   }
 

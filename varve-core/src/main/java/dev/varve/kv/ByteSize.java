@@ -16,7 +16,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
 
   public ByteSize {
     if (bytes < 0) {
-      throw new UsageException("a size is not negative: " + bytes);
+      throw new UsageException("a size must not be negative: " + bytes);
     }
   }
 
@@ -46,7 +46,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   public static ByteSize parse(String text) {
     Matcher matcher = TEXT.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (!matcher.matches()) {
-      throw new UsageException("'" + text + "' is no size; write it like 64MiB or 256KiB");
+      throw new UsageException("'" + text + "' is not a size; write it like 64MiB or 256KiB");
     }
     String unit = matcher.group(2);
     int shift =
@@ -60,7 +60,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     try {
       return new ByteSize(Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << shift));
     } catch (ArithmeticException | NumberFormatException tooLarge) {
-      throw new UsageException("'" + text + "' is more bytes than there are", tooLarge);
+      throw new UsageException("'" + text + "' is too large", tooLarge);
     }
   }
 

@@ -29,7 +29,7 @@ public final class CorruptionException extends VarveException {
         offset,
         expected,
         found,
-        "Restore the file, or make a new store of what is sound with: varve -d "
+        "Restore the file, or copy the readable data to a new store with: varve -d "
             + file.getParent()
             + " salvage NEW_DIRECTORY",
         cause);
@@ -44,7 +44,7 @@ public final class CorruptionException extends VarveException {
       @Nullable Throwable cause) {
     super(
         file
-            + " is damaged at byte "
+            + " is corrupt at byte "
             + offset
             + ": expected "
             + expected
@@ -76,7 +76,7 @@ public final class CorruptionException extends VarveException {
         offset,
         expected,
         found,
-        "Restore another backup; varve backups --check says which are sound",
+        "Restore another backup; varve backups --check shows which are valid",
         null);
   }
 

@@ -15,11 +15,11 @@ public record FeedOptions(long after, @Nullable String consumer, Set<String> key
 
   public FeedOptions {
     if (after < NOW) {
-      throw new UsageException("a feed begins behind commit 0 or a later one, not " + after);
+      throw new UsageException("a feed must start after commit 0 or a later one, not " + after);
     }
     if (consumer != null && (consumer.isEmpty() || consumer.length() > Limits.NAME_BYTES_MAX)) {
       throw new LimitException(
-          "a consumer's name has 1 to " + Limits.NAME_BYTES_MAX + " characters");
+          "a consumer's name must have 1 to " + Limits.NAME_BYTES_MAX + " characters");
     }
     keyspaces = Set.copyOf(keyspaces);
   }

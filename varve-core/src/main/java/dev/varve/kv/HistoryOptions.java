@@ -16,7 +16,7 @@ public record HistoryOptions(ByteSize bytes, Duration age, ByteSize heldMax) {
   public HistoryOptions {
     if (age.isNegative() || age.compareTo(AGE_MAX) > 0) {
       throw new UsageException(
-          "the option 'history-age' is 0 to 3650 days, not " + OptionText.text(age));
+          "the option 'history-age' must be 0 to 3650 days, not " + OptionText.text(age));
     }
   }
 

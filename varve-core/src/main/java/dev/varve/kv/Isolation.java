@@ -10,7 +10,7 @@ package dev.varve.kv;
 ///
 /// At every level a transaction reads what it has written itself, no other reads any of that before
 /// the commit and then all of it at once, and what [Transaction#getForUpdate] has read is not
-/// written by another commit before the commit, or the commit is rejected.
+/// written by others before the commit, or the commit is rejected.
 ///
 /// Serializable transactions take effect in the order of their commits, which is the order of real
 /// time too; one that writes nothing, at its snapshot.

@@ -57,7 +57,7 @@ public record KeyspaceOptions(
     if (blobThreshold.compareTo(BLOB_THRESHOLD_MIN) < 0
         || blobThreshold.compareTo(BLOB_THRESHOLD_MAX) > 0) {
       throw new UsageException(
-          "'blob-threshold' is from "
+          "'blob-threshold' must be from "
               + BLOB_THRESHOLD_MIN
               + " to "
               + BLOB_THRESHOLD_MAX
@@ -91,7 +91,7 @@ public record KeyspaceOptions(
     return new UsageException(
         "the options "
             + String.join(", ", names)
-            + " are of the engine "
+            + " belong to the engine "
             + owner
             + " and have no effect on "
             + engine

@@ -22,7 +22,7 @@ public final class Limits {
   public static void checkKey(byte[] key) {
     if ((key.length - 1) >>> 16 != 0) {
       throw new LimitException(
-          "a key has 1 to " + KEY_BYTES_MAX + " bytes, this one has " + key.length);
+          "a key must have 1 to " + KEY_BYTES_MAX + " bytes, this one has " + key.length);
     }
   }
 
@@ -32,7 +32,7 @@ public final class Limits {
   public static void checkValue(byte[] value) {
     if (value.length > VALUE_BYTES_MAX) {
       throw new LimitException(
-          "a value has at most " + VALUE_BYTES_MAX + " bytes, this one has " + value.length);
+          "a value can have at most " + VALUE_BYTES_MAX + " bytes, this one has " + value.length);
     }
   }
 }

@@ -53,26 +53,30 @@ public record LsmOptions(
   public LsmOptions {
     if (filterBits < 0 || filterBits > FILTER_BITS_MAX) {
       throw new UsageException(
-          "'filter-bits' is from 0 to " + FILTER_BITS_MAX + ", not " + filterBits);
+          "'filter-bits' must be from 0 to " + FILTER_BITS_MAX + ", not " + filterBits);
     }
     if (block.compareTo(BLOCK_MIN) < 0 || block.compareTo(BLOCK_MAX) > 0) {
-      throw new UsageException("'block' is " + BLOCK_MIN + " to " + BLOCK_MAX + ", not " + block);
+      throw new UsageException(
+          "'block' must be " + BLOCK_MIN + " to " + BLOCK_MAX + ", not " + block);
     }
     if (levelZeroFiles < 1 || levelZeroFiles > LEVEL_ZERO_FILES_MAX) {
       throw new UsageException(
-          "'level-zero-files' is from 1 to " + LEVEL_ZERO_FILES_MAX + ", not " + levelZeroFiles);
+          "'level-zero-files' must be from 1 to "
+              + LEVEL_ZERO_FILES_MAX
+              + ", not "
+              + levelZeroFiles);
     }
     if (memtable != null && memtable.compareTo(MEMTABLE_MIN) < 0) {
-      throw new UsageException("'memtable' is " + MEMTABLE_MIN + " or more, not " + memtable);
+      throw new UsageException("'memtable' must be " + MEMTABLE_MIN + " or more, not " + memtable);
     }
     if (compactionRate.bytes() > 0 && compactionRate.compareTo(RATE_MIN) < 0) {
       throw new UsageException(
-          "'compaction-rate' is " + RATE_MIN + " or more, or 0, not " + compactionRate);
+          "'compaction-rate' must be " + RATE_MIN + " or more, or 0, not " + compactionRate);
     }
     if (!tombstoneAge.isZero()
         && (tombstoneAge.compareTo(AGE_MIN) < 0 || tombstoneAge.compareTo(AGE_MAX) > 0)) {
       throw new UsageException(
-          "'tombstone-age' is 1 s to 100 years, or 0, not " + OptionText.text(tombstoneAge));
+          "'tombstone-age' must be 1 s to 100 years, or 0, not " + OptionText.text(tombstoneAge));
     }
   }
 

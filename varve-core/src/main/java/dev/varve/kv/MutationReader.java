@@ -65,12 +65,12 @@ public final class MutationReader {
     }
     int code = array[at++];
     if (code < 1 || code > KINDS.length) {
-      return damaged("no kind of mutation has the number " + code);
+      return damaged("unknown mutation type " + code);
     }
     kind = KINDS[code - 1];
     keyspace = length(Integer.MAX_VALUE);
     if (keyspace < 0) {
-      return damaged("a keyspace's number is damaged");
+      return damaged("invalid keyspace id");
     }
     return switch (kind) {
       case PUT -> readPut();
@@ -86,7 +86,7 @@ public final class MutationReader {
     keyLength = length(Limits.KEY_BYTES_MAX);
     valueLength = length(Limits.VALUE_BYTES_MAX);
     if (keyLength < 1 || valueLength < 0 || keyLength > limit - at) {
-      return damaged("a put's lengths are damaged");
+      return damaged("invalid lengths in a put");
     }
     keyOffset = at;
     at += keyLength;
@@ -101,7 +101,7 @@ public final class MutationReader {
   private boolean readDelete() {
     keyLength = length(Limits.KEY_BYTES_MAX);
     if (keyLength < 1 || keyLength > limit - at) {
-      return damaged("a delete's length is damaged");
+      return damaged("invalid length in a delete");
     }
     keyOffset = at;
     at += keyLength;
@@ -111,7 +111,7 @@ public final class MutationReader {
   private boolean readDeleteRange() {
     rangeFlags = at < limit ? array[at++] : -1;
     if ((rangeFlags & ~(MutationWriter.HAS_FROM | MutationWriter.HAS_TO)) != 0) {
-      return damaged("a range's flags are damaged");
+      return damaged("invalid range flags");
     }
     keyOffset = at;
     keyLength = 0;
@@ -121,7 +121,7 @@ public final class MutationReader {
       keyLength = length(Limits.KEY_BYTES_MAX);
       keyOffset = at;
       if (keyLength < 0 || keyLength > limit - at) {
-        return damaged("a range's lower end is damaged");
+        return damaged("invalid lower bound of a range");
       }
       at += keyLength;
     }
@@ -129,7 +129,7 @@ public final class MutationReader {
       valueLength = length(Limits.KEY_BYTES_MAX);
       valueOffset = at;
       if (valueLength < 0 || valueLength > limit - at) {
-        return damaged("a range's upper end is damaged");
+        return damaged("invalid upper bound of a range");
       }
       at += valueLength;
     }
@@ -140,13 +140,13 @@ public final class MutationReader {
     keyLength = length(Limits.NAME_BYTES_MAX);
     keyOffset = at;
     if (keyLength < 1 || keyLength > limit - at) {
-      return damaged("a keyspace's name is damaged");
+      return damaged("invalid keyspace name");
     }
     at += keyLength;
     valueLength = length(Integer.MAX_VALUE);
     valueOffset = at;
     if (valueLength < 0 || valueLength > limit - at) {
-      return damaged("a keyspace's options are damaged");
+      return damaged("invalid keyspace options");
     }
     at += valueLength;
     return true;
@@ -155,7 +155,7 @@ public final class MutationReader {
   private boolean readIngest() {
     long count = number();
     if (count < 1 || count > limit - at) {
-      return damaged("the number of ingested files is damaged");
+      return damaged("invalid number of ingested files");
     }
     ingested = new ArrayList<>();
     for (long i = 0; i < count; i++) {
@@ -163,7 +163,7 @@ public final class MutationReader {
       long fileBytes = number();
       long entries = number();
       if (number < 1 || fileBytes < 1 || entries < 1 || limit - at < Long.BYTES) {
-        return damaged("an ingested file is damaged");
+        return damaged("invalid ingested file");
       }
       ingested.add(new IngestedFile(number, fileBytes, entries, Bytes.getLong(array, at)));
       at += Long.BYTES;

@@ -56,7 +56,7 @@ public final class MutationWriter {
   public MutationWriter(int bytes, int bytesMax) {
     if (bytesMax > Limits.BATCH_BYTES_MAX) {
       throw new LimitException(
-          "a write batch has at most " + Limits.BATCH_BYTES_MAX + " bytes, not " + bytesMax);
+          "a write batch can have at most " + Limits.BATCH_BYTES_MAX + " bytes, not " + bytesMax);
     }
     this.bytesMax = bytesMax;
     this.array = new byte[HEADROOM_BYTES + bytes + OVERHEAD_BYTES_MAX];
@@ -133,7 +133,7 @@ public final class MutationWriter {
   private static void checkRangeEnd(byte @Nullable [] end) {
     if (end != null && end.length > Limits.KEY_BYTES_MAX) {
       throw new LimitException(
-          "an end of a range to delete has at most "
+          "a bound of a range delete can have at most "
               + Limits.KEY_BYTES_MAX
               + " bytes, this one has "
               + end.length);
@@ -216,11 +216,11 @@ public final class MutationWriter {
     long needed = end + payload + OVERHEAD_BYTES_MAX;
     if (needed - HEADROOM_BYTES > bytesMax) {
       throw new LimitException(
-          "this write batch has at most "
+          "this write batch can have at most "
               + bytesMax
-              + " bytes, and has "
+              + " bytes and already has "
               + byteSize()
-              + " without what was to be added; write it in parts");
+              + "; write it in parts");
     }
     if (needed > array.length) {
       long length = array.length;

@@ -24,7 +24,7 @@ final class OptionText {
       }
       int equals = line.indexOf('=');
       if (equals < 0) {
-        throw new UsageException("'" + line + "' is no option; write name=value");
+        throw new UsageException("'" + line + "' is not an option; write name=value");
       }
       String name = line.substring(0, equals).strip().toLowerCase(Locale.ROOT);
       if (!known.contains(name)) {
@@ -77,7 +77,7 @@ final class OptionText {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw new UsageException("'" + name + "' is a whole number, not '" + text + "'", e);
+      throw new UsageException("'" + name + "' must be a whole number, not '" + text + "'", e);
     }
   }
 
@@ -85,14 +85,16 @@ final class OptionText {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw new UsageException("'" + name + "' is true or false, not '" + text + "'");
+      default ->
+          throw new UsageException("'" + name + "' must be true or false, not '" + text + "'");
     };
   }
 
   static Duration duration(String name, String text) {
     Matcher matcher = DURATION.matcher(text.toLowerCase(Locale.ROOT));
     if (!matcher.matches()) {
-      throw new UsageException("'" + name + "' is a time like 50ms or 2s, not '" + text + "'");
+      throw new UsageException(
+          "'" + name + "' must be a duration like 50ms or 2s, not '" + text + "'");
     }
     long number = Long.parseLong(matcher.group(1));
     String unit = matcher.group(2);

@@ -13,33 +13,33 @@ import org.jspecify.annotations.Nullable;
 /// A directory of keyspaces that share one log and one order of commits.
 ///
 /// Every call but [#close] throws [StoreClosedException] once the store is closed. Calls that write
-/// throw [StoreFailedException] once it has failed; reads go on until it is closed.
+/// throw [StoreFailedException] once it has failed; reads continue until it is closed.
 ///
 /// @threads safe
-/// @lifetime until [#close]; a store must be closed, and one that is only forgotten is reported
+/// @lifetime until [#close]; a store must be closed, and a leaked one is reported
 public interface Store extends AutoCloseable {
-  /// The keyspace of this name, made with the default engine when there is none.
+  /// Returns the named keyspace, creating it with the default engine if missing.
   ///
   /// @param name any text of 1 to 255 bytes in UTF-8 that does not begin with `varve:`
   /// @throws LimitException for a name that is empty or too long
   Keyspace keyspace(String name);
 
-  /// The keyspace of this name, made with these options when there is none.
+  /// Returns the named keyspace, creating it with these options if missing.
   ///
   /// @throws LimitException for a name that is empty or too long
-  /// @throws UsageException when it exists with another engine
+  /// @throws UsageException if it exists with another engine
   Keyspace keyspace(String name, KeyspaceOptions options);
 
   /// The keyspace of this name if there is one.
   Optional<Keyspace> findKeyspace(String name);
 
-  /// All keyspaces, by name.
+  /// Returns all keyspaces, sorted by name.
   List<Keyspace> keyspaces();
 
-  /// Ends a keyspace and gives back its memory and files. Its handles, views and cursors throw
-  /// [StoreClosedException] from then on.
+  /// Drops a keyspace and releases its memory and files. Its handles, views and cursors then throw
+  /// [StoreClosedException].
   ///
-  /// @throws UsageException when there is none of this name, or a prepared transaction needs it
+  /// @throws UsageException if the name does not exist, or a prepared transaction needs it
   void dropKeyspace(String name);
 
   /// Returns the keyspace of this name as a typed map, creating it if it is missing. The store does
@@ -125,15 +125,15 @@ public interface Store extends AutoCloseable {
     throw new UnsupportedOperationException("createSpillFile");
   }
 
-  /// Writes all mutations of a batch in one commit, durable as the options say.
+  /// Commits a batch atomically at the store's durability.
   ///
-  /// @throws UsageException when the batch names a keyspace that is not this store's
-  /// @throws LimitException when the store's memory is used up, or the leaves of B+Trees that it
-  ///   changes take more than that and more than half of the JVM's
-  /// @throws DiskFullException when the log cannot grow
+  /// @throws UsageException if the batch names a keyspace that is not this store's
+  /// @throws LimitException if the memory budget is exhausted, or the B+Tree leaves it changes
+  ///   exceed both the budget and half of the JVM heap
+  /// @throws DiskFullException if the log cannot grow
   void write(WriteBatch batch);
 
-  /// As [#write(WriteBatch)], acknowledged as `durability` says.
+  /// Like [#write(WriteBatch)], at the given durability.
   void write(WriteBatch batch, Durability durability);
 
   /// Commits a batch without waiting for its sync, which runs in the background. On return the
@@ -163,51 +163,48 @@ public interface Store extends AutoCloseable {
     return stats().visibleThrough();
   }
 
-  /// The moment now, to be read as long as it is open.
+  /// Returns a snapshot of the current state.
   Snapshot snapshot();
 
-  /// The moment at which the store had this many commits, as long as it can be read: while a
-  /// snapshot, a cursor or a transaction of just this moment is open, when a named snapshot is of
-  /// it, or when nothing was committed since.
+  /// Returns a snapshot at a sequence number. It is available if it is the latest commit, or if a
+  /// named snapshot or an open snapshot, cursor or transaction reads exactly that commit.
   ///
-  /// @param sequenceNumber as [Snapshot#sequenceNumber], [CommitResult.Committed#sequenceNumber] or
-  ///   [Commit#sequence] say it
-  /// @throws SnapshotTooOldException when it cannot be read any more
-  /// @throws UsageException when the store has fewer commits
+  /// @param sequenceNumber from [Snapshot#sequenceNumber], [CommitResult.Committed#sequenceNumber]
+  ///   or [Commit#sequence]
+  /// @throws SnapshotTooOldException if it cannot be read any more
+  /// @throws UsageException if the store has fewer commits
   Snapshot snapshotAt(long sequenceNumber);
 
-  /// Has the moment now stay readable, by this name, until it is dropped: also for later processes,
-  /// and when a keyspace is dropped, made anew, or gets another engine. When it returns, the
-  /// snapshot survives a power cut; a crash before leaves none.
+  /// Creates a named snapshot that survives restarts, dropped keyspaces and engine switches until
+  /// it is dropped. It is durable on return; an earlier crash leaves none.
   ///
-  /// It is a copy of all keyspaces, in files of its own, and takes as long as that; a keyspace that
-  /// has not changed since an earlier one that this process has made shares its files. Readers and
-  /// writers go on.
+  /// This copies every keyspace, except those unchanged since an earlier named snapshot of this
+  /// process. Reads and writes continue.
   ///
   /// @param name any text of 1 to 255 bytes in UTF-8
-  /// @throws UsageException when there is one of this name
-  /// @throws StoreClosedException when a keyspace was dropped meanwhile; make it again
-  /// @throws DiskFullException when there is no space for it; nothing is left of it
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws UsageException if the name exists
+  /// @throws StoreClosedException if a keyspace was dropped meanwhile; retry
+  /// @throws DiskFullException if there is no space for it; nothing is left of it
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   void createSnapshot(String name, ProgressListener listener);
 
-  /// As [#createSnapshot(String, ProgressListener)], without progress.
+  /// Like [#createSnapshot(String, ProgressListener)], without progress.
   default void createSnapshot(String name) {
     createSnapshot(name, ProgressListener.NONE);
   }
 
-  /// Drops a named snapshot and gives back its files. Who reads it gets [StoreClosedException].
+  /// Drops a named snapshot and releases its files. Its readers get [StoreClosedException].
   ///
-  /// @throws UsageException when there is none of this name
+  /// @throws UsageException if the name does not exist
   void dropSnapshot(String name);
 
-  /// The snapshots that have names, by name.
+  /// Returns the named snapshots, sorted by name.
   List<NamedSnapshot> snapshots();
 
   /// The snapshot of this name, to be read through [Keyspace#at]; keyspaces are found by their
   /// names.
   ///
-  /// @throws UsageException when there is none of this name
+  /// @throws UsageException if the name does not exist
   Snapshot snapshot(String name);
 
   /// Begins a transaction.
@@ -215,141 +212,134 @@ public interface Store extends AutoCloseable {
     return begin(TransactionOptions.of(isolation));
   }
 
-  /// As [#begin(Isolation)], with more to be said.
+  /// Like [#begin(Isolation)], with options.
   Transaction begin(TransactionOptions options);
 
-  /// Runs `function` in a transaction and commits it; again, after a pause that grows, when it was
-  /// refused or had to go for others. Answers what the function answered.
+  /// Runs `function` in a transaction, commits, and returns its result. Conflicts, deadlocks and
+  /// lock timeouts are retried with backoff.
   ///
   /// ```java
   /// long left = store.transact(Isolation.SERIALIZABLE, tx -> withdraw(tx, account, 10));
   /// ```
   ///
-  /// A function that committed the transaction or rolled it back itself is not run again. What else
-  /// it throws rolls back and comes through.
+  /// A function that commits or rolls back by itself is not retried. Any other exception rolls back
+  /// and propagates.
   ///
-  /// @throws ConflictException when it was refused as often as it may be tried
-  /// @throws DeadlockException when it had to go as often as it may be tried
-  /// @throws LockTimeoutException when it waited for locks in vain as often as it may be tried
-  /// @throws LimitException when it ran longer than its timeout, or got too large
+  /// @throws ConflictException if the last attempt conflicted
+  /// @throws DeadlockException if the last attempt deadlocked
+  /// @throws LockTimeoutException if the last attempt timed out on a lock
+  /// @throws LimitException if it ran longer than its timeout, or got too large
   default <T> @Nullable T transact(Isolation isolation, TransactionFunction<T> function) {
     return transact(TransactionOptions.of(isolation), function);
   }
 
-  /// As [#transact(Isolation, TransactionFunction)], with more to be said.
+  /// Like [#transact(Isolation, TransactionFunction)], with options.
   <T> @Nullable T transact(TransactionOptions options, TransactionFunction<T> function);
 
   /// The transactions that are prepared and wait for a decision, the oldest first, whichever
   /// process prepared them. See [Transaction#prepare].
   List<PreparedTransaction> preparedTransactions();
 
-  /// Commits a prepared transaction; answers what became of it. When this returns, that survives a
-  /// power cut. A second call changes nothing and answers the same: also [Resolution#ROLLED_BACK],
-  /// when it was rolled back before. Of the last 10,000 that were resolved the outcome is known;
-  /// then it is [Resolution#UNKNOWN].
+  /// Durably commits a prepared transaction and returns its outcome. The call is idempotent, and
+  /// returns [Resolution#ROLLED_BACK] after an earlier rollback. The last 10,000 outcomes are
+  /// retained; older ones are [Resolution#UNKNOWN].
   ///
-  /// @throws LimitException when the store's memory is used up; it is prepared still
-  /// @throws DiskFullException when the log cannot grow; it is prepared still
+  /// @throws LimitException if the memory budget is exhausted; it stays prepared
+  /// @throws DiskFullException if the log cannot grow; it stays prepared
   Resolution commitPrepared(String id);
 
-  /// As [#commitPrepared], leaving nothing of it; answers [Resolution#COMMITTED] when it was
-  /// committed before.
+  /// Like [#commitPrepared], but rolls back. Returns [Resolution#COMMITTED] after an earlier
+  /// commit.
   Resolution rollbackPrepared(String id);
 
-  /// The commits behind this one, and those that are yet to come: each once, whole and in order.
+  /// Opens a feed of all commits after the given sequence number, including future ones.
   ///
   /// @param after the number of the last commit that the caller knows; 0 for none
-  /// @throws HistoryGoneException when the log does not reach back so far; `history-bytes` and
-  ///   `history-age` have it reach further
-  /// @throws UsageException when the store has fewer commits
+  /// @throws HistoryGoneException if the log no longer holds them; `history-bytes` and
+  ///   `history-age` retain more
+  /// @throws UsageException if the store has fewer commits
   default ChangeFeed changes(long after) {
     return changes(FeedOptions.after(after));
   }
 
-  /// As [#changes(long)], with more to be said.
+  /// Like [#changes(long)], with options.
   ChangeFeed changes(FeedOptions options);
 
-  /// Whom the store remembers of those who follow it, by name.
+  /// Returns the registered change-feed consumers, sorted by name.
   List<FeedConsumer> feedConsumers();
 
-  /// Forgets a consumer: nothing is kept for him any more.
+  /// Unregisters a consumer and releases the log retained for it.
   ///
-  /// @throws UsageException when there is none of this name, or he has a feed open
+  /// @throws UsageException if it does not exist or has an open feed
   void forgetConsumer(String name);
 
   /// Makes every commit so far durable.
   void sync();
 
-  /// Has every engine write what it has in memory only, and gives the log's segments that hold
-  /// nothing else back. Readers and writers go on.
+  /// Writes every engine's unflushed data to its files and releases obsolete log segments. Reads
+  /// and writes continue.
   void flush();
 
-  /// As [#flush()], telling how far it is.
+  /// Like [#flush()], reporting progress.
   void flush(ProgressListener listener);
 
-  /// Rewrites the files of a keyspace so that of the keys in `range` nothing is left that nobody
-  /// can see, and reads find what they look for in the fewest steps: after much was deleted or
-  /// overwritten, or before a time of many reads. It happens by itself too, bit by bit. Readers and
-  /// writers go on. Engines in memory have nothing to compact.
+  /// Compacts `range` to reclaim obsolete data and speed up reads. Compaction also runs
+  /// automatically. Reads and writes continue. Has no effect on in-memory engines.
   ///
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it; what was done
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it; what was done
   ///   remains
-  /// @throws CorruptionException when a file is damaged
+  /// @throws CorruptionException if a file is corrupt
   void compact(Keyspace keyspace, KeyRange range, ProgressListener listener);
 
-  /// As [#compact(Keyspace, KeyRange, ProgressListener)], of all keys and without progress.
+  /// Like [#compact(Keyspace, KeyRange, ProgressListener)], for all keys and without progress.
   default void compact(Keyspace keyspace) {
     compact(keyspace, KeyRange.all(), ProgressListener.NONE);
   }
 
-  /// Gives a keyspace another engine, or other options of the one that it has. Readers and writers
-  /// go on; both engines are there until it is done, so it takes as much memory and space on the
-  /// device as a second copy.
+  /// Changes a keyspace's engine or options while reads and writes continue. It needs memory and
+  /// disk space for a second copy.
   ///
-  /// When it returns, the change is durable. A crash before leaves the old engine, one after it the
-  /// new one, each with every commit. When it fails, or is stopped, the keyspace keeps its engine.
+  /// The change is durable on return. A crash leaves either engine with every commit; a failure or
+  /// cancellation leaves the old one.
   ///
-  /// Snapshots, transactions with a moment of their own and cursors that are open go on reading the
-  /// old engine, in its order, and it is closed when the last of them is. Who begins to read later
-  /// has the new one: calls that need an order throw [UsageException] where that keeps none. A
-  /// range that was put into a batch or a transaction before is deleted all the same.
+  /// Open snapshots, snapshot transactions and cursors keep reading the old engine, which closes
+  /// after the last of them. Later reads use the new engine, so ordered operations throw
+  /// [UsageException] if it is unordered; range deletes already added to a batch or transaction
+  /// still apply. A bulk load committed meanwhile restarts the copy, and one still open afterwards
+  /// is rejected at commit.
   ///
-  /// A bulk load that is committed meanwhile has the copy begin anew; one that is open when the
-  /// switch is done is refused at its commit.
-  ///
-  /// @throws UsageException when the keyspace has this engine with these options, when somebody
-  ///   else is switching it, or when an option is not possible here; nothing was changed
-  /// @throws LimitException when the memory has no room for it beside the old one
-  /// @throws DiskFullException when the device has not
-  /// @throws StoreClosedException when the keyspace was dropped meanwhile
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws UsageException if nothing would change, another switch is running, or an option is
+  ///   unavailable
+  /// @throws LimitException if both engines do not fit in memory
+  /// @throws DiskFullException if they do not fit on disk
+  /// @throws StoreClosedException if the keyspace was dropped meanwhile
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   void switchEngine(Keyspace keyspace, KeyspaceOptions options, ProgressListener listener);
 
-  /// As [#switchEngine(Keyspace, KeyspaceOptions, ProgressListener)], with the engine's defaults
+  /// Like [#switchEngine(Keyspace, KeyspaceOptions, ProgressListener)], with the engine's defaults
   /// and without progress.
   default void switchEngine(Keyspace keyspace, EngineKind engine) {
     switchEngine(keyspace, KeyspaceOptions.of(engine), ProgressListener.NONE);
   }
 
-  /// Reads every file and checks every checksum. With `deep`, also builds the state anew from the
-  /// files and compares it, entry by entry, with what readers see. Readers and writers go on.
+  /// Reads every file and validates every checksum. With `deep`, also rebuilds the state from the
+  /// files and compares each entry with the live state. Reads and writes continue.
   VerifyReport verify(boolean deep, ProgressListener listener);
 
-  /// As [#verify(boolean, ProgressListener)], not deep and without progress.
+  /// Like [#verify(boolean, ProgressListener)], not deep and without progress.
   default VerifyReport verify() {
     return verify(false, ProgressListener.NONE);
   }
 
-  /// Writes all keyspaces, their options and all entries as of one moment to a stream that any
-  /// store can import, whatever its engines; `docs/format/export.md` has the bytes. Readers and
-  /// writers go on. The stream is flushed, and not closed.
+  /// Writes a snapshot of all keyspaces and their options in an engine-independent format
+  /// (`docs/format/export.md`). Reads and writes continue. The stream is flushed but not closed.
   ///
-  /// @throws StoreIoException when the stream refuses
-  /// @throws StoreClosedException when a keyspace was dropped meanwhile; begin again
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws StoreIoException if an I/O error occurs
+  /// @throws StoreClosedException if a keyspace was dropped meanwhile; begin again
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   ExportReport exportTo(OutputStream target, ProgressListener listener);
 
-  /// As [#exportTo(OutputStream, ProgressListener)], without progress.
+  /// Like [#exportTo(OutputStream, ProgressListener)], without progress.
   default ExportReport exportTo(OutputStream target) {
     return exportTo(target, ProgressListener.NONE);
   }
@@ -377,45 +367,41 @@ public interface Store extends AutoCloseable {
   ExportReport importFrom(
       InputStream source, Path name, ImportMode mode, ProgressListener listener);
 
-  /// Makes another store of this one in a directory that is empty or missing: every keyspace with
-  /// its engine, its options and its entries, all as of one commit. [dev.varve.Varve#open] opens it
-  /// like any other, also while this one is open. Readers and writers go on.
+  /// Creates a consistent copy of the store in an empty or missing directory, which
+  /// [dev.varve.Varve#open] opens independently. Reads and writes continue.
   ///
-  /// Where both are on one file system that can link, files that never change are not copied but
-  /// shared; an engine in memory and an LSM tree then cost next to nothing. When the call returns,
-  /// the checkpoint is whole and durable; before, nothing opens there.
+  /// Immutable files are hard-linked where possible, so LSM and in-memory keyspaces cost almost
+  /// nothing. The checkpoint is durable on return; a partial one cannot be opened.
   ///
-  /// @throws UsageException when the directory is not empty, or this store is one in memory
-  /// @throws DiskFullException when the device is full; what was written is removed
-  /// @throws StoreIoException when the device refuses
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it; what was
+  /// @throws UsageException if the directory is not empty, or this is an in-memory store
+  /// @throws DiskFullException if the disk is full; what was written is removed
+  /// @throws StoreIoException if an I/O error occurs
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it; what was
   ///   written is removed
   CheckpointReport checkpoint(Path directory, ProgressListener listener);
 
-  /// As [#checkpoint(Path, ProgressListener)], without progress.
+  /// Like [#checkpoint(Path, ProgressListener)], without progress.
   default CheckpointReport checkpoint(Path directory) {
     return checkpoint(directory, ProgressListener.NONE);
   }
 
-  /// Adds a backup of the store, as of one commit, to a directory of backups, which is made when it
-  /// is missing; [dev.varve.Varve#backups] restores and removes them. Only what earlier ones do not
-  /// have is copied, and read again when it is written, to see that the device has it. Readers and
-  /// writers go on.
+  /// Adds a consistent backup to a directory, creating it if missing; [dev.varve.Varve#backups]
+  /// restores and prunes. Only data missing from earlier backups is copied, and it is read back for
+  /// validation. Reads and writes continue. The backup is durable on return; a partial one is never
+  /// listed.
   ///
-  /// When the call returns, the backup is whole and durable; before, there is none.
-  ///
-  /// @throws UsageException when the directory has another store's backups, or this store is one in
-  ///   memory
-  /// @throws FormatException when the directory has other files
-  /// @throws StoreLockedException when somebody makes or removes backups there now
-  /// @throws CorruptionException when the manifest of the backup before is damaged, which a full
-  ///   backup does not mind; or the device has not what was written
-  /// @throws DiskFullException when the device is full; what was written is removed
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it; what was
+  /// @throws UsageException if the directory has another store's backups, or this is an in-memory
+  ///   store
+  /// @throws FormatException if the directory has other files
+  /// @throws StoreLockedException if another backup or prune is running there
+  /// @throws CorruptionException if the read-back fails, or an incremental backup finds the
+  ///   previous manifest corrupt
+  /// @throws DiskFullException if the disk is full; what was written is removed
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it; what was
   ///   written is removed
   BackupReport backup(Path directory, BackupOptions options, ProgressListener listener);
 
-  /// As [#backup(Path, BackupOptions, ProgressListener)], incremental and without progress.
+  /// Like [#backup(Path, BackupOptions, ProgressListener)], incremental and without progress.
   default BackupReport backup(Path directory) {
     return backup(directory, BackupOptions.defaults(), ProgressListener.NONE);
   }
@@ -427,31 +413,29 @@ public interface Store extends AutoCloseable {
   ///
   /// The listener hears of entries.
   ///
-  /// @param sources are read one behind the other, each once, on the caller's thread
-  /// @param name what errors call them together
+  /// @param sources are read in order, each once, on the caller's thread
+  /// @param name the source's name in error messages
   /// @throws UsageException as there; or when two sources have the name of one keyspace, or a
   ///   source gives one key twice in a row
-  /// @throws LimitException when a source has a key or value out of the limits
-  /// @throws StoreIoException when a source cannot be read, or gives more or fewer entries than it
+  /// @throws LimitException if a source has a key or value out of the limits
+  /// @throws StoreIoException if a source cannot be read, or gives more or fewer entries than it
   ///   said
-  /// @throws java.util.concurrent.CancellationException when the listener stopped it
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
   ExportReport importFrom(
       List<? extends ImportSource> sources, Path name, ImportMode mode, ProgressListener listener);
 
-  /// Figures of this moment.
+  /// Returns the current statistics.
   StoreStats stats();
 
-  /// What would serve the store better, as far as its figures say: other engines, more memory,
-  /// another durability, in plain words and with the numbers behind it; empty where nothing would.
-  ///
-  /// Reads, writes, waits and hits of caches are counted since the store was opened, so it knows
-  /// more the longer the store has been in use. Of engines in memory reads are not counted.
+  /// Returns tuning recommendations with their evidence, or an empty list. They use statistics
+  /// collected since the store opened, and so improve with use. Reads of in-memory engines are not
+  /// counted.
   List<Advice> advice();
 
-  /// What opening the store found and did.
+  /// Returns the result of recovery on open.
   RecoveryReport recovery();
 
-  /// What the store works with.
+  /// Returns the options in effect.
   StoreOptions options();
 
   /// Returns whether the store was opened read-only.
@@ -459,16 +443,15 @@ public interface Store extends AutoCloseable {
     return false;
   }
 
-  /// Tells `listener`, on a thread of the store, of each leak that is found. Without listeners a
-  /// leak is logged as a warning.
+  /// Reports each leaked handle to `listener` on a background thread. Without listeners, leaks are
+  /// logged as warnings.
   void onLeak(Consumer<String> listener);
 
-  /// Makes every commit durable, ends all background work and gives back all files; those that a
-  /// cursor reads are given back when it is closed. Calls of other threads that are under way end
-  /// in order or with [StoreClosedException]. Each B+Tree that was written may take about a second
-  /// to shorten its files. A second call does nothing.
+  /// Syncs all commits, stops background work and closes all files; files in use by a cursor close
+  /// with it. Concurrent calls complete or throw [StoreClosedException]. Each modified B+Tree may
+  /// take about a second to shrink its files. A second call does nothing.
   ///
-  /// @throws StoreFailedException when the last sync failed; the store is closed all the same
+  /// @throws StoreFailedException if the last sync failed; the store is closed anyway
   @Override
   void close();
 }

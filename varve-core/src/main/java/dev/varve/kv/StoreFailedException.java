@@ -12,9 +12,9 @@ public final class StoreFailedException extends VarveException {
     super(
         "the store in "
             + directory
-            + " failed and takes no more writes: "
+            + " failed and accepts no more writes: "
             + firstCause
-            + ". Check the device, then close the store and open it again",
+            + ". Check the disk, then close the store and open it again",
         firstCause);
   }
 }

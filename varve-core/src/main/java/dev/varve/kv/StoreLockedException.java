@@ -39,7 +39,7 @@ public final class StoreLockedException extends VarveException {
 
   private static String by(long holder, @Nullable Instant since) {
     return holder < 0
-        ? "by a process that could not be named"
+        ? "by an unknown process"
         : (holder == ProcessHandle.current().pid()
                 ? "by this process (" + holder + ")"
                 : "by process " + holder)

@@ -125,7 +125,7 @@ public record StoreOptions(
             case "snapshot-age" -> "0 to 365 days";
             default -> SEGMENT_MIN + " or more";
           };
-      throw new UsageException("the option '" + name + "' is " + range + ", not " + value);
+      throw new UsageException("the option '" + name + "' must be " + range + ", not " + value);
     }
   }
 

@@ -33,18 +33,18 @@ public record TransactionOptions(
 
   public TransactionOptions {
     if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIME_MAX) > 0) {
-      throw new UsageException("a transaction's timeout is 1ms to 1 day, not " + timeout);
+      throw new UsageException("a transaction's timeout must be 1ms to 1 day, not " + timeout);
     }
     if (lockTimeout.isNegative() || lockTimeout.compareTo(TIME_MAX) > 0) {
       throw new UsageException(
-          "a transaction waits for a lock for 0 to 1 day, not for " + lockTimeout);
+          "a transaction's lock timeout must be 0 to 1 day, not " + lockTimeout);
     }
     if (bytesMax.compareTo(BYTES_MAX) > 0) {
       throw new UsageException(
-          "a transaction has at most " + BYTES_MAX + " of memory, not " + bytesMax);
+          "a transaction can use at most " + BYTES_MAX + " of memory, not " + bytesMax);
     }
     if (attempts < 1 || attempts > 1_000_000) {
-      throw new UsageException("a transaction is tried 1 to 1,000,000 times, not " + attempts);
+      throw new UsageException("a transaction's attempts must be 1 to 1,000,000, not " + attempts);
     }
   }
 

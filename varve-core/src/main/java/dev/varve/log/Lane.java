@@ -273,7 +273,7 @@ final class Lane {
       put(segment, array, payloadLength, kind, assigned, durableThrough, through);
     } catch (NoSpaceException e) {
       // The room was there before: the device has broken its word.
-      IOException cause = new IOException("no space where there was some: " + e.getMessage(), e);
+      IOException cause = new IOException("preallocated space ran out: " + e.getMessage(), e);
       Throwable _ = env.failure().fail(cause);
       throw cause;
     } catch (Throwable cause) {

@@ -116,7 +116,7 @@ final class LaneChain {
           env.path(new SegmentPlace(link.header.place().lane(), number)),
           0,
           "the segment before " + env.path(link.header.place()).getFileName(),
-          "no sound segment");
+          "no valid segment");
     }
     return previous;
   }

@@ -52,7 +52,7 @@ final class LaneCursor implements AutoCloseable {
       }
       SegmentScanner segment = record();
       if (!segment.readAt(position, range.end())) {
-        throw new CorruptionException(segment.path(), position, "a sound record", "none");
+        throw new CorruptionException(segment.path(), position, "a valid record", "none");
       }
       position = segment.end();
       if (segment.kind().isNumbered() && segment.sequence() > after) {

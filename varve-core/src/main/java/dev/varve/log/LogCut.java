@@ -70,7 +70,7 @@ public final class LogCut {
       throw new CorruptionException(
           directory,
           0,
-          "the " + (through - after) + " commits behind " + after + " in the log",
+          "the " + (through - after) + " commits after " + after + " in the log",
           cut.found + " of them");
     }
   }

@@ -81,12 +81,12 @@ public final class LogHistory {
   public synchronized Hold hold(long after) {
     if (after < keptAfter) {
       throw new HistoryGoneException(
-          "the log has the commits behind "
+          "the log retains only the commits after "
               + keptAfter
-              + ", and not all behind "
+              + ", not all after "
               + after
-              + ". Begin with the state of a snapshot and what was committed after it; the options"
-              + " 'history-bytes' and 'history-age' keep more",
+              + ". Rebuild from a snapshot and the commits after it; the options 'history-bytes'"
+              + " and 'history-age' retain more",
           keptAfter);
     }
     return resume(after);

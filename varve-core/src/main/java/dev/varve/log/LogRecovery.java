@@ -130,7 +130,7 @@ public final class LogRecovery {
       throw new CorruptionException(
           env.path(new SegmentPlace(0, highest(lanes, 0))),
           0,
-          "the begin of incarnation " + from.incarnation + ", or a later one",
+          "the start of incarnation " + from.incarnation + ", or a later one",
           newest == 0 ? "none" : "incarnation " + newest);
     }
     int wanted = 0;
@@ -157,7 +157,7 @@ public final class LogRecovery {
                 ? env.path(new SegmentPlace(lane, highest(lanes, lane)))
                 : env.path(first.header().place()),
             SegmentHeader.SIZE,
-            "the begin of lane " + lane + " in incarnation " + newest,
+            "the start of lane " + lane + " in incarnation " + newest,
             "none");
       }
     }
@@ -255,7 +255,7 @@ public final class LogRecovery {
           : damagedLane(lanes)
               .damage(
                   expected,
-                  lanes.size() > 1 ? "none in any lane; this one ends first" : "no sound record");
+                  lanes.size() > 1 ? "none in any lane; this one ends first" : "no valid record");
     }
     List<RecoveredLog.RecoveredLane> recovered = new ArrayList<>();
     long bytes = 0;

@@ -47,7 +47,7 @@ public final class LogSalvage {
         if (sequence > last) {
           if (sequence > last + 1) {
             losses.accept(
-                "commits " + (last + 1) + " to " + (sequence - 1) + " are nowhere in the log");
+                "commits " + (last + 1) + " to " + (sequence - 1) + " are missing from the log");
           }
           SegmentScanner record = next.record();
           visitor.visit(
@@ -189,7 +189,7 @@ public final class LogSalvage {
     }
 
     private static String damage(SegmentScanner scanner, long from, long to) {
-      return scanner.path().getFileName() + " is damaged from byte " + from + " to " + to;
+      return scanner.path().getFileName() + " is corrupt from byte " + from + " to " + to;
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class LogWalk {
       throw new CorruptionException(
           lane.record().path(),
           range.end(),
-          "sound records up to the end at " + size + ", where the file was cut when it was closed",
+          "valid records up to byte " + size + ", where the file was truncated on close",
           "none");
     }
   }

@@ -63,11 +63,11 @@ public final class SegmentInspection {
       properties.put("sealed", "" + sealed);
       if (scanner.findFrom(at)) {
         problems.add(
-            "no sound record at byte "
+            "no valid record at byte "
                 + at
                 + ", but one at "
                 + scanner.position()
-                + ": a torn write, a tail left behind by a recovery, or damage");
+                + ": a torn write, a tail ignored by a recovery, or corruption");
       }
     }
   }

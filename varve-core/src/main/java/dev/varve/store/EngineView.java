@@ -117,11 +117,11 @@ abstract class EngineView implements KeyspaceView {
       keyspace.refused();
       throw new UsageException(
           call
-              + " needs an order of keys, and the engine "
+              + " needs ordered keys, but the engine "
               + keyspace.options().engine()
               + " of keyspace '"
               + keyspace.name()
-              + "' keeps none; use an ordered engine such as RBTREE");
+              + "' is unordered; use an ordered engine such as RBTREE");
     }
   }
 
@@ -204,7 +204,7 @@ abstract class EngineView implements KeyspaceView {
   private long countOneByOne(KeyRange range) {
     try (Moments.Pin pin = pin()) {
       if (!range.isAll()) {
-        requireOrder("count of a part", pin.sequence());
+        requireOrder("count of a range", pin.sequence());
       }
       return countOneByOne(range, pin.sequence());
     }

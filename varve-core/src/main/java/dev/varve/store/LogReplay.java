@@ -102,8 +102,10 @@ final class LogReplay {
     if (creates != (keyspaces.find(reader.keyspace()) == null)
         || (creates && keyspaces.find(reader.name()) != null)) {
       throw new MalformedCommitException(
-          "commit " + sequence + (creates ? " to make a new keyspace" : " to drop a keyspace"),
-          "keyspace " + reader.keyspace() + (creates ? ", which there is" : ", which is not"));
+          "commit " + sequence + (creates ? " to create a new keyspace" : " to drop a keyspace"),
+          "keyspace "
+              + reader.keyspace()
+              + (creates ? ", which exists" : ", which does not exist"));
     }
     if (creates) {
       KeyspaceOptions _ =
@@ -118,7 +120,7 @@ final class LogReplay {
       // Dropped by a commit that the catalog knows already.
       if (sequence > catalog.catalogThrough()) {
         throw new MalformedCommitException(
-            "commit " + sequence + " to name a keyspace that there is",
+            "commit " + sequence + " to name an existing keyspace",
             "keyspace " + reader.keyspace());
       }
       return;

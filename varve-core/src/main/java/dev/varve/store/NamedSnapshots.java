@@ -173,13 +173,13 @@ final class NamedSnapshots {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     if (bytes.length < 1 || bytes.length > Limits.NAME_BYTES_MAX) {
       throw new LimitException(
-          "a snapshot's name has 1 to "
+          "a snapshot's name must have 1 to "
               + Limits.NAME_BYTES_MAX
               + " bytes in UTF-8, this one has "
               + bytes.length);
     }
     if (!new String(bytes, StandardCharsets.UTF_8).equals(name)) {
-      throw new UsageException("a snapshot's name is text that UTF-8 can hold");
+      throw new UsageException("a snapshot's name must be encodable as UTF-8");
     }
     return bytes;
   }
@@ -257,7 +257,7 @@ final class NamedSnapshots {
           throw new StoreClosedException(
               "the keyspace '"
                   + keyspace.name()
-                  + "' was dropped while a snapshot was made; make it again");
+                  + "' was dropped while a snapshot was being created; try again");
         }
         load.commit();
       }
@@ -269,7 +269,7 @@ final class NamedSnapshots {
       // Of some engines the number of entries is a guess.
       long most = Math.max(done, total);
       if (!listener.onProgress(new Progress("snapshot", "entries", done, most, elapsed))) {
-        throw new CancellationException("the making of a snapshot was stopped");
+        throw new CancellationException("the creation of a snapshot was stopped");
       }
     }
   }
@@ -332,7 +332,7 @@ final class NamedSnapshots {
   /// Says that there is none of this name.
   static UsageException missing(String name) {
     return new UsageException(
-        "there is no snapshot '" + name + "'; Store.snapshots lists those that there are");
+        "there is no snapshot '" + name + "'; Store.snapshots lists the available ones");
   }
 
   /** Drops the images that no snapshot has. */

@@ -341,7 +341,7 @@ public final class OpenStore implements ImportJournal.Host {
       throw new UsageException(
           "the store has "
               + core.moments().visibleThrough()
-              + " commits, so there is no moment of commit "
+              + " commits, so there is no snapshot at commit "
               + sequenceNumber);
     }
     @Nullable String name = namedSnapshots.at(sequenceNumber);
@@ -351,10 +351,10 @@ public final class OpenStore implements ImportJournal.Host {
     @Nullable StoreSnapshot snapshot = StoreSnapshot.openAt(this, sequenceNumber);
     if (snapshot == null) {
       throw new SnapshotTooOldException(
-          "the moment of commit "
+          "the state at commit "
               + sequenceNumber
-              + " cannot be read any more: that is possible as long as a snapshot of it is open, or"
-              + " for good with Store.createSnapshot");
+              + " is no longer available: keep a snapshot of it open, or persist one with"
+              + " Store.createSnapshot");
     }
     return snapshot;
   }
@@ -420,9 +420,9 @@ public final class OpenStore implements ImportJournal.Host {
       throw new UsageException(
           "the store has "
               + core.moments().visibleThrough()
-              + " commits, so nothing can be told behind commit "
+              + " commits, so a feed cannot start after commit "
               + after
-              + ": is this the store that the number is from?");
+              + "; check that the number comes from this store");
     }
     StoreFeed.Filter filter = new StoreFeed.Filter(options.keyspaces(), KeyRange.all());
     String consumer = options.consumer();

@@ -15,7 +15,7 @@ import java.time.Duration;
 /// @threads stateless
 final class Refusals {
   private static final String AGAIN =
-      "; nothing of it is left. Run it again, or have Store.transact do so";
+      "; nothing was written. Retry it, directly or with Store.transact";
 
   private Refusals() {}
 
@@ -26,9 +26,9 @@ final class Refusals {
       case CommitResult.Deadlock _ -> deadlock();
       case CommitResult.LockTimeout timeout ->
           new LockTimeoutException(
-              "the transaction waited "
+              "the transaction timed out after "
                   + millis(timeout.waited())
-                  + " at its commit for a lock that another one has"
+                  + " waiting for a lock at commit"
                   + AGAIN
                   + ", or with a longer TransactionOptions.withLockTimeout");
       case CommitResult.TimedOut timedOut -> timedOut(timedOut.timeout());
@@ -42,18 +42,18 @@ final class Refusals {
     return switch (refused) {
       case LockResult.TimedOut timedOut ->
           new LockTimeoutException(
-              "the transaction waited "
+              "the transaction timed out after "
                   + millis(timedOut.waited())
-                  + " for a lock that another one has; it can go on. Try again, or begin it with a"
-                  + " longer TransactionOptions.withLockTimeout");
+                  + " waiting for a lock; it can continue. Try again, or begin it with a longer"
+                  + " TransactionOptions.withLockTimeout");
       case LockResult.Deadlock _ -> deadlock();
       case LockResult.Conflict conflict ->
           new ConflictException(
-              "the commit "
+              "conflict: commit "
                   + conflict.sequenceNumber()
-                  + " wrote in keyspace '"
+                  + " changed data in keyspace '"
                   + conflict.keyspace()
-                  + "' what the transaction depends on"
+                  + "' that the transaction depends on"
                   + AGAIN);
       case LockResult.Locked locked ->
           throw new IllegalArgumentException("nothing was in the way of " + locked);
@@ -62,9 +62,9 @@ final class Refusals {
 
   private static String text(CommitResult.Conflict conflict) {
     if (conflict.cause() == ConflictCause.HISTORY) {
-      return "while the transaction ran, more was committed than is kept to compare it with"
+      return "more was committed during the transaction than the conflict history holds"
           + AGAIN
-          + ", and let it end sooner";
+          + ", and keep it shorter";
     }
     String what =
         switch (conflict.cause()) {
@@ -73,19 +73,17 @@ final class Refusals {
           case LOCKED -> "has locked";
           case HISTORY -> "depends on";
         };
-    return "the commit "
+    return "conflict: commit "
         + conflict.sequenceNumber()
-        + " wrote in keyspace '"
+        + " changed data in keyspace '"
         + conflict.keyspace()
-        + "' what the transaction "
+        + "' that the transaction "
         + what
         + AGAIN;
   }
 
   private static DeadlockException deadlock() {
-    return new DeadlockException(
-        "transactions waited for locks of one another in a circle, and this one was rolled back"
-            + AGAIN);
+    return new DeadlockException("the transaction was rolled back to resolve a deadlock" + AGAIN);
   }
 
   /// Of a transaction that ran for too long.
@@ -93,7 +91,7 @@ final class Refusals {
     return new LimitException(
         "the transaction has run for longer than "
             + millis(timeout)
-            + " and was rolled back; let it end sooner, or begin it with a longer"
+            + " and was rolled back; keep it shorter, or begin it with a longer"
             + " TransactionOptions.withTimeout");
   }
 

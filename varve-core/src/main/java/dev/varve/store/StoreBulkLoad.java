@@ -100,10 +100,9 @@ final class StoreBulkLoad implements BulkLoad {
     }
     return e instanceof NoSpaceException
         ? new DiskFullException(
-            "the device of "
+            "the disk of "
                 + keyspace.store().directory()
-                + " is full: the bulk load was given up, nothing of it is left. Make space and load"
-                + " again",
+                + " is full: the bulk load was discarded. Free disk space and load again",
             e)
         : new StoreIoException(
             "the files of a bulk load into '" + keyspace.name() + "' cannot be written", e);

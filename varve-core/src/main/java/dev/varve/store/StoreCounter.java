@@ -33,8 +33,7 @@ final class StoreCounter implements Counter {
     long sum = current + delta;
     if (((current ^ sum) & (delta ^ sum)) < 0) {
       throw new LimitException(
-          "the counter does not fit in 64 bits any more: nothing was changed. Reset it, or count on"
-              + " under another key");
+          "the counter would overflow 64 bits: nothing was changed. Reset it, or use another key");
     }
     return sum;
   }
@@ -58,7 +57,7 @@ final class StoreCounter implements Counter {
 
   @Override
   public long decrement(long amount) {
-    require(amount >= 0, "a counter is decremented by 0 or more; to add, use increment");
+    require(amount >= 0, "a decrement must not be negative; to add, use increment");
     return keyspace.count(
         key, current -> current <= 0 ? current : Math.max(0, current - amount), false);
   }
@@ -90,7 +89,7 @@ final class StoreCounter implements Counter {
   public long percentage(int percent) {
     require(
         percent >= 0 && percent <= PERCENT_MAX,
-        "a percentage is from 0 to 100, not " + percent + "; to make more of it, use multiply");
+        "a percentage must be from 0 to 100, not " + percent + "; to scale up, use multiply");
     return keyspace.count(
         key,
         current -> current / PERCENT_MAX * percent + current % PERCENT_MAX * percent / PERCENT_MAX,

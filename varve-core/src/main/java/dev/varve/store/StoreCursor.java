@@ -43,7 +43,7 @@ final class StoreCursor implements Cursor {
     Moments.Pin pin = view.pin();
     try {
       if (!range.isAll()) {
-        view.requireOrder("a cursor over a part", pin.sequence());
+        view.requireOrder("a cursor over a range", pin.sequence());
       }
       return new StoreCursor(view, view.walk(range, pin.sequence()), pin);
     } catch (Throwable failure) {
@@ -54,7 +54,7 @@ final class StoreCursor implements Cursor {
 
   private void requireOpen() {
     if (closed) {
-      throw new StoreClosedException("the cursor is closed; make a new one");
+      throw new StoreClosedException("the cursor is closed; open a new one");
     }
     view.requireReadable();
   }
@@ -71,7 +71,8 @@ final class StoreCursor implements Cursor {
     requireOpen();
     if (!valid) {
       throw new NoSuchElementException(
-          "the cursor stands on no entry; seek first, and ask isValid after each move");
+          "the cursor is not positioned at an entry; seek first, and check isValid after each"
+              + " move");
     }
   }
 

@@ -175,9 +175,9 @@ final class StoreFeed implements ChangeFeed {
         throw new HistoryGoneException(
             "the feed is at commit "
                 + cursor.position()
-                + " and fell further behind than 'history-held' allows: the log begins behind "
+                + " and lags more than 'history-held' allows: the log starts after "
                 + keptAfter
-                + ". Begin anew with the state of a snapshot and what was committed after it",
+                + ". Rebuild from a snapshot and the commits after it",
             keptAfter);
       }
       throw e instanceof CorruptionException damaged
@@ -198,8 +198,7 @@ final class StoreFeed implements ChangeFeed {
       }
       String name = names.get(reader.keyspace());
       if (name == null) {
-        throw damaged(
-            sequence, "to name a keyspace that there is", "keyspace " + reader.keyspace());
+        throw damaged(sequence, "to name an existing keyspace", "keyspace " + reader.keyspace());
       }
       boolean wanted =
           filter.keyspaces.isEmpty() ? !OwnKeyspaces.isOwn(name) : filter.keyspaces.contains(name);
@@ -261,12 +260,12 @@ final class StoreFeed implements ChangeFeed {
     requireOpen();
     if (consumer == null) {
       throw new UsageException(
-          "this feed has no consumer to remember: open it with FeedOptions.withConsumer, or keep"
+          "this feed has no registered consumer: open it with FeedOptions.withConsumer, or store"
               + " the position elsewhere");
     }
     if (sequence > cursor.position()) {
       throw new UsageException(
-          "the feed is at commit " + cursor.position() + ": it has not told of " + sequence);
+          "the feed is at commit " + cursor.position() + " and has not delivered " + sequence);
     }
     store.consumers().acknowledge(consumer, sequence);
   }

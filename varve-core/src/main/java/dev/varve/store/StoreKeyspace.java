@@ -287,7 +287,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   @Override
   public void deleteRange(KeyRange range) {
     if (!range.isAll()) {
-      requireOrder("deleteRange of a part");
+      requireOrder("deleteRange of a range");
     }
     if (range.isEmpty()) {
       return;
@@ -308,11 +308,11 @@ final class StoreKeyspace extends EngineView implements Keyspace {
       return stored.view(this);
     }
     if (!(snapshot instanceof StoreSnapshot own) || own.store() != store) {
-      throw new UsageException("the snapshot is of another store");
+      throw new UsageException("the snapshot belongs to another store");
     }
     if (own.sequenceNumber() < keyspace().createdAt()) {
       throw new UsageException(
-          "the keyspace '" + name() + "' is younger than the snapshot; take a new one");
+          "the keyspace '" + name() + "' was created after the snapshot; take a new one");
     }
     return new SnapshotView(this, own);
   }

@@ -244,9 +244,9 @@ public final class StoreOpener {
           directory
               + " is not a store: it has no "
               + StoreFileName.CATALOG
-              + " and other files in it, '"
+              + " but has other files, including '"
               + foreign
-              + "' among them. Nothing was changed; give a store's directory, or an empty one");
+              + "'. Nothing was changed; give a store's directory, or an empty one");
     }
     if (!mayCreate) {
       throw new FormatException(

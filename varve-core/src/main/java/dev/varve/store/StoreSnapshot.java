@@ -48,9 +48,8 @@ final class StoreSnapshot implements Snapshot {
       throw new SnapshotTooOldException(
           "the snapshot of commit "
               + sequenceNumber()
-              + " was open for longer than 'snapshot-age' allows, or while more was written than"
-              + " 'snapshot-bytes', and was given up; take a new one, or open the store with other"
-              + " limits: StoreOptions.withSnapshotAge, withSnapshotBytes");
+              + " expired because it exceeded 'snapshot-age' or 'snapshot-bytes'; take a new one,"
+              + " or raise the limits: StoreOptions.withSnapshotAge, withSnapshotBytes");
     }
   }
 

@@ -173,8 +173,8 @@ final class StoreTransaction implements Transaction {
           case TIMED_OUT -> "";
           case COMMITTED -> "was committed";
           case PREPARED -> "was prepared, and the store resolves it by its id";
-          case CONFLICT -> "was refused since somebody else wrote what it depends on";
-          case DEADLOCK -> "was rolled back for others that waited for it";
+          case CONFLICT -> "was rolled back after a conflict";
+          case DEADLOCK -> "was rolled back to resolve a deadlock";
           case LOCK_TIMEOUT -> "waited too long for a lock";
           case OPEN, COMMITTING, ROLLED_BACK -> "was rolled back";
         };
@@ -206,7 +206,7 @@ final class StoreTransaction implements Transaction {
     requireInTime();
     if (options.readOnly()) {
       throw new UsageException(
-          "the transaction only reads; begin one without TransactionOptions.withReadOnly(true)");
+          "the transaction is read-only; begin one without TransactionOptions.withReadOnly(true)");
     }
   }
 
@@ -265,7 +265,7 @@ final class StoreTransaction implements Transaction {
     requireWriting();
     TransactionView view = viewOf(keyspace);
     if (!range.isAll()) {
-      view.requireOrder("deleteRange of a part");
+      view.requireOrder("deleteRange of a range");
     }
     if (!range.isEmpty()) {
       access.deleteRange(view.access(), range);

@@ -62,7 +62,7 @@ final class StoredSnapshot implements Snapshot {
     @Nullable String image = record.images().get(keyspace.name());
     if (image == null) {
       throw new UsageException(
-          "the keyspace '" + keyspace.name() + "' is younger than the snapshot; take a new one");
+          "the keyspace '" + keyspace.name() + "' was created after the snapshot; take a new one");
     }
     @Nullable KeyspaceState state = store().keyspaceTable().find(image);
     if (state == null) {

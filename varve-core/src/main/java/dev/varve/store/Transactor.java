@@ -67,7 +67,7 @@ final class Transactor {
     if (state == State.CONFLICT || state == State.DEADLOCK || state == State.LOCK_TIMEOUT) {
       refusal =
           new ConflictException(
-              "the transaction was refused, and its function went on; nothing of it is left");
+              "the transaction aborted, but its function continued; nothing was written");
       return;
     }
     CommitResult result = transaction.tryCommit();

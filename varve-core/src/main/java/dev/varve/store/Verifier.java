@@ -245,7 +245,7 @@ final class Verifier {
       for (KeyspaceState keyspace : moment.keyspaces) {
         @Nullable Engine copy = copies.get(keyspace.id());
         if (copy == null) {
-          problems.add("the files know nothing of keyspace '" + keyspace.name() + "'");
+          problems.add("the files do not contain keyspace '" + keyspace.name() + "'");
         } else {
           compare(keyspace, copy, sequence);
         }

@@ -75,12 +75,11 @@ public final class TransactionAccess {
   void use(long more) {
     if (more > 0 && bytes + more > bytesMax.bytes()) {
       throw new LimitException(
-          "a transaction has at most "
+          "a transaction can use at most "
               + bytesMax
-              + " in memory, and this one has "
+              + " of memory, and this one already uses "
               + ByteSize.ofBytes(bytes).rounded()
-              + " without what was to be added; do it in parts, or begin it with more:"
-              + " TransactionOptions.withBytesMax");
+              + "; split it, or raise TransactionOptions.withBytesMax");
     }
     bytes += more;
   }
@@ -135,7 +134,7 @@ public final class TransactionAccess {
   private static void checkRangeEnd(byte @Nullable [] end) {
     if (end != null && end.length > Limits.KEY_BYTES_MAX) {
       throw new LimitException(
-          "an end of a range to delete has at most "
+          "a bound of a range delete can have at most "
               + Limits.KEY_BYTES_MAX
               + " bytes, this one has "
               + end.length);
@@ -208,8 +207,8 @@ public final class TransactionAccess {
       }
     }
     throw new UsageException(
-        "the savepoint is gone, or another transaction's: one that is released, or made after a"
-            + " point that was gone back to, is no more");
+        "the savepoint was released, was discarded by a rollback, or belongs to another"
+            + " transaction");
   }
 
   /// Undoes what was written since.

@@ -100,8 +100,8 @@ final class OptionsTest {
     assertEquals("1.25 MiB", ByteSize.ofKibibytes(1280).rounded());
     assertEquals("100 MiB", ByteSize.ofMebibytes(100).rounded());
     assertEquals("17 B", ByteSize.ofBytes(17).rounded());
-    Expect.failure(UsageException.class, () -> ByteSize.parse("99999999999T"), "more bytes");
-    Expect.failure(UsageException.class, () -> ByteSize.ofBytes(-1), "not negative");
+    Expect.failure(UsageException.class, () -> ByteSize.parse("99999999999T"), "too large");
+    Expect.failure(UsageException.class, () -> ByteSize.ofBytes(-1), "not be negative");
   }
 
   @Test
@@ -148,7 +148,7 @@ final class OptionsTest {
       Expect.failure(
           UsageException.class,
           () -> KeyspaceOptions.parse("engine=lsm\nblob-threshold=" + wrong),
-          "'blob-threshold' is from 256B to 1GiB");
+          "'blob-threshold' must be from 256B to 1GiB");
     }
     Expect.failure(
         UsageException.class,

@@ -228,7 +228,7 @@ final class LogTest {
     Expect.failure(
         CorruptionException.class,
         () -> LogFixture.open(fs, options(3, 4096)),
-        "the begin of lane 1");
+        "the start of lane 1");
   }
 
   @Test

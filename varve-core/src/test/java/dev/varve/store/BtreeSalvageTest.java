@@ -250,7 +250,7 @@ final class BtreeSalvageTest {
       Saved saved = salvage();
       String losses = saved.report.losses().toString();
       assertTrue(losses.contains(name) || losses.contains("map"), losses);
-      assertTrue(losses.contains("every leaf counts"), losses);
+      assertTrue(losses.contains("All remaining leaves are used"), losses);
       // The newest of each is there; what was deleted may be, from leaves that are gone.
       model.forEach((key, value) -> assertArrayEquals(value, saved.entries.get(key), key));
       assertTrue(saved.entries.size() < model.size() + model.size() / 4, saved.entries.size() + "");

@@ -350,7 +350,8 @@ final class EngineSwitchTest {
             }
             return true;
           });
-      assertTrue(String.valueOf(refused.getFirst().getMessage()).contains("somebody else"));
+      assertTrue(
+          String.valueOf(refused.getFirst().getMessage()).contains("already being switched"));
       requireFilled(keyspace, EngineKind.BTREE);
     }
   }

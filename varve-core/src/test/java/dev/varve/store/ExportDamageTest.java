@@ -172,7 +172,7 @@ final class ExportDamageTest {
         () -> check(b("ident,name\n".repeat(20))),
         "backup.varve",
         "byte 0",
-        "mark of a file of Varve",
+        "magic number 56415256450d0a1a",
         "Export the store again");
     Expect.failure(CorruptionException.class, () -> check(new byte[0]), "byte 0", "its end");
     byte[] sstable = small();

@@ -447,7 +447,7 @@ final class ExportTest {
           () -> store.importFrom(slow, NAME, ImportMode.INTO_EMPTY, ProgressListener.NONE),
           "'c'",
           "2 entries where 1",
-          "others wrote");
+          "written concurrently");
       assertEquals(2, store.keyspace("c").count(), "nobody's entries were taken away");
     }
   }

@@ -56,7 +56,7 @@ final class FlushedRecordDamageTest {
           assertEquals(2, store.keyspace("k").count());
           assertFalse(store.verify(true, ProgressListener.NONE).isSound(), name + " byte " + at);
         } catch (CorruptionException refused) {
-          assertTrue(refused.getMessage().contains(" is damaged at byte "));
+          assertTrue(refused.getMessage().contains(" is corrupt at byte "));
         }
       }
     }

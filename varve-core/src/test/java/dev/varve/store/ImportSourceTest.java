@@ -107,7 +107,7 @@ final class ImportSourceTest {
           StoreIoException.class,
           () -> take(store, sound, source("b", EngineKind.BTREE, 2, r -> r.put(b("k"), b("v")))),
           "'b' of elsewhere cannot be read to its end",
-          "it has 2 entries and gave 1");
+          "it declares 2 entries but returned 1");
       assertEquals(before, ExportTest.contents(store));
       Entries failing =
           receiver -> {
@@ -131,7 +131,7 @@ final class ImportSourceTest {
       Entries empty = receiver -> receiver.put(b(""), b("v"));
       assertThrows(
           LimitException.class, () -> take(store, sound, source("b", EngineKind.RBTREE, 1, empty)));
-      Expect.failure(UsageException.class, () -> take(store, sound, sound), "another name");
+      Expect.failure(UsageException.class, () -> take(store, sound, sound), "rename one");
       assertThrows(
           CancellationException.class,
           () -> store.importFrom(List.of(sound), NAME, ImportMode.INTO_EMPTY, _ -> false));

@@ -201,7 +201,7 @@ final class StoreDurabilityTest {
         Expect.failure(
             StoreFailedException.class,
             () -> keyspace.put(b("b"), b("2")),
-            "takes no more writes",
+            "accepts no more writes",
             "Input/output error");
     assertTrue(store.stats().failed());
     for (org.junit.jupiter.api.function.Executable write :
@@ -242,9 +242,9 @@ final class StoreDurabilityTest {
             acknowledged.add("" + i);
           }
         },
-        "device of",
+        "disk of",
         "is full",
-        "resumes by itself");
+        "resume automatically");
     assertFalse(store.stats().failed());
     keyspace.delete(b("first"));
     assertEquals(acknowledged.size(), keyspace.count());

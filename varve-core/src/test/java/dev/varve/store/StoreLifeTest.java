@@ -188,7 +188,7 @@ final class StoreLifeTest {
     }
     assertEquals(2, leaks.size(), leaks.toString());
     for (String leak : leaks) {
-      assertTrue(leak.contains("was forgotten without being closed"), leak);
+      assertTrue(leak.contains("was never closed"), leak);
       assertTrue(leak.contains("it was opened at "), leak);
     }
   }
@@ -218,7 +218,7 @@ final class StoreLifeTest {
       }
     }
     assertEquals(2, leaks.size(), leaks.toString());
-    assertTrue(leaks.getFirst().contains("where it was opened was not noted"), leaks.toString());
+    assertTrue(leaks.getFirst().contains("its origin was not sampled"), leaks.toString());
     assertTrue(leaks.getLast().contains("it was opened at "), leaks.toString());
   }
 

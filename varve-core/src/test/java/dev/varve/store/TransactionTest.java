@@ -147,7 +147,7 @@ final class TransactionTest {
       tx.rollbackTo(outer);
       assertEquals("1", s(tx.get(keyspace, b("a"))));
       assertNull(tx.get(keyspace, b("b")));
-      Expect.failure(UsageException.class, () -> tx.rollbackTo(inner), "savepoint is gone");
+      Expect.failure(UsageException.class, () -> tx.rollbackTo(inner), "savepoint was released");
       Savepoint again = tx.savepoint();
       tx.put(keyspace, b("d"), b("4"));
       tx.release(outer);
@@ -343,7 +343,7 @@ final class TransactionTest {
       assertNull(tx.get(keyspace, b("a")));
       keyspace.put(b("a"), b("1"));
       tx.put(keyspace, b("b"), b("1"));
-      Expect.failure(ConflictException.class, tx::commit, "'k'", "has read", "Run it again");
+      Expect.failure(ConflictException.class, tx::commit, "'k'", "has read", "Retry it");
     }
   }
 

@@ -109,7 +109,7 @@ public final class BtreeEngine implements Engine {
   private void begin(Heap heap) {
     Totals totals = Totals.decode(heap.note());
     if (totals == null) {
-      throw heap.corruptMap("a note of totals", heap.note().length + " bytes");
+      throw heap.corruptMap("a record of totals", heap.note().length + " bytes");
     }
     LargeValueTable table = new LargeValueTable();
     for (StoredObject object : heap.objects(ObjectKind.VALUE)) {

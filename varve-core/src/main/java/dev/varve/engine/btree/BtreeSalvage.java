@@ -61,7 +61,7 @@ public final class BtreeSalvage {
     try {
       through = salvage.live(source, state, sink);
     } catch (CorruptionException | FormatException e) {
-      losses.accept(e.getMessage() + " So every leaf counts that is left, however old");
+      losses.accept(e.getMessage() + " All remaining leaves are used, including outdated ones");
       salvage.whole = false;
       salvage.values.clear();
       through = 0;
@@ -134,7 +134,11 @@ public final class BtreeSalvage {
     try {
       entries = PageCodec.decode(leaf.payload(), this::value);
     } catch (MalformedPage e) {
-      lost("the leaf at " + leaf.offset() + " of the heap is no page: " + e.getMessage());
+      lost(
+          "the leaf at "
+              + leaf.offset()
+              + " of the heap file is not a valid page: "
+              + e.getMessage());
       return;
     }
     int missing = 0;
@@ -156,7 +160,7 @@ public final class BtreeSalvage {
           missing
               + " entries of the leaf at "
               + leaf.offset()
-              + " of the heap are lost: their values, which are kept apart, cannot be read");
+              + " of the heap file are lost: their separately stored values cannot be read");
     }
   }
 

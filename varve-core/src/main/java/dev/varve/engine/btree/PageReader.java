@@ -35,7 +35,7 @@ final class PageReader {
   /// @throws MalformedPage when the bytes are no page
   LeafEntries read() throws MalformedPage {
     if (end == 0 || (plain[0] & ~1) != 0) {
-      throw new MalformedPage("flags that are none");
+      throw new MalformedPage("invalid flags");
     }
     boolean withSequences = plain[0] == 1;
     at = 1;
@@ -48,7 +48,7 @@ final class PageReader {
     long recordBytes =
         LeafEntries.roomFor(walk(keys, prefixLength, withSequences, null), recordCount);
     if (at != end) {
-      throw new MalformedPage("bytes behind the last key");
+      throw new MalformedPage("bytes after the last key");
     }
     if (recordBytes > Integer.MAX_VALUE - 64) {
       throw new MalformedPage("records of " + recordBytes + " bytes");
@@ -79,7 +79,7 @@ final class PageReader {
           && Arrays.compareUnsigned(
                   plain, before, before + beforeLength, plain, suffix, suffix + suffixLength)
               >= 0) {
-        throw new MalformedPage("keys that do not rise");
+        throw new MalformedPage("keys out of order");
       }
       before = suffix;
       beforeLength = suffixLength;
@@ -141,7 +141,7 @@ final class PageReader {
   private void readRevision(boolean withSequences, long newer) throws MalformedPage {
     sequence = withSequences ? number("a sequence number") : 0;
     if (sequence >= newer || sequence >= 1L << 56) {
-      throw new MalformedPage("revisions that do not fall");
+      throw new MalformedPage("revisions out of order");
     }
     large = null;
     recordCount++;
@@ -165,13 +165,13 @@ final class PageReader {
     long number = Bytes.getLong(plain, valueOffset);
     large = values.find(number, valueLength);
     if (large == null) {
-      throw new MalformedPage("the value " + number + ", of which there is no object");
+      throw new MalformedPage("a reference to value " + number + ", which is missing");
     }
   }
 
   private int skip(int bytes) throws MalformedPage {
     if (bytes > end - at) {
-      throw new MalformedPage("an end within a key or a value");
+      throw new MalformedPage("a truncated key or value");
     }
     return at + bytes;
   }

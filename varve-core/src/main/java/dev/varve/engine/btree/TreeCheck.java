@@ -54,7 +54,7 @@ final class TreeCheck {
               + keyBytes
               + " and "
               + valueBytes
-              + " bytes are in the leaves, counted are "
+              + " bytes are in the leaves, but the counters say "
               + totals);
     }
     return problems;
@@ -80,16 +80,16 @@ final class TreeCheck {
         }
       }
       if (!reachedValues.isEmpty()) {
-        problem("leaves refer to " + reachedValues.size() + " values that the heap has not");
+        problem("leaves refer to " + reachedValues.size() + " values missing from the heap file");
       }
     }
     for (StoredObject object : objects) {
       if (!reached.remove(object)) {
-        problem("the heap has a leaf to which nothing leads");
+        problem("the heap file has an unreachable leaf");
       }
     }
     if (!reached.isEmpty()) {
-      problem(reached.size() + " leaves have objects that the heap has not");
+      problem(reached.size() + " leaves have objects missing from the heap file");
     }
   }
 
@@ -126,7 +126,7 @@ final class TreeCheck {
       byte[] childLow = i == 0 ? low : inner.separator(i - 1);
       byte[] childHigh = i == count - 1 ? high : inner.separator(i);
       if (childHigh != null && Bytes.compare(childLow, childHigh) >= 0) {
-        problem("the separators of an inner node do not rise");
+        problem("the separators of an inner node are out of order");
       }
       check(inner.child(i), childLow, childHigh, depth + 1);
     }
@@ -138,7 +138,7 @@ final class TreeCheck {
       problem("a leaf is " + depth + " deep, another " + height);
     }
     if (Bytes.compare(leaf.low(), low) != 0) {
-      problem("a leaf has another low key than its place");
+      problem("a leaf's low key does not match its position");
     }
     synchronized (leaf) {
       checkState(leaf);
@@ -156,16 +156,16 @@ final class TreeCheck {
   private void checkState(Leaf leaf) {
     StoredObject stored = leaf.stored();
     if (leaf.isGone()) {
-      problem("a leaf that has left is in the tree");
+      problem("a removed leaf is still in the tree");
     }
     reach(leaf);
     if (leaf.entries() == null && (stored == null || leaf.isPinned())) {
-      problem("a leaf that is pinned, or on no device, has no entries");
+      problem("a pinned or unflushed leaf has no entries");
     }
     if (stored == null && leaf.dirty() == null && leaf.entries() != LeafEntries.NONE) {
       LeafEntries in = leaf.entries();
       if (in != null && in.count() > 0) {
-        problem("a leaf that is not dirty is on no device");
+        problem("a clean leaf is not on disk");
       }
     }
     LeafEntries in = leaf.entries();
@@ -183,7 +183,7 @@ final class TreeCheck {
         problem("a key is outside its leaf");
       }
       if (before != null && Bytes.compare(before, key) >= 0) {
-        problem("the keys of a leaf do not rise");
+        problem("the keys of a leaf are out of order");
       }
       if (in.find(key, 0, key.length) != record) {
         problem("a key is not found in its leaf");

@@ -170,7 +170,7 @@ final class FileSet {
   BlobReference reference(byte[] array, int offset, int length) {
     BlobReference reference = BlobReference.decode(array, offset, length);
     if (reference == null) {
-      throw corrupt("a reference into a blob file", length + " bytes that are none");
+      throw corrupt("a reference into a blob file", length + " invalid bytes");
     }
     return reference;
   }

@@ -219,7 +219,7 @@ final class LsmCompaction implements CompactionEnvironment {
     BlobReference reference = BlobReference.decode(value, offset, length);
     if (reference == null) {
       throw new CorruptionException(
-          context.directory(), 0, "a reference into a blob file", length + " bytes that are none");
+          context.directory(), 0, "a reference into a blob file", length + " invalid bytes");
     }
     return new BlobChange.Dies(reference.file(), reference.recordBytes());
   }

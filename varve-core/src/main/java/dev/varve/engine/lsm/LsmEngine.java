@@ -116,7 +116,7 @@ public final class LsmEngine implements Engine {
               + context.directory()
               + " is compressed with the codec "
               + BlockCodecs.nameOf(codec)
-              + ", which is not here. Nothing was changed; "
+              + ", which is not installed. Nothing was changed; "
               + BlockCodecs.remedy(codec));
     }
     LsmSettings settings = LsmSettings.of(context.options(), context.budget().bytesMax());

@@ -145,7 +145,7 @@ final class LsmFiles {
       throw new CorruptionException(
           context.directory().resolve(StoreFileName.CATALOG),
           0,
-          "where the manifest of keyspace " + context.keyspace() + " is",
+          "the location of keyspace " + context.keyspace() + "'s manifest",
           bytes.length + " bytes");
     }
     return pointer;
@@ -572,8 +572,7 @@ final class LsmFiles {
     try {
       Manifest.Content content = Manifest.read(place, pointer);
       if (!content.version().asEdit().equals(current.asEdit())) {
-        problems.accept(
-            manifestName(pointer.number()) + " does not lead to the version that there is");
+        problems.accept(manifestName(pointer.number()) + " does not match the current version");
       }
       return content.end();
     } catch (NoSuchFileException e) {

@@ -104,7 +104,7 @@ final class LsmIngest {
       metas.sort((a, b) -> dev.varve.base.Bytes.compare(a.from(), b.from()));
       for (int i = 1; i < metas.size(); i++) {
         if (!metas.get(i - 1).isBefore(metas.get(i).from())) {
-          throw damaged(named.getFirst(), "files that follow each other", "files that overlap");
+          throw damaged(named.getFirst(), "files in key order", "files that overlap");
         }
       }
       files.keepLogged(readers.keySet());
@@ -112,7 +112,7 @@ final class LsmIngest {
     } catch (IOException e) {
       release(readers.values());
       throw new StoreIoException(
-          "files that keyspace '" + context.name() + "' took in cannot be read", e);
+          "bulk-loaded files of keyspace '" + context.name() + "' cannot be read", e);
     } catch (Throwable failure) {
       release(readers.values());
       throw failure;

@@ -165,10 +165,9 @@ public final class LsmSalvage {
       String what = e instanceof NoSuchFileException ? name + " is missing" : e.getMessage() + "";
       lose(
           what
-              + "; of keyspace "
+              + "; every sstable of keyspace "
               + source.keyspace
-              + " every sstable is read that there is, so that what was deleted may be there"
-              + " again");
+              + " is read, so deleted entries may reappear");
       useSoundEdits(place, pointer.number());
     }
   }
@@ -238,7 +237,7 @@ public final class LsmSalvage {
     if (!knowsPlaces && at == 0 && properties.largestSequence() == RunWriter.SEQUENCE) {
       lose(
           StoreFileName.sstable(source.keyspace, number)
-              + " is of a bulk load, and which commit took it in, if any, is lost: its "
+              + " belongs to a bulk load whose commit is unknown: its "
               + properties.entries()
               + " entries count as older than all others");
     }

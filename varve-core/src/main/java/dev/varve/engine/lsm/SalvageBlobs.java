@@ -86,7 +86,7 @@ final class SalvageBlobs implements AutoCloseable {
                     + " values are lost with their keys; the first: "
                     + one.first));
     if (noReferences > 0) {
-      losses.accept(noReferences + " entries refer to no place in a blob file and are lost");
+      losses.accept(noReferences + " entries have invalid blob references and are lost");
     }
   }
 

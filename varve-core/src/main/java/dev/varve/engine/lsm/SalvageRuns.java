@@ -151,8 +151,7 @@ final class SalvageRuns implements AutoCloseable {
         try {
           remains = source.open(part.number, part.ingestedAt);
         } catch (VarveException | IOException e) {
-          losses.accept(
-              "sstable " + part.number + " could be read once, not twice: " + e.getMessage());
+          losses.accept("sstable " + part.number + " failed on a second read: " + e.getMessage());
         }
       }
     }

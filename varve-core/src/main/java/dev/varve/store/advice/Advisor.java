@@ -94,9 +94,9 @@ public final class Advisor {
             "give the store more memory, such as "
                 + twice
                 + ": StoreOptions.withMemory, and -Xmx with it",
-            "what is read is often not in memory any more, and comes from the device again",
-            new Figure("found in memory", percent((double) hits / all), PERCENT),
-            new Figure("let go of for want of memory", evictions, COUNT),
+            "many reads miss the cache and go to disk",
+            new Figure("cache hit rate", percent((double) hits / all), PERCENT),
+            new Figure("evictions", evictions, COUNT),
             new Figure("memory", stats.memoryBytesMax(), BYTES),
             new Figure("files", fileBytes, BYTES)));
   }
@@ -120,11 +120,10 @@ public final class Advisor {
                     ? "write with GROUP, where threads that write at once share a sync; or "
                     : "")
                 + "put several writes into one batch or transaction; or write with PERIODIC, where"
-                + " a power cut may take the last "
+                + " a power cut may lose the last "
                 + seen.options().periodicInterval().toMillis()
                 + " ms",
-            "nearly every commit waits for a sync of its own, and that is most of what writing"
-                + " takes",
+            "nearly every commit waits for its own sync, which dominates write latency",
             new Figure("commits", commits, COUNT),
             new Figure("syncs", log.syncs(), COUNT),
             new Figure("a sync", log.syncNanos() / log.syncs(), NANOS),
@@ -137,7 +136,7 @@ public final class Advisor {
       advice.add(
           ofStore(
               Topic.LOG,
-              "see to it that the store can be flushed: until then its log grows",
+              "fix the cause of the failed flush: the log grows until a flush succeeds",
               "the last flush failed: " + failure,
               new Figure("log", seen.stats().log().segmentBytes(), BYTES)));
     }
@@ -152,10 +151,10 @@ public final class Advisor {
     advice.add(
         ofStore(
             Topic.LOG,
-            "have it flushed sooner: StoreOptions.withCheckpointAfter with less than "
+            "flush sooner: StoreOptions.withCheckpointAfter with less than "
                 + after
                 + "; or call flush before the process ends",
-            "opening took long, as much of the log had to be read",
+            "opening was slow because a long log had to be replayed",
             new Figure("opening", recovery.elapsed().toNanos(), NANOS),
             new Figure("commits read", recovery.commits(), COUNT),
             new Figure("log read", recovery.logBytes(), BYTES)));
@@ -170,9 +169,9 @@ public final class Advisor {
             Topic.HANDLES,
             "commit the oldest prepared transaction or roll it back: Store.preparedTransactions"
                 + " lists them",
-            "nobody has decided on it for long, and it keeps others from the keys that it writes",
+            "it has been unresolved for a long time and blocks writes to its keys",
             new Figure("prepared", prepared.count(), COUNT),
-            new Figure("the oldest since", prepared.oldest().toNanos(), NANOS)));
+            new Figure("age of the oldest", prepared.oldest().toNanos(), NANOS)));
   }
 
   /** What was overwritten since the oldest open moment cannot be let go of. */
@@ -182,9 +181,9 @@ public final class Advisor {
       advice.add(
           ofStore(
               Topic.HANDLES,
-              "close every snapshot, cursor, transaction and feed, best by try-with-resources;"
-                  + " Store.onLeak says where they were opened",
-              "some were forgotten, and what they held stayed until the garbage collector came",
+              "close every snapshot, cursor, transaction and feed with try-with-resources;"
+                  + " Store.onLeak reports where they were opened",
+              "leaked handles held their resources until garbage collection",
               new Figure("forgotten", stats.leakedHandles(), COUNT)));
     }
     if (stats.snapshots() == 0 || seen.commitsSinceOldest() < COMMITS_LONG_OPEN) {
@@ -197,9 +196,9 @@ public final class Advisor {
     advice.add(
         ofStore(
             Topic.HANDLES,
-            "close the oldest snapshot, cursor or transaction, or have old ones given up:"
+            "close the oldest snapshot, cursor or transaction, or let snapshots expire:"
                 + " StoreOptions.withSnapshotAge, withSnapshotBytes",
-            "one has been open for long, and what was overwritten since is kept for it",
+            "one has been open for a long time and retains overwritten data",
             new Figure("commits since", seen.commitsSinceOldest(), COUNT),
             new Figure("open", stats.snapshots(), COUNT),
             new Figure("old revisions", kept, COUNT)));

@@ -91,9 +91,9 @@ final class KeyspaceAdvisor {
       return to(
           EngineKind.BTREE,
           keyspace,
-          "all of it has to be in memory, where it takes more than half of what there is; BTREE"
-              + " keeps there what is in use",
-          new Figure("memory of it", keyspace.memoryBytes(), BYTES),
+          "it must fit in memory and uses more than half of the budget; BTREE caches only the data"
+              + " in use",
+          new Figure("its memory", keyspace.memoryBytes(), BYTES),
           new Figure("memory", memory, BYTES),
           new Figure("entries", keyspace.entries(), COUNT));
     }
@@ -101,7 +101,7 @@ final class KeyspaceAdvisor {
       return to(
           EngineKind.RBTREE,
           keyspace,
-          "it was asked for ranges, or for what comes first or next, and its engine keeps no order",
+          "it received range or ordered operations, but its engine is unordered",
           new Figure("refused calls", refusals, COUNT),
           new Figure("entries", keyspace.entries(), COUNT));
     }
@@ -109,8 +109,7 @@ final class KeyspaceAdvisor {
       return to(
           EngineKind.HASH,
           keyspace,
-          "ARRAY looks at one entry after the other, at half of them to find one; HASH goes"
-              + " straight to it",
+          "ARRAY searches linearly; HASH finds a key in constant time",
           new Figure("entries", keyspace.entries(), COUNT));
     }
     return null;
@@ -130,8 +129,7 @@ final class KeyspaceAdvisor {
     return to(
         EngineKind.RBTREE,
         keyspace,
-        "it is small and read often: an engine in memory, with the same order, finds an entry"
-            + " sooner",
+        "it is small and read often: an ordered in-memory engine has lower read latency",
         new Figure("entries", keyspace.entries(), COUNT),
         new Figure("keys and values", keyspace.keyBytes() + keyspace.valueBytes(), BYTES),
         new Figure("memory", seen.stats().memoryBytesMax(), BYTES),
@@ -149,8 +147,7 @@ final class KeyspaceAdvisor {
     return to(
         EngineKind.BTREE,
         keyspace,
-        "it is mostly read, and LSM is made for writing: it looks into several files for a key,"
-            + " where BTREE goes to one leaf",
+        "it is mostly read: LSM searches several files for a key, BTREE one leaf",
         new Figure("reads", reads, COUNT),
         new Figure("writes", writes, COUNT),
         new Figure("files asked", lsm.reads().files(), COUNT));
@@ -201,9 +198,9 @@ final class KeyspaceAdvisor {
             Topic.MEMORY,
             keyspace.name(),
             null,
-            "give the store more memory (StoreOptions.withMemory), so that more can wait to be"
-                + " written; or write less at a time, as the device is slower",
-            "writers had to wait until what was written before them was in files",
+            "give the store more memory (StoreOptions.withMemory) for larger write buffers, or"
+                + " lower the write rate to the disk's throughput",
+            "writers stalled waiting for flushes",
             List.of(
                 new Figure("waits", stalls.slowed() + stalls.stopped(), COUNT),
                 new Figure("all of them", stalls.nanos(), NANOS),
@@ -228,8 +225,8 @@ final class KeyspaceAdvisor {
             Topic.FILES,
             keyspace.name(),
             null,
-            "compact it when there is little to do: Store.compact",
-            "most of its files is taken by what was overwritten or deleted",
+            "compact it during low load: Store.compact",
+            "its files mostly hold overwritten or deleted data",
             List.of(
                 new Figure("files", keyspace.fileBytes(), BYTES),
                 new Figure("in use", Advisor.percent(used), PERCENT))));

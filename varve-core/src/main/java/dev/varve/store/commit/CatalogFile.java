@@ -118,9 +118,10 @@ public final class CatalogFile {
       writeAgain();
     } catch (NoSpaceException e) {
       throw new DiskFullException(
-          "the device of "
+          "the disk of "
               + store.directory()
-              + " is full: the list of consumers is changed, and is durable once a flush succeeds",
+              + " is full: the change to the consumers becomes durable with the next successful"
+              + " flush",
           e);
     } catch (IOException e) {
       throw store.pipeline().fail(e);

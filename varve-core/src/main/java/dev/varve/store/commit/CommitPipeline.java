@@ -293,7 +293,7 @@ public final class CommitPipeline {
       throw diskFull(e);
     } catch (IOException e) {
       requireSound();
-      throw new StoreIoException("the log in " + directory + " cannot begin", e);
+      throw new StoreIoException("the log in " + directory + " cannot be started", e);
     }
   }
 
@@ -555,10 +555,10 @@ public final class CommitPipeline {
 
   private DiskFullException diskFull(NoSpaceException e) {
     return new DiskFullException(
-        "the device of "
+        "the disk of "
             + directory
-            + " is full: the write was refused, reads and deletes go on. Make space; writing"
-            + " resumes by itself",
+            + " is full: the write was rejected, reads and deletes still work. Free disk space;"
+            + " writes resume automatically",
         e);
   }
 
@@ -570,8 +570,8 @@ public final class CommitPipeline {
             + ByteSize.ofBytes(budget.used()).rounded()
             + " of its "
             + ByteSize.ofBytes(budget.bytesMax()).rounded()
-            + " of memory and cannot take "
+            + " of memory and needs "
             + ByteSize.ofBytes(bytes).rounded()
-            + " more. Delete entries, or open it with more: StoreOptions.withMemory (and -Xmx)");
+            + " more. Delete entries, or raise the budget: StoreOptions.withMemory (and -Xmx)");
   }
 }

@@ -122,14 +122,14 @@ public final class EngineSwitch {
             + from.name()
             + "' cannot be switched to "
             + options.engine()
-            + ": both engines are there until it is done, the new one needs "
+            + ": both engines must fit in memory, the new one needs "
             + ByteSize.ofBytes(bytes).rounded()
             + " more, and "
             + ByteSize.ofBytes(budget.used()).rounded()
             + " of "
             + ByteSize.ofBytes(budget.bytesMax()).rounded()
-            + " are in use. It keeps its engine; open the store with more"
-            + " (StoreOptions.withMemory), or choose an engine that keeps entries in files");
+            + " are in use. It keeps its engine; raise the budget (StoreOptions.withMemory), or"
+            + " choose LSM or BTREE");
   }
 
   /** Copies, and switches unless there was a bulk load meanwhile. */
@@ -169,7 +169,7 @@ public final class EngineSwitch {
       store.requireReadable(from.latest());
       if (from.next() != null || from.isSucceeded()) {
         throw new UsageException(
-            "the engine of keyspace '" + from.name() + "' is being switched by somebody else");
+            "the engine of keyspace '" + from.name() + "' is already being switched");
       }
       from.setNext(target);
       next = target;

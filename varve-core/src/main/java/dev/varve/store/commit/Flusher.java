@@ -296,9 +296,9 @@ public final class Flusher {
     } catch (NoSpaceException e) {
       requireSound();
       throw new DiskFullException(
-          "the device of "
+          "the disk of "
               + store.directory()
-              + " is full: nothing was flushed, and nothing is lost; make space and try again",
+              + " is full: nothing was flushed, and nothing is lost; free disk space and try again",
           e);
     } catch (IOException e) {
       requireSound();

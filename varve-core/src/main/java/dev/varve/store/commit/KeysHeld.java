@@ -8,7 +8,7 @@ public final class KeysHeld extends RuntimeException {
   private final transient PreparedHold hold;
 
   KeysHeld(PreparedHold hold) {
-    super("a prepared transaction holds what was to be written", null, false, false);
+    super("a prepared transaction has locked a key of this write", null, false, false);
     this.hold = hold;
   }
 

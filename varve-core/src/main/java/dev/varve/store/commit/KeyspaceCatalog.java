@@ -97,7 +97,7 @@ public final class KeyspaceCatalog {
       throw new UsageException(
           "the codec "
               + BlockCodecs.nameOf(codec)
-              + " is not here, so no keyspace can be made with it; "
+              + " is not installed, so no keyspace can be created with it; "
               + BlockCodecs.remedy(codec));
     }
   }
@@ -135,10 +135,9 @@ public final class KeyspaceCatalog {
   private void requireNumber() {
     if (keyspaces.nextId() >= FilesNumber.KEYSPACES_MAX) {
       throw new LimitException(
-          "a store makes at most "
+          "a store can create at most "
               + (FilesNumber.KEYSPACES_MAX - 1)
-              + " keyspaces in its life, those that were dropped included; export it and import it"
-              + " into a new one");
+              + " keyspaces, including dropped ones; export it and import it into a new one");
     }
   }
 

@@ -98,7 +98,7 @@ public final class PreparedHolds {
         throw new LockTimeoutException(
             "the prepared transaction '"
                 + held.hold().id()
-                + "' holds what was to be written and was not resolved for "
+                + "' has locked a key of this write and was not resolved within "
                 + WAIT.toMillis()
                 + " ms: nothing was written. Try again, or resolve it: Store.commitPrepared or"
                 + " Store.rollbackPrepared");

@@ -85,13 +85,13 @@ public final class PreparedTransactions {
     byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
     if (bytes.length < 1 || bytes.length > ID_BYTES_MAX) {
       throw new LimitException(
-          "a prepared transaction's id has 1 to "
+          "a prepared transaction's id must have 1 to "
               + ID_BYTES_MAX
               + " bytes in UTF-8, this one has "
               + bytes.length);
     }
     if (!new String(bytes, StandardCharsets.UTF_8).equals(id)) {
-      throw new UsageException("a prepared transaction's id is text that UTF-8 can hold");
+      throw new UsageException("a prepared transaction's id must be encodable as UTF-8");
     }
     return bytes;
   }
@@ -197,7 +197,7 @@ public final class PreparedTransactions {
       throw new UsageException(
           "a transaction was prepared as '"
               + id
-              + "' before; an id is for one transaction: choose another");
+              + "' before; ids cannot be reused: choose another");
     }
     PreparedRecord record =
         PreparedRecord.of(store.clock().wallMillis(), draft.writes, draft.dependencies);

@@ -38,7 +38,7 @@ final class IngestSalvage {
   static void salvage(Target target, List<IngestedFile> files, Consumer<String> losses) {
     for (IngestedFile file : files) {
       String name = StoreFileName.sstable(target.number, file.number());
-      String lost = ": the " + file.entries() + " entries that a commit took in with it are lost";
+      String lost = ": its " + file.entries() + " bulk-loaded entries are lost";
       SstableRemains.Owner owner =
           new SstableRemains.Owner(target.id, target.number, file.number());
       try (SstableRemains remains =
@@ -47,7 +47,7 @@ final class IngestSalvage {
           salvage(target, remains);
           remains.losses().forEach(losses);
         } else {
-          losses.accept(name + " is another file than the log names" + lost);
+          losses.accept(name + " is not the file that the log names" + lost);
         }
       } catch (NoSuchFileException e) {
         losses.accept(name + " is missing" + lost);

@@ -160,7 +160,7 @@ public final class Salvager {
     try {
       return Catalog.read(fs, path);
     } catch (CorruptionException e) {
-      losses.add("the catalog is damaged: keyspaces are found by their files and in the log");
+      losses.add("the catalog is corrupt: keyspaces are found by their files and in the log");
       return null;
     }
   }
@@ -185,8 +185,7 @@ public final class Salvager {
       }
     }
     throw new FormatException(
-        from,
-        "there is nothing to salvage in " + from + ": no file in it is a sound one of a store");
+        from, "there is nothing to salvage in " + from + ": it has no valid store file");
   }
 
   /** Answers the commit behind which the log is needed. */
@@ -248,8 +247,8 @@ public final class Salvager {
       losses.add(
           "keyspace "
               + keyspace
-              + " has files of two engines, for it was being switched to another: entries that were"
-              + " deleted last may be there again");
+              + " has files of two engines from an unfinished switch: recently deleted entries may"
+              + " reappear");
     }
     files.put(
         keyspace, new Files(number, other == null ? through : Math.min(through, other.through)));
@@ -400,7 +399,7 @@ public final class Salvager {
     Path path = from.resolve(name);
     try (SnapshotFileReader reader = new SnapshotFileReader(fs, path)) {
       if (!reader.envelope().store().equals(id)) {
-        losses.add(name + " is of another store and was left out");
+        losses.add(name + " belongs to another store and was skipped");
         return;
       }
       Keyspace target =
@@ -526,7 +525,7 @@ public final class Salvager {
       }
     }
     if (mutations.problem() != null) {
-      losses.add("commit " + sequence + " is damaged: " + mutations.problem());
+      losses.add("commit " + sequence + " is corrupt: " + mutations.problem());
     }
     store.write(batch, Durability.NONE);
   }

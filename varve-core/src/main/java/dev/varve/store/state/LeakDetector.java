@@ -148,11 +148,11 @@ public final class LeakDetector {
   private void leaked(String what, StackWalker.@Nullable StackFrame place) {
     leaks.incrementAndGet();
     String unknown =
-        placesKept ? "; where it was opened was not noted: of each that is opened now, it is" : "";
+        placesKept
+            ? "; its origin was not sampled; from now on the origin of every handle is recorded"
+            : "";
     String message =
-        what
-            + " was forgotten without being closed"
-            + (place == null ? unknown : "; it was opened at " + place);
+        what + " was never closed" + (place == null ? unknown : "; it was opened at " + place);
     if (listeners.isEmpty()) {
       // Made when there is something to say: logging takes longer to begin than a store to open.
       System.getLogger("dev.varve").log(System.Logger.Level.WARNING, message);

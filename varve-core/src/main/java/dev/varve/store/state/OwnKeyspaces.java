@@ -45,11 +45,11 @@ public final class OwnKeyspaces {
     try {
       length = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).limit();
     } catch (CharacterCodingException e) {
-      throw new UsageException("a keyspace's name is text that UTF-8 can hold", e);
+      throw new UsageException("a keyspace's name must be encodable as UTF-8", e);
     }
     if (length < 1 || length > Limits.NAME_BYTES_MAX) {
       throw new LimitException(
-          "a keyspace's name has 1 to "
+          "a keyspace's name must have 1 to "
               + Limits.NAME_BYTES_MAX
               + " bytes in UTF-8, this one has "
               + length);
@@ -62,7 +62,7 @@ public final class OwnKeyspaces {
   public static void requireUsers(String name) {
     if (isOwn(name)) {
       throw new UsageException(
-          "names that begin with '" + PREFIX + "' are the store's own; choose another");
+          "names that begin with '" + PREFIX + "' are reserved; choose another");
     }
   }
 }

@@ -65,17 +65,16 @@ public record Strays(
   /// One sentence each.
   public List<String> notices() {
     List<String> notices = new ArrayList<>();
-    foreign.forEach(name -> notices.add(name + " is no file of Varve's; it is left alone"));
+    foreign.forEach(name -> notices.add(name + " is not a Varve file; it is ignored"));
     unfinished.forEach(
         name -> notices.add(name + " was not finished; it is removed with the next flush"));
-    ofNobody.forEach(
-        name -> notices.add(name + " is of a keyspace that there is not; nothing needs it"));
+    ofNobody.forEach(name -> notices.add(name + " belongs to no existing keyspace and is unused"));
     orphans.forEach(
         name ->
             notices.add(
                 name
-                    + " is named by nothing in the store, a crash left it; it is removed when the"
-                    + " keyspace's next file is written, or with the next flush"));
+                    + " is an unused file left by a crash; it is removed when the keyspace's next"
+                    + " file is written, or with the next flush"));
     return notices;
   }
 }

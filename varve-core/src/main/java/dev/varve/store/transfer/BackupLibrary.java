@@ -66,9 +66,9 @@ public final class BackupLibrary implements Backups {
       }
       case NoSpaceException full ->
           new DiskFullException(
-              "the device of "
+              "the disk of "
                   + where
-                  + " is full: what was written there is removed. Make space and try again",
+                  + " is full: the partial output was removed. Free disk space and try again",
               full);
       default -> new StoreIoException("the files in " + where + " cannot be read or written", e);
     };

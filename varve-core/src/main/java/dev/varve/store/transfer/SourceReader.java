@@ -49,9 +49,9 @@ final class SourceReader {
     for (ImportSource each : sources) {
       if (!names.add(each.keyspace())) {
         throw new UsageException(
-            "two sources are to become the one keyspace '"
+            "two sources have the same target keyspace '"
                 + each.keyspace()
-                + "'; give one of them another name");
+                + "'; rename one of them");
       }
       keyspaces.add(new ExportedKeyspace(each.keyspace(), each.options().toText()));
       total = total < 0 || each.count() < 0 ? -1 : total + each.count();
@@ -72,7 +72,7 @@ final class SourceReader {
     try {
       source.readTo(intake);
       if (wanted >= 0 && intake.count != wanted) {
-        throw new IOException("it has " + wanted + " entries and gave " + intake.count);
+        throw new IOException("it declares " + wanted + " entries but returned " + intake.count);
       }
     } catch (IOException e) {
       throw new StoreIoException(
@@ -123,7 +123,7 @@ final class SourceReader {
                 + source.keyspace()
                 + "' of "
                 + name
-                + " has several values under one key, and a keyspace has one; leave it out");
+                + " has several values under one key, which a keyspace cannot store; leave it out");
       }
       receiver.put(index, key, value);
       checksum.add(key, value);

@@ -71,7 +71,10 @@ public final class StoreCheckpoint implements StoreImage.Target {
       }
     } catch (NoSpaceException e) {
       throw new DiskFullException(
-          "the device of " + to + " is full: no checkpoint was made. Make space and try again", e);
+          "the disk of "
+              + to
+              + " is full: no checkpoint was created. Free disk space and try again",
+          e);
     } catch (IOException e) {
       throw new StoreIoException(
           "no checkpoint of " + store.directory() + " can be made in " + to, e);

@@ -67,8 +67,8 @@ public final class StoreImage {
   static void requireFiles(StoreCore store) {
     if (store.isEphemeral()) {
       throw new UsageException(
-          "a store in memory has no files to copy; export it (Store.exportTo), and import that"
-              + " where it is to stay");
+          "an in-memory store has no files to copy; export it (Store.exportTo) and import that into"
+              + " a store on disk");
     }
   }
 

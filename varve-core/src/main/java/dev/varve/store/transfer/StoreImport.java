@@ -217,8 +217,8 @@ public final class StoreImport implements ExportCheck.Receiver {
             + target.name()
             + "' has "
             + what
-            + ": others wrote to it meanwhile, or what was imported has a key twice. What is there"
-            + " was left as it is; import again when nobody else writes");
+            + ": it was written concurrently, or the source has a duplicate key. Its contents were"
+            + " kept; import again without concurrent writers");
   }
 
   private void takeBack(Throwable failure) {

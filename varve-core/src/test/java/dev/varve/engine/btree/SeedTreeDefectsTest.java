@@ -114,16 +114,16 @@ final class SeedTreeDefectsTest {
     first.setChargedBytes(first.chargedBytes() - 1);
     assertEquals(List.of(), run.problems());
     own.count(1, 8, 9);
-    assertTrue(run.problems().toString().contains("counted are"), "" + run.problems());
+    assertTrue(run.problems().toString().contains("the counters say"), "" + run.problems());
     own.count(-1, 8, 9);
     Inner above = run.tree.above(key(0), 0, 8);
     assertNotNull(above);
     Leaf second = (Leaf) above.child(1);
     above.setChild(1, above.child(0));
-    assertTrue(run.problems().toString().contains("another low key"), "" + run.problems());
+    assertTrue(run.problems().toString().contains("low key does not match"), "" + run.problems());
     above.setChild(1, second);
     first.leave();
-    assertTrue(run.problems().toString().contains("has left"), "" + run.problems());
+    assertTrue(run.problems().toString().contains("a removed leaf"), "" + run.problems());
     run.close();
   }
 
@@ -139,7 +139,7 @@ final class SeedTreeDefectsTest {
     assertEquals(
         List.of(
             "the heap has a value to which no leaf refers",
-            "the heap has a leaf to which nothing leads"),
+            "the heap file has an unreachable leaf"),
         problems);
 
     LargeValue value = new LargeValue(1, new byte[200]);
@@ -148,7 +148,7 @@ final class SeedTreeDefectsTest {
     TreeCheck missing = new TreeCheck(run.tree);
     problems = missing.run(run.writer.totals());
     missing.checkObjects(objects.subList(0, 1), List.of(), List.of());
-    assertEquals(List.of("leaves refer to 1 values that the heap has not"), problems);
+    assertEquals(List.of("leaves refer to 1 values missing from the heap file"), problems);
     run.close();
   }
 }

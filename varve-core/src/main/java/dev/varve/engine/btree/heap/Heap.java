@@ -132,7 +132,7 @@ public final class Heap implements AutoCloseable {
       throw new CorruptionException(
           environment.directory().resolve(StoreFileName.CATALOG),
           0,
-          "where the map of keyspace " + environment.keyspace() + " is",
+          "the location of keyspace " + environment.keyspace() + "'s map",
           state.length + " bytes");
     }
     return pointer;
@@ -268,7 +268,7 @@ public final class Heap implements AutoCloseable {
     if (cause != null) {
       FileSystemException again =
           new FileSystemException(
-              file.path().toString(), null, "it failed before, and takes no batch any more");
+              file.path().toString(), null, "it failed earlier and accepts no more batches");
       again.initCause(cause);
       throw again;
     }

@@ -177,7 +177,7 @@ final class HeapFile implements AutoCloseable {
     } catch (NoSpaceException e) {
       FileSystemException unknown =
           new FileSystemException(
-              directory.toString(), null, "it cannot be synced, for want of space");
+              directory.toString(), null, "it cannot be synced: the disk is full");
       unknown.initCause(e);
       throw unknown;
     }

@@ -117,7 +117,7 @@ public final class HeapMapInspection {
       take(found);
     }
     if (edits == 0) {
-      problem(Envelope.SIZE, "it has no whole edit");
+      problem(Envelope.SIZE, "it has no complete edit");
     }
     properties.put("edits", "" + edits);
     properties.put("bytes of a torn edit", "" + (found.isZeroFrom(at) ? 0 : found.size() - at));

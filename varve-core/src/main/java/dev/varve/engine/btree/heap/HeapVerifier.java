@@ -62,7 +62,7 @@ final class HeapVerifier {
               && isSame(live, reading.objects());
       if (!same) {
         problems.accept(
-            HeapMap.path(environment, pointer.number()) + " does not say what is in memory");
+            HeapMap.path(environment, pointer.number()) + " does not match the state in memory");
       }
     } catch (CorruptionException | FormatException e) {
       problem(e);

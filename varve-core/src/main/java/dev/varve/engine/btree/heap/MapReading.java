@@ -175,7 +175,7 @@ final class MapReading implements EditFile.Visitor {
   private long batch() {
     long number = number();
     if (number <= generation) {
-      throw corrupt("a batch behind " + generation, "batch " + number);
+      throw corrupt("a batch after " + generation, "batch " + number);
     }
     return number;
   }
@@ -234,7 +234,7 @@ final class MapReading implements EditFile.Visitor {
 
   private void takeFirst(SlabTable known, StoredObject object) {
     if (firstCount > 0 && StoredObject.ORDER.compare(first[firstCount - 1], object) >= 0) {
-      throw corrupt("objects in their order", "a " + object + " out of it");
+      throw corrupt("objects in their order", "a " + object + " out of order");
     }
     if (firstCount == first.length) {
       first = Arrays.copyOf(first, firstCount * 2);
@@ -359,7 +359,7 @@ final class MapReading implements EditFile.Visitor {
   private long number() {
     long value = Varints.read(array, at, end);
     if (value == Varints.MALFORMED) {
-      throw corrupt("a number", "bytes that are none");
+      throw corrupt("a number", "invalid bytes");
     }
     at += Varints.size(value);
     return value;
@@ -421,7 +421,7 @@ final class MapReading implements EditFile.Visitor {
     for (int i = 1; i < count; i++) {
       if (all[i].isNamedLike(all[i - 1])) {
         throw new CorruptionException(
-            path, firstEnd, "objects with names of their own", "two with one");
+            path, firstEnd, "objects with unique names", "a duplicate name");
       }
     }
     return count == all.length ? all : Arrays.copyOf(all, count);

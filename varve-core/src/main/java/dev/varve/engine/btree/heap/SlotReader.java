@@ -104,7 +104,7 @@ final class SlotReader {
             ? "a slot of generation " + header.generation() + ", checksum " + Envelope.hex(stored)
             : "bytes with checksum "
                 + Envelope.hex(sum)
-                + " that say they have "
+                + " and stored checksum "
                 + Envelope.hex(stored);
     throw new CorruptionException(
         file.path(), object.offset(piece), expected(object, piece), found);
@@ -151,7 +151,7 @@ final class SlotReader {
     for (int at = SlotHeader.BYTES + length; at < slotBytes; at++) {
       if (slot[at] != 0) {
         throw new CorruptionException(
-            file.path(), object.offset(piece) + at, "zeros behind a " + object, "another byte");
+            file.path(), object.offset(piece) + at, "zeros after a " + object, "another byte");
       }
     }
   }

@@ -103,7 +103,7 @@ public final class BlobScan implements AutoCloseable {
       BlobHeader found = headerAt(offset);
       if (found == null) {
         at = nextRecord(offset + 1);
-        problem = source.damaged(offset, "a record", at - offset + " bytes that are none");
+        problem = source.damaged(offset, "a record", at - offset + " invalid bytes");
         return Found.DAMAGED;
       }
       key = new byte[found.keyLength()];

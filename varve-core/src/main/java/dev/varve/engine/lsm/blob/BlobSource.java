@@ -54,8 +54,8 @@ record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, 
               + offset
               + " that is compressed with the codec "
               + BlockCodecs.nameOf(header.codec())
-              + ", which is not here. Nothing was changed; add the module that has it, or open the"
-              + " store with the version that wrote it");
+              + ", which is not installed. Nothing was changed; add the module that has it, or open"
+              + " the store with the version that wrote it");
     }
     boolean plain = header.codec() == BlockCodecs.NONE;
     if (plain
@@ -74,7 +74,8 @@ record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, 
     }
     byte[] value = new byte[header.valueLength()];
     if (!codec.decompress(stored, 0, stored.length, value, 0, value.length)) {
-      throw damaged(offset, "a value of " + value.length + " bytes", "bytes that give none");
+      throw damaged(
+          offset, "a value of " + value.length + " bytes", "bytes that cannot be decoded");
     }
     return value;
   }

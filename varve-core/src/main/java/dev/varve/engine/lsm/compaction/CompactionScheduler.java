@@ -446,7 +446,7 @@ public final class CompactionScheduler implements AutoCloseable {
       throw new CancellationException("compaction has been closed");
     }
     if (broken != null) {
-      throw new IOException("compaction has ended for good after a failure", broken);
+      throw new IOException("compaction has stopped permanently after a failure", broken);
     }
   }
 

@@ -121,7 +121,7 @@ final class BlockSource {
               + offset
               + " that is compressed with the codec "
               + BlockCodecs.nameOf(codec)
-              + ", which is not here. Nothing was changed; "
+              + ", which is not installed. Nothing was changed; "
               + BlockCodecs.remedy(codec));
     }
     int plainLength = Bytes.getInt(array, end - 8);
@@ -149,7 +149,7 @@ final class BlockSource {
     int length = plainLength(array, at, size);
     BlockCodec codec = BlockCodecs.forReading(array[at + size - BlockSeal.BYTES] & 0xFF);
     if (codec == null || !codec.decompress(array, at, size - BlockSeal.BYTES, plain, 0, length)) {
-      throw damaged(offset, "a payload of " + length + " bytes", "bytes that give none");
+      throw damaged(offset, "a payload of " + length + " bytes", "bytes that cannot be decoded");
     }
     return length;
   }

@@ -154,7 +154,7 @@ final class EntryBlock {
       }
     }
     if (at != stamps - keys) {
-      return "bytes behind the last key";
+      return "bytes after the last key";
     }
     return Invariants.ENABLED ? disorder() : null;
   }

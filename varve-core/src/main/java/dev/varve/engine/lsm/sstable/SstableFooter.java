@@ -82,7 +82,7 @@ record SstableFooter(
     for (int i = 1; i < parts.length; i++) {
       if (parts[i] < parts[i - 1]) {
         throw new CorruptionException(
-            file, at, "parts one behind the other", "part " + i + " at byte " + parts[i]);
+            file, at, "consecutive parts", "part " + i + " at byte " + parts[i]);
       }
     }
     return footer;

@@ -174,7 +174,7 @@ public final class SstableInspection {
     } else if (own != null) {
       remains.rangeTombstones().all().forEach(tally::add);
       if (!tally.properties(own.filterLines(), own.filterProbes()).equals(own)) {
-        problems.add("its properties are not those of its entries: " + own);
+        problems.add("its properties do not match its entries: " + own);
       }
     }
   }

@@ -60,7 +60,7 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
             candidate.seal(), candidate.seed, null, sound && candidate.seed == front(head));
       }
     }
-    throw new CorruptionException(path, headLength, "blocks of an sstable", "none that is sound");
+    throw new CorruptionException(path, headLength, "blocks of an sstable", "no valid block");
   }
 
   private static long front(byte[] head) {

@@ -192,7 +192,7 @@ public final class SstableReader {
         source.load(BlockType.PROPERTIES, footer.properties(), end - footer.properties());
     SstableProperties properties = SstableProperties.decode(block, block.length - BlockSeal.BYTES);
     if (properties == null) {
-      throw source.damaged(footer.properties(), "properties", "bytes that are none");
+      throw source.damaged(footer.properties(), "properties", "invalid bytes");
     }
     return properties;
   }

@@ -90,7 +90,7 @@ public final class SstableRemains implements AutoCloseable {
       SstableRemains remains = new SstableRemains(path, file, found, size);
       if (!found.soundHead()) {
         remains.problems.add(
-            name(path) + ": its first " + SstableFooter.DATA + " bytes are damaged");
+            name(path) + ": its first " + SstableFooter.DATA + " bytes are corrupt");
       }
       remains.findParts(found.seal());
       return remains;
@@ -117,7 +117,7 @@ public final class SstableRemains implements AutoCloseable {
   private void findParts(BlockSeal seal) throws IOException {
     SstableFooter own = footer;
     if (own == null) {
-      problems.add(name(path) + ": its footer, the last 64 bytes, is damaged or missing");
+      problems.add(name(path) + ": its footer, the last 64 bytes, is corrupt or missing");
       scanAll(seal);
       return;
     }
@@ -169,7 +169,7 @@ public final class SstableRemains implements AutoCloseable {
     SstableProperties known = properties;
     boolean ended = last + 1 < all.size() && all.get(last + 1).type() != null;
     if (known == null && !ended) {
-      losses.add(name(path) + ": entries may be lost that stood behind byte " + end(all, last));
+      losses.add(name(path) + ": entries may be lost after byte " + end(all, last));
     }
     boolean unknown = gap || leaves == 0;
     if (!tombstonesFound && (known == null ? unknown : known.rangeTombstones() > 0)) {
@@ -196,7 +196,7 @@ public final class SstableRemains implements AutoCloseable {
     if (bytes != null) {
       properties = SstableProperties.decode(bytes, bytes.length - BlockSeal.BYTES);
       if (properties == null) {
-        problem(offset, "properties are none");
+        problem(offset, "properties are invalid");
       }
     }
   }
@@ -211,7 +211,7 @@ public final class SstableRemains implements AutoCloseable {
               + (known == null ? "its" : "" + known.rangeTombstones())
               + " range tombstones at byte "
               + own.tombstones()
-              + " are lost; what they deleted may be there again");
+              + " are lost; deleted entries may reappear");
     }
   }
 
@@ -221,7 +221,7 @@ public final class SstableRemains implements AutoCloseable {
         bytes == null ? null : RangeTombstones.decode(bytes, bytes.length - BlockSeal.BYTES);
     if (found == null) {
       if (bytes != null) {
-        problem(offset, "range tombstones are none");
+        problem(offset, "range tombstones are invalid");
       }
       return false;
     }
@@ -289,7 +289,7 @@ public final class SstableRemains implements AutoCloseable {
           || placeSize <= BlockSeal.BYTES
           || placeBegin < 0
           || placeSize > fileSize - placeBegin) {
-        problem(offset, "index names places that do not follow each other");
+        problem(offset, "index has offsets that are not consecutive");
         return false;
       }
       target.addBlock(placeBegin, placeSize);
@@ -331,7 +331,7 @@ public final class SstableRemains implements AutoCloseable {
         problems.add(String.valueOf(damage.getMessage()));
       }
     } catch (IOException refused) {
-      problem(offset, "the device refuses to read " + size + " bytes");
+      problem(offset, "I/O error reading " + size + " bytes");
     }
     return null;
   }
@@ -385,7 +385,7 @@ public final class SstableRemains implements AutoCloseable {
     while (++place < places.count()) {
       byte[] bytes = null;
       if (places.isDamage(place)) {
-        problem(places.begin(place), "no sound block in " + places.size(place) + " bytes");
+        problem(places.begin(place), "no valid block in " + places.size(place) + " bytes");
       } else {
         bytes = load(BlockType.DATA, places.begin(place), places.size(place));
       }
@@ -404,7 +404,7 @@ public final class SstableRemains implements AutoCloseable {
     if (lost++ < TOLD_MAX) {
       long begin = places.begin(where);
       lostPlaces.add(
-          begin + " to " + (begin + places.size(where)) + " (behind entry " + entries + ")");
+          begin + " to " + (begin + places.size(where)) + " (after entry " + entries + ")");
     }
   }
 
@@ -505,8 +505,8 @@ public final class SstableRemains implements AutoCloseable {
           name(path)
               + ": "
               + of
-              + " entries are lost, tombstones among them maybe; older values of their keys may"
-              + " stand in their place"
+              + " entries are lost, possibly including tombstones; older values of their keys may"
+              + " reappear"
               + where);
     }
     return all;

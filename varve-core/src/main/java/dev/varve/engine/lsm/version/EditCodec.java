@@ -164,7 +164,7 @@ final class EditCodec {
     long number() {
       long value = Varints.read(array, at, end);
       if (value == Varints.MALFORMED) {
-        throw corrupt("a number", "bytes that are none");
+        throw corrupt("a number", "invalid bytes");
       }
       at += Varints.size(value);
       return value;

@@ -97,13 +97,13 @@ public record ManifestRemains(
     void run() throws IOException {
       byte[] head = frames.head();
       if (head.length < Envelope.SIZE || !Envelope.isSound(head)) {
-        problem(0, "its envelope is damaged");
+        problem(0, "its envelope is corrupt");
       }
       long at = Envelope.SIZE;
       while (frames.find(at) || frames.findFrom(at, 0)) {
         if (frames.position() > at) {
           whole = false;
-          problem(at, "no sound edit in " + (frames.position() - at) + " bytes");
+          problem(at, "no valid edit in " + (frames.position() - at) + " bytes");
         }
         at = take();
       }
@@ -130,7 +130,7 @@ public record ManifestRemains(
         }
       } catch (CorruptionException | IllegalArgumentException e) {
         whole = false;
-        problem(at, "edit " + index + " is none: " + e.getMessage());
+        problem(at, "edit " + index + " is invalid: " + e.getMessage());
       }
       return next;
     }
@@ -138,7 +138,7 @@ public record ManifestRemains(
     /** What is behind the last edit is a torn one at best. */
     private void end(long at) throws IOException {
       if (edits.isEmpty()) {
-        problem(Envelope.SIZE, "it has no sound edit");
+        problem(Envelope.SIZE, "it has no valid edit");
       }
       if (!frames.isZeroFrom(at)) {
         tornBytes = frames.size() - at;

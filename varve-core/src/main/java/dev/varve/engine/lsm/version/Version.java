@@ -300,7 +300,7 @@ public final class Version {
     }
     for (BlobFile blob : blobs.values()) {
       if (blob.liveBytes < 0) {
-        problems.add("more died in blob file " + blob.number + " than it held");
+        problems.add("blob file " + blob.number + " has more dead bytes than its size");
       }
     }
     return problems;

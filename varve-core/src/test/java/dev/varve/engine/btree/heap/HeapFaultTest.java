@@ -150,7 +150,7 @@ final class HeapFaultTest {
               run.put(1, 5000);
               run.commit(false);
             });
-    assertTrue(String.valueOf(again.getMessage()).contains("failed before"), "" + again);
+    assertTrue(String.valueOf(again.getMessage()).contains("failed earlier"), "" + again);
     run.giveUp();
     assertThrows(IOException.class, () -> run.heap.state());
     assertTrue(memory.exists(HeapRun.DIRECTORY));

@@ -100,7 +100,7 @@ final class HeapSalvageTest {
     var _ = HeapSalvage.live(source, state, found::add, losses::add);
     assertEquals(live.size() - 1, found.size());
     assertEquals(1, losses.size());
-    assertTrue(losses.getFirst().contains("damaged at byte " + one.offset(0)));
+    assertTrue(losses.getFirst().contains("corrupt at byte " + one.offset(0)));
     found.clear();
     losses.clear();
     fs.replaceBytes(HEAP, Arrays.copyOf(bytes, (int) (bytes.length * 2L / 3)));
@@ -176,7 +176,7 @@ final class HeapSalvageTest {
     List<String> problems = FileInspector.inspect(fs, elsewhere, 10).problems();
     assertEquals(2, problems.size(), "" + problems);
     assertEquals("the file's name is not ks-3-1.heap", problems.getFirst());
-    assertTrue(problems.get(1).contains("damaged at byte 72"), problems.get(1));
+    assertTrue(problems.get(1).contains("corrupt at byte 72"), problems.get(1));
   }
 
   @Test

@@ -239,7 +239,7 @@ final class SeedHeapDefectsTest {
       assertEquals(1, stats.unreadable());
       String message = stats.unreadableMessage();
       assertNotNull(message);
-      assertTrue(message.contains("ks-3-1.heap is damaged at byte " + bad.offset(0)), message);
+      assertTrue(message.contains("ks-3-1.heap is corrupt at byte " + bad.offset(0)), message);
       assertTrue(stats.objectsMoved() > 0, "the others are moved all the same");
       assertEquals(bad.offset(0), run.state().get(last).object.offset(0), "it stays");
       reads.set(0);
