@@ -2,7 +2,10 @@ package dev.varve.kv;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /// Mutations that become one commit: all of them or, whatever happens, none. They may concern any
 /// keyspaces of one store. Of several mutations of one key the last counts; [#deduplicate] takes
@@ -127,6 +130,27 @@ public final class WriteBatch {
   /// @lifetime until the batch is changed
   public List<Keyspace> keyspaces() {
     return Collections.unmodifiableList(keyspaces);
+  }
+
+  /// Returns copies of the puts, deletes and range deletions in order, for example to replicate
+  /// them.
+  public List<Change> changes() {
+    Map<Integer, String> names = new HashMap<>();
+    keyspaces.forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
+    List<Change> changes = new ArrayList<>(size());
+    MutationReader reader =
+        new MutationReader().reset(writer.array(), MutationWriter.HEADROOM_BYTES, writer.end());
+    while (reader.next()) {
+      String name = Objects.requireNonNull(names.get(reader.keyspace()));
+      changes.add(
+          switch (reader.kind()) {
+            case PUT -> new Change.Put(name, reader.key(), reader.value());
+            case DELETE -> new Change.Delete(name, reader.key());
+            case DELETE_RANGE -> new Change.DeleteRange(name, reader.range());
+            default -> throw new IllegalStateException("a batch cannot hold " + reader.kind());
+          });
+    }
+    return changes;
   }
 
   /// Whether it only takes away; such a batch is taken even when memory or disk are full.

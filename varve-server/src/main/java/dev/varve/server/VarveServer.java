@@ -2,6 +2,7 @@ package dev.varve.server;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.server.cluster.Cluster;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// A running server on an open store. The application can keep using the store.
 ///
@@ -32,9 +34,13 @@ public final class VarveServer implements AutoCloseable {
   private final OptionalInt httpPort;
 
   private VarveServer(
-      Store store, ServerConfig config, Committer committer, Deque<Runnable> closers) {
+      Store store,
+      ServerConfig config,
+      Committer committer,
+      @Nullable Cluster cluster,
+      Deque<Runnable> closers) {
     this.closers = closers;
-    service = new Service(store, config, committer);
+    service = new Service(store, config, committer, cluster);
     closers.push(service::close);
     service.start();
     RespListener resp = new RespListener(service);
@@ -58,6 +64,16 @@ public final class VarveServer implements AutoCloseable {
 
   /// Starts a server whose writes go through `committer`.
   public static VarveServer start(Store store, ServerConfig config, Committer committer) {
+    return start(store, config, committer, null);
+  }
+
+  /// Starts the server of a cluster's node.
+  public static VarveServer start(Store store, ServerConfig config, Cluster cluster) {
+    return start(store, config, cluster.committer(), cluster);
+  }
+
+  private static VarveServer start(
+      Store store, ServerConfig config, Committer committer, @Nullable Cluster cluster) {
     if (!config.storeOptions(store.options()).equals(store.options())) {
       throw new UsageException(
           "the 'store.' settings differ from the open store's; open it with"
@@ -69,7 +85,7 @@ public final class VarveServer implements AutoCloseable {
     Deque<Runnable> closers = new ArrayDeque<>();
     closers.push(() -> SERVED.remove(store));
     try {
-      VarveServer server = new VarveServer(store, config, committer, closers);
+      VarveServer server = new VarveServer(store, config, committer, cluster, closers);
       var _ =
           server
               .service

@@ -20,7 +20,7 @@ final class ArchitectureTest {
   /// A package may use only those before it.
   private static final List<String> ORDER =
       Stream.of(
-              ".config .shard .reply .datatype .command .command.dump .command.data .wire .client .auth .maintenance .session .resp .http "
+              ".config .shard .cluster .reply .datatype .command .command.dump .command.data .wire .client .auth .maintenance .session .resp .http "
                   .split(" ", -1))
           .map(ROOT::concat)
           .toList();

@@ -41,6 +41,7 @@ final class AdminApi {
         "latencyBounds", Arrays.copyOf(Metrics.boundSeconds(), LatencyHistogram.BUCKETS - 1));
     status.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
     status.put("store", store);
+    status.put("replicas", service.replicas());
     status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
     return json(status);
   }

@@ -1,5 +1,6 @@
 package dev.varve.server.http;
 
+import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.session.CommandStats;
@@ -38,6 +39,7 @@ final class Metrics {
       job(samples.with("task", "backup"), service.maintenance().backupStatus());
       job(samples.with("task", "verify"), service.maintenance().verifyStatus());
       StoreMetrics.record(samples, service.store());
+      service.replicas().forEach(replica -> replica(samples, replica));
       process(samples);
       Collector latency = () -> histogram(service.stats().latency());
       registry.getPrometheusRegistry().register(latency);
@@ -45,6 +47,16 @@ final class Metrics {
     } finally {
       registry.close();
     }
+  }
+
+  private static void replica(Samples all, ReplicaStatus replica) {
+    Samples samples = all.with("shard", replica.shard()).with("node", replica.address());
+    samples.with("role", replica.role()).flag("cluster.role", "1 for the replica's role.", true);
+    samples.flag(
+        "cluster.online", "1 if the replica is reachable and current.", replica.isOnline());
+    samples.gauge("cluster.term", "The Raft term.", replica.term());
+    samples.gauge("cluster.applied.index", "The last applied log entry.", replica.applied());
+    samples.gauge("cluster.lag.entries", "Committed entries not applied yet.", replica.lag());
   }
 
   private static void process(Samples samples) {

@@ -25,6 +25,9 @@ final class Call implements Context {
 
   boolean retry;
 
+  /// In a cluster, the shard's term when the command was admitted.
+  long term;
+
   /// Set if the handler asked to block.
   Blocking.@Nullable Request blockOn;
 

@@ -78,6 +78,7 @@ final class ConnectionCommands {
     session.service.pubSub.unsubscribeAll(session);
     session.database = 0;
     session.resp3 = false;
+    session.staleReads = false;
     session.name = "";
     session.repliesToSkip = 0;
     session.logOut();
@@ -189,8 +190,8 @@ final class ConnectionCommands {
         .put("version", Info.REDIS_VERSION)
         .put("proto", resp3 ? 3 : 2)
         .put("id", session.id)
-        .put("mode", "standalone")
-        .put("role", "master")
+        .put("mode", session.service.mode())
+        .put("role", session.service.leads() ? "master" : "replica")
         .put("modules", Reply.EMPTY)
         .toMap();
   }

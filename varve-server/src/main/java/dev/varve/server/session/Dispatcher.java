@@ -45,6 +45,9 @@ final class Dispatcher {
           Map.entry("client|unpause", 2),
           Map.entry("client|unblock", 4),
           Map.entry("slowlog|reset", 2),
+          Map.entry("cluster|forget", 3),
+          Map.entry("cluster|promote", 3),
+          Map.entry("cluster|transfer", 3),
           Map.entry("flushall", 1),
           Map.entry("flushdb", 1),
           Map.entry("swapdb", 3),
@@ -124,6 +127,9 @@ final class Dispatcher {
               + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in"
               + " this context");
     }
+    if (service.routing != null) {
+      service.routing.check(call);
+    }
   }
 
   private void authorize(Call call) {
@@ -150,7 +156,7 @@ final class Dispatcher {
       entry.stats().recordRejection();
       if (entry.name().equals("exec")) {
         service.transactions.discard(session);
-        reply = Transactions.aborted(reply);
+        reply = Routing.isRedirection(reply) ? reply : Transactions.aborted(reply);
       }
     }
     session.reply(reply, Output.OnFailure.KEEP);
@@ -189,6 +195,9 @@ final class Dispatcher {
     try {
       if (call.inTransaction || call.retry) {
         authorize(call); // The rules may have changed while it waited.
+        if (service.routing != null) {
+          service.routing.checkDeferred(call);
+        }
       }
       service.databases.begin(nowMillis);
       reply = call.entry.action().run(call, call.args);
@@ -214,6 +223,9 @@ final class Dispatcher {
     Reply reply;
     try {
       reply = finish.get();
+      if (service.routing != null) {
+        service.routing.checkResumed(call);
+      }
     } catch (RuntimeException | Error e) {
       reply = undo(e);
     }
@@ -267,6 +279,9 @@ final class Dispatcher {
   }
 
   boolean isPaused(Session session, Args args) {
+    if (service.routing != null && service.routing.holds(session, args)) {
+      return true;
+    }
     CommandTable.Entry entry = pausedUntil == 0 ? null : service.commands.find(args);
     if (entry == null || entry.name().equals("client|unpause")) {
       return false;

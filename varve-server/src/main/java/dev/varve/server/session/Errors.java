@@ -8,6 +8,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
+import dev.varve.server.shard.NotCommittedException;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,7 @@ final class Errors {
       case CompletionException e when e.getCause() != null ->
           reply(Objects.requireNonNull(e.getCause()));
       case UsageException _, LimitException _, CancellationException _ -> coded("ERR", failure);
+      case NotCommittedException _ -> coded("TRYAGAIN the command had no effect:", failure);
       case DiskFullException _ -> coded("NOSPACE", failure);
       case HistoryGoneException e -> coded("GONE " + e.keptAfter(), e);
       case VarveException _ -> coded("IOERR", failure);

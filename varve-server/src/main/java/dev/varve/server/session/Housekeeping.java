@@ -61,12 +61,15 @@ final class Housekeeping implements AutoCloseable {
   }
 
   private void tick() {
+    if (service.routing != null) {
+      service.routing.tick();
+    }
     service.blocking.expire();
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
       long now = System.nanoTime();
       service.sessions.values().forEach(session -> checkTimeouts(session, now));
-      if (probe != null && service.shard.lastRejection() != null) {
+      if (probe != null && service.leads() && service.shard.lastRejection() != null) {
         // A server that is not ready gets no traffic, so it must notice free space by itself.
         probe.put(PROBE, new byte[PROBE_BYTES]);
       }
@@ -100,7 +103,7 @@ final class Housekeeping implements AutoCloseable {
   /// Runs one step, and queues the next after the waiting clients.
   private void clean() {
     cleaning = false;
-    if (service.dispatcher.checkPause() || timer.isShutdown()) {
+    if (service.dispatcher.checkPause() || timer.isShutdown() || !service.leads()) {
       return;
     }
     try {

@@ -41,10 +41,10 @@ final class Info {
     sections.put("Memory", this::memory);
     sections.put("Persistence", this::persistence);
     sections.put("Stats", this::stats);
-    sections.put(
-        "Replication", () -> new Fields().put("role", "master").put("connected_slaves", 0));
+    sections.put("Replication", () -> new Topology(service.replicas()).replication());
     sections.put("Commandstats", this::commands);
-    sections.put("Cluster", () -> new Fields().put("cluster_enabled", 0));
+    sections.put(
+        "Cluster", () -> new Fields().put("cluster_enabled", service.routing == null ? 0 : 1));
     sections.put("Keyspace", this::keyspace);
     Set<String> wanted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     wanted.addAll(requested.isEmpty() ? List.of("default") : requested);
@@ -70,7 +70,7 @@ final class Info {
             "varve_version",
             Objects.requireNonNullElse(
                 Info.class.getPackage().getImplementationVersion(), "unknown"))
-        .put("redis_mode", "standalone")
+        .put("redis_mode", service.mode())
         .put("os", System.getProperty("os.name") + " " + System.getProperty("os.arch"))
         .put("java_version", Runtime.version())
         .put("process_id", ProcessHandle.current().pid())

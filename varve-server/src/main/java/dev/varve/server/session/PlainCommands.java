@@ -151,14 +151,18 @@ final class PlainCommands {
     if (store.findKeyspace(name).isEmpty() && store.keyspaces().size() >= KEYSPACES_MAX) {
       throw new LimitException("clients can create at most " + KEYSPACES_MAX + " keyspaces");
     }
+    KeyspaceOptions wanted =
+        args.size() == 2
+            ? KeyspaceOptions.of(store.options().defaultEngine())
+            : KeyspaceOptions.parse(String.join("\n", Texts.from(args, 2)));
     return offload(
         call,
-        () ->
-            options(
-                args.size() == 2
-                    ? store.keyspace(name)
-                    : store.keyspace(
-                        name, KeyspaceOptions.parse(String.join("\n", Texts.from(args, 2))))));
+        () -> {
+          if (call.service.routing != null && store.findKeyspace(name).isEmpty()) {
+            call.service.routing.cluster.createKeyspace(name, wanted);
+          }
+          return options(args.size() == 2 ? store.keyspace(name) : store.keyspace(name, wanted));
+        });
   }
 
   private static Reply get(Call call, Args args) {

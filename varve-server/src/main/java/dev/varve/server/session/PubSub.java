@@ -1,7 +1,6 @@
 package dev.varve.server.session;
 
 import dev.varve.server.auth.User;
-import dev.varve.server.command.Args;
 import dev.varve.server.command.Keys;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -60,7 +59,12 @@ final class PubSub {
           "pubsub fast",
           Keys.NONE,
           "Sends a message and returns the number of receivers.",
-          (call, args) -> call.service.pubSub.publish(kind, args));
+          (call, args) -> {
+            if (call.service.routing != null) {
+              call.service.routing.replicate(kind, args.get(1), args.get(2));
+            }
+            return call.service.pubSub.publish(kind, checked(args.text(1)), args.get(2));
+          });
       table.add(
           prefix + "channels [pattern]",
           -2,
@@ -150,9 +154,8 @@ final class PubSub {
                     .allMatch(name -> user.allowsChannel(name, kind == Kind.PATTERN)));
   }
 
-  private Reply publish(Kind kind, Args args) {
-    String channel = checked(args.text(1));
-    Reply payload = Reply.bulk(args.get(2));
+  Reply publish(Kind kind, String channel, byte[] message) {
+    Reply payload = Reply.bulk(message);
     int before = published.size();
     address(index(kind).sessionsOf(channel), kind.prefix + "message", channel, payload);
     if (kind == Kind.CHANNEL) {

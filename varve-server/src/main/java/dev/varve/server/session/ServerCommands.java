@@ -82,17 +82,17 @@ final class ServerCommands {
         1,
         "fast @admin @dangerous",
         "Returns the replication role.",
-        (_, _) -> Reply.array(Texts.items("master", 0, Reply.EMPTY)));
+        (call, _) -> new Topology(call.service.replicas()).role());
     table.addStored(
         "wait replicas timeout",
         3,
         "@connection",
         Keys.NONE,
-        "Returns 0 at once: a standalone server has no replicas.",
-        (_, args) -> {
+        "Returns at once how many other nodes sync every write; 0 if standalone.",
+        (call, args) -> {
           var _ = args.integer(1);
           var _ = timeoutMillis(args, 2);
-          return Reply.ZERO;
+          return Reply.of(new Topology(call.service.replicas()).voters() / 2);
         });
     table.add(
         "save",
@@ -152,11 +152,6 @@ final class ServerCommands {
         "@connection",
         "Varve does not support client-side caching",
         "client|tracking client|caching");
-    reject(
-        table,
-        "",
-        "This instance has cluster support disabled",
-        "cluster readonly readwrite asking");
   }
 
   private static void reject(CommandTable table, String traits, String reason, String names) {

@@ -6,6 +6,8 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.auth.AuditLog;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Users;
+import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
@@ -23,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that sessions share. Listeners open sessions here.
 ///
@@ -36,6 +39,7 @@ public final class Service implements AutoCloseable {
   final Logins logins;
   final AuditLog audit;
   final Buffers buffers;
+  final @Nullable Routing routing;
   final CommandTable commands = new CommandTable();
   final Dispatcher dispatcher = new Dispatcher(this);
   final Transactions transactions = new Transactions();
@@ -61,6 +65,11 @@ public final class Service implements AutoCloseable {
 
   /// Opens the server's tables in `store`. No thread runs until [#start].
   public Service(Store store, ServerConfig config, Committer committer) {
+    this(store, config, committer, null);
+  }
+
+  /// Opens the tables of a cluster's node, or of a standalone server if `cluster` is null.
+  public Service(Store store, ServerConfig config, Committer committer, @Nullable Cluster cluster) {
     this.store = store;
     this.config = config;
     long clientBytes = config.number(Setting.MAX_CLIENT_BUFFER);
@@ -85,6 +94,7 @@ public final class Service implements AutoCloseable {
     users = new Users(shard.view(), config);
     logins = new Logins(config, System::nanoTime);
     databases = new Databases(shard.view(), new Changes(), clientBytes / 4 * 3);
+    routing = cluster == null ? null : new Routing(this, cluster);
     housekeeping = new Housekeeping(this, store.memoryReservation());
   }
 
@@ -127,6 +137,20 @@ public final class Service implements AutoCloseable {
   /// Opens a session for a client of another protocol, as [#open] does.
   public LocalSession openLocal(InetSocketAddress remote) {
     return new LocalSession(this, remote);
+  }
+
+  /// Returns the replicas of the cluster; none for a standalone server.
+  public List<ReplicaStatus> replicas() {
+    return routing == null ? List.of() : routing.cluster.replicas();
+  }
+
+  String mode() {
+    return routing == null ? "standalone" : "cluster";
+  }
+
+  /// Returns whether the shard may write now.
+  boolean leads() {
+    return routing == null || routing.cluster.leads(shard.term());
   }
 
   public Store store() {
@@ -175,6 +199,9 @@ public final class Service implements AutoCloseable {
     }
     if (hasFailed()) {
       return List.of("the store has failed; restart the server");
+    }
+    if (routing != null && !routing.cluster.isFresh()) {
+      return List.of("the node has no leader or is catching up");
     }
     Throwable rejection = shard.lastRejection();
     return rejection instanceof DiskFullException ? List.of("the disk is full") : List.of();

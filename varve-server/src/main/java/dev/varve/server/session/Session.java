@@ -50,6 +50,9 @@ public final class Session {
   int database;
   boolean resp3;
 
+  /// Whether `READONLY` allows reads from a follower.
+  boolean staleReads;
+
   /// How many of the coming replies `CLIENT REPLY` suppresses.
   long repliesToSkip;
 

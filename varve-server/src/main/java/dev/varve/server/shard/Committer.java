@@ -15,7 +15,8 @@ public interface Committer {
   /// Starts committing a batch that was evaluated in `term`. Batches take effect in call order.
   ///
   /// The future completes when the batch is durable and visible in the store. If it fails, the
-  /// outcome is unknown, and no later batch of that term may take effect without this one.
+  /// outcome is unknown unless the cause is a [NotCommittedException], and no later batch of that
+  /// term may take effect without this one.
   ///
   /// @throws RuntimeException if the batch was rejected and certainly has no effect
   CompletableFuture<?> commit(long term, WriteBatch batch);
@@ -29,4 +30,14 @@ public interface Committer {
   /// Returns whether a batch is visible in the store as soon as [#commit] returns. Otherwise the
   /// shard keeps reading its own copy until the future completes.
   boolean appliesImmediately();
+
+  /// Returns whether the shard should keep filling its batch while another is in flight.
+  default boolean prefersFullBatches() {
+    return false;
+  }
+
+  /// Runs one task of the shard. No other leader's writes may reach the store meanwhile.
+  default void isolate(Runnable task) {
+    task.run();
+  }
 }

@@ -71,12 +71,11 @@ final class InFlight {
       return batch.rejection;
     }
     if (batch.done.isCompletedExceptionally()) {
-      failure =
-          new CommitFailure(
-              batch.done.isCancelled()
-                  ? new CancellationException("cancelled")
-                  : batch.done.exceptionNow(),
-              true);
+      Throwable cause =
+          batch.done.isCancelled()
+              ? new CancellationException("cancelled")
+              : batch.done.exceptionNow();
+      failure = new CommitFailure(cause, !(cause instanceof NotCommittedException));
       failedGeneration = batch.generation;
     }
     return hasFailed(batch.generation) ? failure : null;

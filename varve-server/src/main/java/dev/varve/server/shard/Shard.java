@@ -118,6 +118,11 @@ public final class Shard implements Executor, AutoCloseable {
     completions.add(completion);
   }
 
+  /// Returns the committer's term in which the open batch is evaluated.
+  public long term() {
+    return term;
+  }
+
   /// Identifies the open batch.
   public long batchNumber() {
     return batchNumber;
@@ -191,9 +196,9 @@ public final class Shard implements Executor, AutoCloseable {
     while (!closing || !tasks.isEmpty()) {
       Runnable task = tasks.poll();
       if (task != null) {
-        evaluate(task);
+        committer.isolate(() -> evaluate(task));
       } else if (!isBatchEmpty()) {
-        submit();
+        submitOrWait();
       } else {
         LockSupport.park(this);
       }
@@ -202,7 +207,20 @@ public final class Shard implements Executor, AutoCloseable {
     awaitInFlight(0);
   }
 
+  private void submitOrWait() {
+    awaitsCommit = committer.prefersFullBatches();
+    if (awaitsCommit && inFlight.size() > 0) {
+      LockSupport.park(this);
+    } else {
+      submit();
+    }
+    awaitsCommit = false;
+  }
+
   private void evaluate(Runnable task) {
+    if (committer.term() != term) {
+      submit();
+    }
     if (isBatchEmpty()) {
       refreshView();
     }

@@ -1,0 +1,54 @@
+package dev.varve.server.cluster;
+
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.server.shard.Committer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster as one server sees it. Methods that change it block, and work only on the leader.
+///
+/// @threads safe
+public interface Cluster {
+  /// The server's table of published messages. Its puts are replicated but not stored.
+  String MESSAGES = "messages";
+
+  /// Returns the committer of the server's shard.
+  Committer committer();
+
+  /// Returns whether the shard may evaluate writes and linearizable reads in this committer term.
+  boolean leads(long term);
+
+  /// Returns the client address of the leader, or null unless it is another, reachable node.
+  @Nullable String remoteLeader();
+
+  /// Returns whether the local data is within the staleness bound.
+  boolean isFresh();
+
+  /// Returns the last known state of all replicas.
+  List<ReplicaStatus> replicas();
+
+  /// Sets the receiver of the values that other nodes put into [#MESSAGES].
+  void onMessages(Consumer<List<byte[]>> receiver);
+
+  /// Creates a plain keyspace on all replicas, unless it exists.
+  void createKeyspace(String name, KeyspaceOptions options);
+
+  /// Makes a learner a voter. A node is named by its id or client address.
+  void promote(String node);
+
+  /// Removes a node permanently.
+  void remove(String node);
+
+  /// Makes a voter the leader.
+  void transferLeadership(String node);
+
+  /// Returns the checksum of each replica's data at one log index.
+  Checksums checksums();
+
+  /// The result of comparing replicas.
+  ///
+  /// @param byAddress empty text for a replica that did not answer
+  record Checksums(long index, Map<String, String> byAddress) {}
+}
