@@ -25,6 +25,7 @@
     <module>varve-core</module>
     <module>varve-zstd</module>
     <module>varve-sql</module>
+    <module>varve-search</module>
     <module>varve-server</module>
     <module>varve-cli</module>
     <module>varve-rigs</module>
@@ -91,6 +92,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-search</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,11 @@
       </dependency>
       <dependency>
         <groupId>dev.varve</groupId>
+        <artifactId>varve-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
         <artifactId>varve-server</artifactId>
         <version>${project.version}</version>
       </dependency>
