@@ -18,7 +18,10 @@ public interface Storage {
 
   /// Returns a keyspace of the SQL layer, creating it if necessary.
   default Keyspace keyspace(String name, EngineKind engine) {
-    return store().layerKeyspace(LAYER, name, KeyspaceOptions.of(engine));
+    KeyspaceOptions options = KeyspaceOptions.of(engine);
+    // Rows and index entries are small, and each leaf costs memory even when it is not cached.
+    return store()
+        .layerKeyspace(LAYER, name, engine == EngineKind.BTREE ? options.withOrder(256) : options);
   }
 
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.

@@ -3,7 +3,6 @@ package dev.varve.sql.storage;
 import dev.varve.kv.CorruptionException;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -15,6 +14,8 @@ import java.util.Map;
 
 /// Compares every index and foreign key with its table's rows, on one snapshot and in constant
 /// memory.
+///
+/// Sequential scans compare sums of 64-bit hashes. Entries are looked up only if the sums differ.
 public final class TableVerifier {
   /// What was checked, and one sentence for each kind of problem found.
   public record Report(
@@ -71,12 +72,12 @@ public final class TableVerifier {
   private void check(Table table) {
     List<Index> indexes = table.readableIndexes().stream().filter(this::isCheckable).toList();
     indexesChecked += indexes.size();
-    long[] matched = new long[indexes.size()];
+    long[] expected = new long[indexes.size()];
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       for (; cursor.next(); rows++) {
         Object[] row = cursor.row();
-        for (int i = 0; i < matched.length; i++) {
-          matched[i] += match(table, indexes.get(i), cursor.key(), row);
+        for (int i = 0; i < expected.length; i++) {
+          expected[i] += hashEntries(table, indexes.get(i), cursor.key(), row);
         }
         for (ForeignKey key : table.foreignKeys()) {
           if (ForeignKeys.isOrphan(context, key, row)) {
@@ -85,14 +86,51 @@ public final class TableVerifier {
         }
       }
     }
-    for (int i = 0; i < matched.length; i++) {
-      Space space = indexes.get(i).space();
-      report(
-          table,
-          indexes.get(i).name(),
-          "entries that match no row",
-          context.view.of(space).count(Keys.all(space)) - matched[i]);
+    for (int i = 0; i < expected.length; i++) {
+      if (expected[i] != hashStored(indexes.get(i))) {
+        countDifferences(table, indexes.get(i));
+      }
     }
+  }
+
+  private long hashEntries(Table table, Index index, byte[] rowKey, Object[] row) {
+    if (index.primary()) {
+      return 1L - match(table, index, rowKey, row);
+    }
+    long sum = 0;
+    for (byte[] key : context.transaction.store.entries(table, index, row, rowKey)) {
+      sum += hash(hash(1, key), rowKey);
+    }
+    return sum;
+  }
+
+  private long hashStored(Index index) {
+    long sum = 0;
+    try (Entries entries = context.entries(index.space(), Keys.all(index.space()), false)) {
+      while (!index.primary() && entries.next()) {
+        sum += hash(hash(1, entries.key()), entries.value().toArray());
+      }
+    }
+    return sum;
+  }
+
+  private static long hash(long seed, byte[] bytes) {
+    long hash = seed + bytes.length;
+    for (int i = 0; i < bytes.length + 2; i++) {
+      hash = (hash + (i < bytes.length ? bytes[i] & 0xff : 256) + 1) * 0x9E3779B97F4A7C15L;
+      hash ^= hash >>> 29;
+    }
+    return hash;
+  }
+
+  private void countDifferences(Table table, Index index) {
+    long stray = context.view.of(index.space()).count(Keys.all(index.space()));
+    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+      while (cursor.next()) {
+        stray -= match(table, index, cursor.key(), cursor.row());
+      }
+    }
+    report(table, index.name(), "entries that match no row", stray);
   }
 
   /// Returns how many of a row's entries are in the index.

@@ -12,6 +12,7 @@ import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.catalog.Table;
 import java.nio.file.Path;
@@ -140,6 +141,13 @@ class CrashTest {
   private int recover(int known) {
     List<Image> due = images.stream().filter(image -> image.latest() <= known).toList();
     for (Image image : due) {
+      try (Database reader =
+          Database.owning(
+              Varve.builder(Path.of("db")).fileSystem(image.files()).readOnly().open())) {
+        assertEquals(List.of(), reader.verify().problems(), image.label());
+      } catch (FormatException beforeCreation) {
+        assertEquals(0, image.earliest(), image.label());
+      }
       try (Database database = open(image.files());
           Session session = database.session()) {
         assertTrue(
