@@ -27,6 +27,7 @@
     <module>varve-sql</module>
     <module>varve-search</module>
     <module>varve-server</module>
+    <module>varve-cluster</module>
     <module>varve-cli</module>
     <module>varve-rigs</module>
     <module>varve-bench</module>
@@ -102,6 +103,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

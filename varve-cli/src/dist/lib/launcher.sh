@@ -113,7 +113,9 @@ launch() {
   gc=-XX:+UseSerialGC
   case $subcommand in
     # A server needs short pauses, so it gets the JVM's default collector.
-    serve | cluster) gc= ;;
+    serve) gc= ;;
+    # The Raft library uses sun.misc.Unsafe.
+    cluster) gc= tuning=--sun-misc-unsafe-memory-access=allow ;;
     # These end before most just-in-time compilation pays off.
     get | put | delete | drop | consumers | help | version | completion)
       tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'

@@ -3,6 +3,7 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
+import dev.varve.server.client.RemoteCluster;
 import dev.varve.server.client.RemoteStore;
 import dev.varve.server.client.RespClient;
 import java.io.UncheckedIOException;
@@ -54,12 +55,25 @@ final class ServerChoice {
     }
   }
 
+  /// Returns the value of `--server`, or null.
+  @Nullable String address() {
+    return address;
+  }
+
+  /// Connects to a node of a cluster with the given login and TLS options.
+  RemoteCluster cluster(Console console, String node) {
+    return new RemoteCluster(connect(node), user, password(console));
+  }
+
+  private static String password(Console console) {
+    return console.streams().environment().getOrDefault("VARVE_PASSWORD", "");
+  }
+
   StoreAccess access(Console console) {
-    String password = console.streams().environment().getOrDefault("VARVE_PASSWORD", "");
     return new StoreAccess() {
       @Override
       public Lease existing() {
-        return new Lease(RemoteStore.over(connect(), user, password), true);
+        return new Lease(RemoteStore.over(connect(address), user, password(console)), true);
       }
 
       @Override
@@ -69,7 +83,7 @@ final class ServerChoice {
     };
   }
 
-  private RespClient connect() {
+  private RespClient connect(@Nullable String address) {
     Matcher parts =
         Pattern.compile("([\\w.-]+|\\[[\\w:.%]+])(?::(\\d{1,5}))?")
             .matcher(String.valueOf(address));

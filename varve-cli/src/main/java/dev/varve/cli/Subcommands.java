@@ -40,6 +40,7 @@ final class Subcommands {
           new Subcommand("salvage", SalvageCommand::new),
           new Subcommand("shell", ShellCommand::new),
           new Subcommand("serve", ServeCommand::new),
+          new Subcommand("cluster", ClusterCommand::new),
           new Subcommand("bench", BenchCommand::new),
           new Subcommand(WriterCommand.NAME, WriterCommand::new),
           new Subcommand("completion", CompletionCommand::new),

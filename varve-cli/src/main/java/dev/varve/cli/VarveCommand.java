@@ -90,6 +90,10 @@ final class VarveCommand implements Runnable {
     console.configure(json, quiet);
   }
 
+  ServerChoice server() {
+    return server;
+  }
+
   Console console() {
     return console;
   }

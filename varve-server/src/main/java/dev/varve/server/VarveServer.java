@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,11 @@ public final class VarveServer implements AutoCloseable {
   /// sync.
   public boolean hasFailed() {
     return service.hasFailed();
+  }
+
+  /// Returns a future that completes when all commands evaluated so far have committed or failed.
+  public CompletableFuture<?> whenSettled() {
+    return service.readDatabases(_ -> true).exceptionally(_ -> false);
   }
 
   Service service() {

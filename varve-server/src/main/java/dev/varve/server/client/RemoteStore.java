@@ -46,16 +46,7 @@ public final class RemoteStore {
   /// @param user null for the default user
   /// @param password empty if there is none
   public static Store over(RespClient client, @Nullable String user, String password) {
-    Requests requests = new Requests(client);
-    try {
-      if (user != null || !password.isEmpty()) {
-        requests.call("AUTH", user == null ? "default" : user, password);
-      }
-    } catch (RuntimeException e) {
-      client.close();
-      throw e;
-    }
-    return Partial.of(Store.class, new RemoteStore(requests));
+    return Partial.of(Store.class, new RemoteStore(Requests.logIn(client, user, password)));
   }
 
   public Keyspace keyspace(String name) {

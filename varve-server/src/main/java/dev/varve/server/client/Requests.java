@@ -22,6 +22,20 @@ import tools.jackson.databind.json.JsonMapper;
 record Requests(RespClient client) {
   private static final int PAGE_ITEMS = 1000;
 
+  /// Logs in if there are credentials, and closes `client` if that fails.
+  static Requests logIn(RespClient client, @Nullable String user, String password) {
+    Requests requests = new Requests(client);
+    try {
+      if (user != null || !password.isEmpty()) {
+        requests.call("AUTH", user == null ? "default" : user, password);
+      }
+    } catch (RuntimeException e) {
+      client.close();
+      throw e;
+    }
+    return requests;
+  }
+
   /// @param words byte arrays, or values that are sent as text
   Reply call(Object... words) {
     Reply reply;
@@ -53,6 +67,7 @@ record Requests(RespClient client) {
       case "NOAUTH" ->
           new UsageException(
               "the server requires a login; set VARVE_PASSWORD, and --user if needed");
+      case "MOVED" -> new UsageException("this node is not the leader; use --server " + words[2]);
       case "GONE" -> new HistoryGoneException(words[2], Long.parseLong(words[1]));
       default -> new StoreIoException("the server reported an error", new IOException(error));
     };

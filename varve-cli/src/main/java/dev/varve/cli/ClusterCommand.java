@@ -1,0 +1,228 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.NodeFile;
+import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.net.Address;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
+import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Creates, runs and administers the nodes of a cluster.
+@Command(
+    name = "cluster",
+    header = "Run and administer a replicated cluster.",
+    description =
+        "Administration goes through any node: the one at --server, the one running in -d, or"
+            + " 127.0.0.1:7000.")
+final class ClusterCommand {
+  private static final String NODE = "A node's id, or its client address as HOST:PORT.";
+
+  private final VarveCommand root;
+  private final Console console;
+
+  ClusterCommand(VarveCommand root) {
+    this.root = root;
+    this.console = root.console();
+  }
+
+  @Command(name = "local", header = "Run a cluster of processes on this host.")
+  int local(
+      @Mixin NodeOptions options,
+      @Option(
+              names = "--nodes",
+              paramLabel = "N",
+              defaultValue = "3",
+              description = "The number of nodes, on consecutive ports. Default: 3.")
+          int nodes) {
+    return new LocalCluster(console, path(), options).run(nodes);
+  }
+
+  @Command(
+      name = "init",
+      header = "Create and run the first node.",
+      description = "A store in DIR becomes the cluster's data.")
+  int init(@Mixin NodeOptions options, @Mixin NodeAddress address) {
+    directory().requireNew();
+    NodeFile settings =
+        address.settings(
+            options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
+    directory().init(settings.address(), settings.peerPort());
+    explainJoining();
+    return start(options, false, null);
+  }
+
+  @Command(
+      name = "join",
+      header = "Create and run a further node.",
+      description = "The node votes once it has copied the data.")
+  int join(
+      @Mixin NodeOptions options,
+      @Mixin NodeAddress address,
+      @Parameters(
+              paramLabel = "PEER",
+              arity = "1..*",
+              description = "A member's host and peer port, such as db1:17000.")
+          List<String> peers,
+      @Option(
+              names = "--key",
+              paramLabel = "FILE",
+              required = true,
+              description = "A copy of a member's cluster/cluster.key.")
+          Path key,
+      @Option(names = "--learner", description = "Do not vote until promoted.") boolean learner) {
+    directory().requireNew();
+    ServerConfig config = options.config(path(), NodeOptions.DEFAULT_PORT, console);
+    directory()
+        .join(address.settings(config, learner, peers.stream().map(Address::parse).toList()), key);
+    return start(options, false, null);
+  }
+
+  @Command(name = "start", header = "Run an existing node.")
+  int start(
+      @Mixin NodeOptions options,
+      @Option(
+              names = "--rebuild",
+              description = "Set the node's data aside and copy it from the other nodes.")
+          boolean rebuild,
+      @Option(names = "--parent", hidden = true) @Nullable Long parent) {
+    Address address = directory().settings().address();
+    ServerConfig config = options.config(path(), address.port(), console);
+    if (config.number(Setting.PORT) != address.port()) {
+      throw new UsageException(
+          "this node's address is "
+              + address
+              + "; to change it, join a new node and remove this one");
+    }
+    NodeAddress.requireReachable(address.host(), config.bindAddress());
+    if (rebuild) {
+      console.note("the old files are in " + directory().discardState());
+    }
+    return new NodeRun(console, parent).run(directory(), config, options.tuning());
+  }
+
+  @Command(
+      name = "status",
+      header = "Show each node's role, term and lag.",
+      description = "Exits with 1 unless all nodes are online and one leads.")
+  int status() {
+    try (RemoteCluster node = connect()) {
+      return new ClusterReport(console).status(node.replicas());
+    }
+  }
+
+  @Command(
+      name = "verify",
+      header = "Compare the checksums of all replicas.",
+      description = "Exits with 1 if one differs or does not answer.")
+  int verify() {
+    try (RemoteCluster leader = connectToLeader()) {
+      return new ClusterReport(console).checksums(leader.checksums());
+    }
+  }
+
+  @Command(name = "promote", header = "Make a learner a voter.")
+  void promote(@Parameters(paramLabel = "NODE", description = NODE) String node) {
+    change(leader -> leader.promote(node), "promoted " + node);
+  }
+
+  @Command(name = "remove", header = "Remove a node permanently.")
+  void remove(@Parameters(paramLabel = "NODE", description = NODE) String node) {
+    change(leader -> leader.remove(node), "removed " + node);
+  }
+
+  @Command(name = "failover", header = "Hand leadership to another voter.")
+  void failover(@Parameters(paramLabel = "NODE", description = NODE) String node) {
+    change(leader -> leader.transferLeadership(node), "handed leadership to " + node);
+  }
+
+  @Command(
+      name = "recover",
+      header = "Make a stopped node a new cluster, after the majority is lost.")
+  void recover(
+      @Option(
+              names = "--accept-data-loss",
+              description = "Confirm that writes which this node never received are lost.")
+          boolean accepted) {
+    if (!accepted) {
+      throw new UsageException(
+          "recovery loses the writes that this node never received; stop all nodes and add"
+              + " --accept-data-loss");
+    }
+    console.note("recovered; the old files are in " + directory().recover());
+    console.note("run the node with 'varve cluster start'");
+    explainJoining();
+  }
+
+  private void explainJoining() {
+    console.note("to add a node, copy " + directory().keyFile() + " to its host and run:");
+    console.note(
+        "  varve -d DIR cluster join "
+            + directory().settings().peerAddress()
+            + " --key cluster.key");
+  }
+
+  private void change(Consumer<RemoteCluster> action, String result) {
+    try (RemoteCluster leader = connectToLeader()) {
+      action.accept(leader);
+    }
+    console.note(result);
+  }
+
+  private RemoteCluster connectToLeader() {
+    try (RemoteCluster node = connect()) {
+      Waits.until(
+          Duration.ofSeconds(5), () -> node.replicas().stream().anyMatch(ReplicaStatus::isLeader));
+      return node.replicas().stream()
+          .filter(each -> each.isLeader() && !each.self())
+          .findFirst()
+          .map(leader -> root.server().cluster(console, leader.address()))
+          .orElseGet(this::connect);
+    }
+  }
+
+  private RemoteCluster connect() {
+    String given = root.server().address();
+    if (given != null || root.directory() == null) {
+      return root.server()
+          .cluster(console, given == null ? "127.0.0.1:" + NodeOptions.DEFAULT_PORT : given);
+    }
+    List<Path> nodes = LocalCluster.existingNodes(path());
+    for (Path node : nodes) {
+      try {
+        return root.server()
+            .cluster(console, new NodeDirectory(node).settings().address().toString());
+      } catch (StoreIoException e) {
+        if (node.equals(nodes.getLast())) {
+          throw e;
+        }
+      }
+    }
+    return root.server().cluster(console, directory().settings().address().toString());
+  }
+
+  private NodeDirectory directory() {
+    return new NodeDirectory(path());
+  }
+
+  private Path path() {
+    Path directory = root.directory();
+    if (directory == null) {
+      throw new UsageException("no directory specified; add -d DIR");
+    }
+    return directory;
+  }
+}

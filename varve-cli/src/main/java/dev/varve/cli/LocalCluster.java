@@ -1,0 +1,250 @@
+package dev.varve.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.NodeFile;
+import dev.varve.cluster.net.Address;
+import dev.varve.kv.StoreIoException;
+import dev.varve.kv.UsageException;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Runs the nodes of a cluster as child processes, in the subdirectories `node-1`, `node-2` and so
+/// on.
+final class LocalCluster {
+  private static final int NODES_MAX = 9;
+
+  private record Line(Path node, String text) {}
+
+  private final Console console;
+  private final Path directory;
+  private final NodeOptions options;
+  private final Map<Path, Process> running = new TreeMap<>();
+  private final Queue<Line> output = new ConcurrentLinkedQueue<>();
+  private final List<CompletableFuture<?>> readers = new ArrayList<>();
+  private final Set<Path> voting = new HashSet<>();
+
+  LocalCluster(Console console, Path directory, NodeOptions options) {
+    this.console = console;
+    this.directory = directory;
+    this.options = options;
+  }
+
+  static List<Path> existingNodes(Path directory) {
+    return IntStream.range(0, NODES_MAX)
+        .mapToObj(index -> path(directory, index))
+        .filter(node -> new NodeDirectory(node).exists())
+        .toList();
+  }
+
+  private static Path path(Path directory, int index) {
+    return directory.resolve("node-" + (index + 1));
+  }
+
+  int run(int count) {
+    if (count < 1 || count > NODES_MAX) {
+      throw new UsageException("--nodes must be from 1 to " + NODES_MAX);
+    }
+    if (Files.exists(directory.resolve("CATALOG")) || new NodeDirectory(directory).exists()) {
+      throw new UsageException(
+          directory
+              + " holds a store or a node; use another directory, or move it to the subdirectory"
+              + " node-1 of one");
+    }
+    int firstPort =
+        existingNodes(directory).stream()
+            .findFirst()
+            .map(node -> new NodeDirectory(node).settings().address().port() - index(node))
+            .orElse(NodeOptions.DEFAULT_PORT);
+    ServerConfig config = options.config(directory, firstPort, console);
+    create(count, config);
+    List<Path> nodes = existingNodes(directory);
+    boolean becameReady;
+    try {
+      nodes.forEach(node -> spawn(node, nodes.size(), config));
+      becameReady = supervise(nodes);
+    } finally {
+      // Process.destroy would also close the output before it is read.
+      running.values().forEach(process -> process.toHandle().destroy());
+      readers.forEach(CompletableFuture::join);
+      printOutput();
+    }
+    console.interruption().succeed();
+    return becameReady || console.interruption().isAsked() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  private static int index(Path node) {
+    return node.toString().charAt(node.toString().length() - 1) - '1';
+  }
+
+  private void create(int count, ServerConfig config) {
+    Map<Path, NodeFile> missing = new TreeMap<>();
+    for (int index = 0; index < count; index++) {
+      if (!new NodeDirectory(path(directory, index)).exists()) {
+        missing.put(
+            path(directory, index),
+            new NodeAddress()
+                .settings(
+                    config.with("port", "" + (config.number(Setting.PORT) + index)),
+                    false,
+                    List.of()));
+      }
+    }
+    missing.forEach(
+        (path, settings) -> {
+          List<NodeDirectory> others =
+              existingNodes(directory).stream().map(NodeDirectory::new).toList();
+          if (others.isEmpty()) {
+            new NodeDirectory(path).init(settings.address(), settings.peerPort());
+          } else {
+            List<Address> peers =
+                others.stream().map(other -> other.settings().peerAddress()).toList();
+            new NodeDirectory(path)
+                .join(
+                    new NodeFile(settings.address(), settings.peerPort(), false, peers),
+                    others.getFirst().keyFile());
+          }
+        });
+  }
+
+  /// Returns the settings that nodes on one host cannot share.
+  private static Map<String, String> ownSettings(Path node, ServerConfig config) {
+    Map<String, String> own = new TreeMap<>();
+    for (Setting port : List.of(Setting.PORT, Setting.HTTP_PORT)) {
+      if (config.number(port) != 0) {
+        own.put(port.key(), "" + (config.number(port) + index(node)));
+      }
+    }
+    Path backups = config.path(Setting.BACKUP_DIR);
+    if (backups != null) {
+      own.put(Setting.BACKUP_DIR.key(), backups.resolve(node.getFileName()).toString());
+    }
+    Path audit = config.path(Setting.AUDIT_FILE);
+    if (audit != null) {
+      own.put(
+          Setting.AUDIT_FILE.key(),
+          audit.resolveSibling(node.getFileName() + "-" + audit.getFileName()).toString());
+    }
+    return own;
+  }
+
+  private void spawn(Path node, int count, ServerConfig config) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-XX:MaxRAMPercentage=" + 50 / count));
+    Map<String, String> environment = console.streams().environment();
+    Stream.of(environment.getOrDefault("VARVE_OPTS", "").split("\\s+", -1))
+        .filter(word -> !word.isEmpty())
+        .forEach(command::add);
+    String classPath =
+        Stream.of("jdk.module.path", "java.class.path")
+            .map(name -> System.getProperty(name, ""))
+            .filter(path -> !path.isEmpty())
+            .collect(Collectors.joining(File.pathSeparator));
+    command.addAll(
+        List.of(
+            "-cp",
+            classPath,
+            Main.class.getName(),
+            "-d",
+            node.toString(),
+            "cluster",
+            "start",
+            "--parent=" + ProcessHandle.current().pid()));
+    command.addAll(options.arguments(ownSettings(node, config)));
+    try {
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      running.put(node, process);
+      output.add(new Line(node, "process " + process.pid()));
+      readers.add(
+          CompletableFuture.runAsync(
+              () ->
+                  process
+                      .inputReader(UTF_8)
+                      .lines()
+                      .forEach(text -> output.add(new Line(node, text))),
+              Thread.ofPlatform().daemon()::start));
+    } catch (IOException e) {
+      throw new StoreIoException("cannot start " + node, e);
+    }
+  }
+
+  /// Waits for an interruption or the end of all nodes, and returns whether the cluster became
+  /// ready.
+  private boolean supervise(List<Path> nodes) {
+    boolean ready = false;
+    while (!console.interruption().isAsked() && !running.isEmpty()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      printOutput();
+      for (Path node : nodes) {
+        Process process = running.get(node);
+        if (process != null && !process.isAlive()) {
+          running.remove(node);
+          if (!ready && process.exitValue() != ExitCode.DONE) {
+            return false;
+          }
+          output.add(
+              new Line(
+                  node,
+                  "exited with code "
+                      + process.exitValue()
+                      + "; to restart it: varve -d "
+                      + node
+                      + " cluster start"));
+        }
+      }
+      if (!ready && !running.isEmpty() && voting.containsAll(running.keySet())) {
+        ready = true;
+        announce();
+      }
+    }
+    return ready;
+  }
+
+  private void printOutput() {
+    for (Line line = output.poll(); line != null; line = output.poll()) {
+      console.note(line.node.getFileName() + ": " + line.text);
+      if (line.text.matches(NodeRun.VOTING)) {
+        voting.add(line.node);
+      }
+    }
+  }
+
+  private void announce() {
+    List<String> addresses =
+        running.keySet().stream()
+            .map(node -> new NodeDirectory(node).settings().address().toString())
+            .toList();
+    if (console.isJson()) {
+      console.json(new JsonLine().put("nodes", addresses));
+    } else {
+      console.line("cluster ready on " + String.join(", ", addresses));
+    }
+    console.flush();
+  }
+}

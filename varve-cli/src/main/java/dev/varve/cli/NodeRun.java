@@ -1,0 +1,96 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cluster.ClusterNode;
+import dev.varve.cluster.NodeDirectory;
+import dev.varve.cluster.group.Tuning;
+import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a cluster's node in the foreground and prints each change of its state.
+final class NodeRun {
+  /// Ends the line that a node prints when it votes and is current.
+  static final String VOTING = ".* (leader|follower), online";
+
+  private final Console console;
+  private final @Nullable Long parent;
+  private String shown = "";
+  private OptionalInt shownPort = OptionalInt.empty();
+
+  /// @param parent the id of a process whose end stops the node
+  NodeRun(Console console, @Nullable Long parent) {
+    this.console = console;
+    this.parent = parent;
+  }
+
+  int run(NodeDirectory directory, ServerConfig config, Tuning tuning) {
+    ServerOptions.useOneLineLogs();
+    try (ClusterNode node = ClusterNode.start(directory, config, tuning)) {
+      while (node.isRunning()
+          && !console.interruption().isAsked()
+          && (parent == null || ProcessHandle.of(parent).isPresent())) {
+        show(node, config);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      }
+      if (node.failure().isPresent()) {
+        console.error(
+            "the node has stopped; fix the cause and start it again: " + node.failure().get());
+        return ExitCode.FAILED;
+      }
+      if (node.isRemoved()) {
+        console.note("this node was removed; 'cluster start --rebuild' adds it again");
+      }
+    }
+    console.note("stopped");
+    console.interruption().succeed();
+    return ExitCode.DONE;
+  }
+
+  private void show(ClusterNode node, ServerConfig config) {
+    ReplicaStatus self =
+        node.replicas().stream().filter(ReplicaStatus::self).findFirst().orElseThrow();
+    String line =
+        "node "
+            + self.id()
+            + " on "
+            + self.address()
+            + ": "
+            + self.role()
+            + ", "
+            + ClusterReport.state(self);
+    if (line.equals(shown)) {
+      return;
+    }
+    shown = line;
+    OptionalInt httpPort = node.httpPort();
+    if (console.isJson()) {
+      JsonLine json =
+          new JsonLine()
+              .put("id", self.id())
+              .put("node", self.address())
+              .put("role", self.role())
+              .put("state", self.state());
+      httpPort.ifPresent(port -> json.put("httpPort", port));
+      console.json(json);
+    } else {
+      if (httpPort.isPresent() && !httpPort.equals(shownPort)) {
+        shownPort = httpPort;
+        console.line(
+            "admin page: "
+                + (config.path(Setting.TLS_CERT) == null ? "http://" : "https://")
+                + self.host()
+                + ":"
+                + httpPort.getAsInt()
+                + "/");
+      }
+      console.line(line);
+    }
+    console.flush();
+  }
+}

@@ -1,0 +1,179 @@
+package dev.varve.cluster;
+
+import dev.varve.Varve;
+import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.RaftLog;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.storage.Snapshots;
+import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.kv.UsageException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/// The files of a node, and the operations on a stopped one. Each takes effect with one rename.
+public final class NodeDirectory {
+  /// The shard that also holds the members, users and plain keyspaces.
+  static final int FIRST_SHARD = 0;
+
+  private final Path parent;
+  private final Path root;
+
+  public NodeDirectory(Path directory) {
+    this(directory, "cluster");
+  }
+
+  private NodeDirectory(Path directory, String name) {
+    parent = directory;
+    root = directory.resolve(name);
+  }
+
+  /// Returns whether the directory holds a node.
+  public boolean exists() {
+    return Files.exists(root);
+  }
+
+  /// Returns the file that other nodes need for joining.
+  public Path keyFile() {
+    return root.resolve("cluster.key");
+  }
+
+  public NodeFile settings() {
+    if (!exists()) {
+      throw new UsageException(
+          parent + " holds no cluster node; run 'varve cluster init' or 'join' first");
+    }
+    return NodeFile.read(root.resolve("node.properties"));
+  }
+
+  void save(NodeFile settings) {
+    write(root.resolve("node.properties"), settings.toText());
+  }
+
+  Path state() {
+    return root.resolve("state");
+  }
+
+  Path raft() {
+    return state().resolve("raft");
+  }
+
+  Path shard(int number) {
+    return state().resolve("shard-" + number);
+  }
+
+  /// Returns the file whose presence makes the next start rebuild the node.
+  Path corruptionMarker() {
+    return state().resolve("CORRUPT");
+  }
+
+  /// Creates the first node of a new cluster. A standalone store in the directory becomes its data.
+  public void init(Address address, int peerPort) {
+    NodeFile settings = new NodeFile(address, peerPort, false, List.of());
+    requireNew();
+    try (Store source = Varve.open(parent)) {
+      if (!source.preparedTransactions().isEmpty()) {
+        throw new UsageException(
+            "the store has prepared transactions; resolve them with 'varve prepared' first");
+      }
+      Disk.rename(found(source, settings), root);
+    }
+    Disk.list(parent).stream()
+        .filter(
+            file ->
+                String.valueOf(file.getFileName())
+                    .matches(
+                        "CATALOG|LOCK|log-[\\d-]+\\.seg|ks-[\\d-]+\\.(snap|manifest|sst|blob|heap|map)"))
+        .forEach(Disk::delete);
+  }
+
+  /// Creates a node that joins the cluster of `settings.peers()` when it starts.
+  public void join(NodeFile settings, Path keyFile) {
+    requireNew();
+    if (Files.exists(parent.resolve("CATALOG"))) {
+      throw new UsageException(
+          parent + " holds a store, which cannot be merged into a cluster; use an empty directory");
+    }
+    Disk.rename(prepare(settings, ClusterKey.read(keyFile)).root, root);
+  }
+
+  /// Makes this node the only member of a new cluster, and returns where its old files are kept.
+  /// The new key locks out the other old members.
+  public Path recover() {
+    NodeFile old = settings();
+    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults());
+    Path prepared;
+    try (RaftStore raft = new RaftStore(disk, raft(), _ -> {})) {
+      new Snapshots(disk, shard(FIRST_SHARD)).replay(new RaftLog(raft, FIRST_SHARD));
+      try (ShardStore data = new ShardStore(disk, shard(FIRST_SHARD))) {
+        prepared =
+            found(data.store(), new NodeFile(old.address(), old.peerPort(), false, List.of()));
+      }
+    }
+    Path kept = setAside(root);
+    Disk.rename(prepared, root);
+    return kept;
+  }
+
+  /// Sets the node's data and votes aside, so that it rejoins as a new member. Returns their
+  /// location.
+  public Path discardState() {
+    if (settings().peers().isEmpty()) {
+      throw new UsageException("this node has no peer to be rebuilt from; restore a backup");
+    }
+    if (Files.exists(raft())) {
+      Disk.access(raft(), () -> OsFileSystem.INSTANCE.lock(raft().resolve("LOCK")).close());
+    }
+    return setAside(state());
+  }
+
+  private static Path setAside(Path directory) {
+    Path kept =
+        directory.resolveSibling(directory.getFileName() + ".old-" + System.currentTimeMillis());
+    Disk.rename(directory, kept);
+    return kept;
+  }
+
+  /// Throws [UsageException] if the directory holds a node.
+  public void requireNew() {
+    if (exists()) {
+      throw new UsageException(root + " exists already; run the node with 'varve cluster start'");
+    }
+  }
+
+  private NodeDirectory prepare(NodeFile settings, ClusterKey key) {
+    NodeDirectory next = new NodeDirectory(parent, "cluster.new");
+    Disk.delete(next.root);
+    Disk.access(parent, () -> OsFileSystem.INSTANCE.createDirectories(next.root));
+    write(next.keyFile(), key.toPem());
+    next.save(settings);
+    return next;
+  }
+
+  private Path found(Store source, NodeFile settings) {
+    NodeDirectory next = prepare(settings, ClusterKey.generate());
+    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults());
+    try (RaftStore raft = new RaftStore(disk, next.raft(), _ -> {})) {
+      new Snapshots(disk, next.shard(FIRST_SHARD))
+          .found(source, settings.member(raft.assignNodeId()));
+    }
+    return next.root;
+  }
+
+  /// Replaces a file. Only its owner can read it, as with every temporary file.
+  private static void write(Path file, String text) {
+    Disk.access(
+        file,
+        () -> {
+          Path temporary = Files.createTempFile(file.getParent(), "new", ".tmp");
+          Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+          Disk.rename(temporary, file);
+        });
+  }
+}

@@ -1,0 +1,72 @@
+package dev.varve.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.varve.cluster.net.Address;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.Member;
+import dev.varve.kv.FormatException;
+import dev.varve.kv.UsageException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The settings that a node keeps even when it is rebuilt.
+///
+/// @param address where clients connect
+/// @param learner whether the node joins without a vote
+/// @param peers the last known peer addresses of the other members
+public record NodeFile(Address address, int peerPort, boolean learner, List<Address> peers) {
+  private static final String FORMAT = "1";
+
+  public NodeFile {
+    peers = List.copyOf(peers);
+    Address own = new Address(address.host(), peerPort);
+    if (own.equals(address)) {
+      throw new UsageException("the client port and the peer port must differ");
+    }
+    if (peers.contains(own)) {
+      throw new UsageException(own + " is this node's own address; choose another host or port");
+    }
+  }
+
+  /// Returns where other nodes connect.
+  public Address peerAddress() {
+    return new Address(address.host(), peerPort);
+  }
+
+  static NodeFile read(Path file) {
+    Properties values = new Properties();
+    Disk.access(file, () -> values.load(new StringReader(Files.readString(file, ISO_8859_1))));
+    if (!FORMAT.equals(values.getProperty("format"))
+        || !values.getProperty("peer-port", "").matches("\\d{1,5}")) {
+      throw new FormatException(file, file + " is corrupt, or a newer version of Varve wrote it");
+    }
+    return new NodeFile(
+        Address.parse(values.getProperty("address", "")),
+        Integer.parseInt(values.getProperty("peer-port")),
+        Boolean.parseBoolean(values.getProperty("learner")),
+        Stream.of(values.getProperty("peers", "").split(" ", -1))
+            .filter(word -> !word.isEmpty())
+            .map(Address::parse)
+            .toList());
+  }
+
+  String toText() {
+    return "format=%s\naddress=%s\npeer-port=%s\nlearner=%s\npeers=%s\n"
+        .formatted(
+            FORMAT,
+            address,
+            peerPort,
+            learner,
+            peers.stream().map(Address::toString).collect(Collectors.joining(" ")));
+  }
+
+  Member member(int id) {
+    return new Member(id, address, peerPort, learner ? Member.Goal.LEARNER : Member.Goal.VOTER);
+  }
+}

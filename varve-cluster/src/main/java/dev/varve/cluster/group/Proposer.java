@@ -1,0 +1,241 @@
+package dev.varve.cluster.group;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
+import dev.varve.kv.Change;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.NotCommittedException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Commits a shard's batches through Raft, one round at a time.
+///
+/// A round takes all waiting batches: as one log entry if any writes, otherwise as one quorum
+/// check. JRaft can reject an entry and accept the next, so with several in flight a batch could
+/// commit without the one that it was evaluated on.
+///
+/// The committer's term is a local epoch, not the Raft term. It is odd while this node leads and
+/// has applied every earlier entry, and changes with each entry applied outside such a period.
+///
+/// @threads safe
+final class Proposer implements Committer {
+  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
+
+  /// The group's Raft node. Neither method may call back before it returns.
+  interface Consensus {
+    /// Appends an entry if this node leads in `raftTerm`. Success is reported through
+    /// [Proposer#apply].
+    void append(long raftTerm, Round round);
+
+    /// Asks a majority whether this node still leads in `raftTerm`.
+    void confirm(long raftTerm, Consumer<Boolean> result);
+  }
+
+  /// Batches that succeed or fail together.
+  final class Round implements Closure {
+    final List<Change> changes = new ArrayList<>();
+    private final CompletableFuture<Long> index = new CompletableFuture<>();
+    private long bytes;
+
+    @Override
+    public void run(Status status) {
+      if (!status.isOk()) {
+        abort(this);
+      }
+    }
+  }
+
+  private final Consensus consensus;
+  private final Admission admission;
+  private final ReentrantLock evaluation = new ReentrantLock(true);
+  private final Deque<Round> waiting = new ArrayDeque<>();
+  private final AtomicLong epoch = new AtomicLong();
+  private @Nullable Round active;
+
+  /// The Raft term in which this node leads, or 0.
+  private long raftTerm;
+
+  private boolean closed;
+
+  Proposer(Consensus consensus, Admission admission) {
+    this.consensus = consensus;
+    this.admission = admission;
+  }
+
+  @Override
+  public long term() {
+    return epoch.get();
+  }
+
+  boolean leads(long term) {
+    return term % 2 == 1 && term == epoch.get();
+  }
+
+  @Override
+  public CompletableFuture<?> commit(long term, WriteBatch batch) {
+    admission.check(batch);
+    return propose(term, batch.changes(), batch.byteSize());
+  }
+
+  /// In an even epoch, routing admits only commands that need no current data.
+  @Override
+  public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {
+    return term % 2 == 0 ? DONE : propose(term, List.of(), 0);
+  }
+
+  /// Returns the log index at which the changes were applied.
+  synchronized CompletableFuture<Long> propose(long term, List<Change> changes, long bytes) {
+    if (!leads(term)) {
+      return CompletableFuture.failedFuture(notLeader());
+    }
+    if (waiting.isEmpty() || waiting.getLast().bytes + bytes > Admission.MERGED_BYTES_MAX) {
+      waiting.add(new Round());
+    }
+    Round round = waiting.getLast();
+    round.changes.addAll(changes);
+    round.bytes += bytes;
+    advance();
+    return round.index;
+  }
+
+  synchronized void leaderStarted(long term) {
+    raftTerm = closed ? 0 : term;
+    advance();
+  }
+
+  void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    leaderStopped();
+  }
+
+  void leaderStopped() {
+    synchronized (this) {
+      raftTerm = 0;
+    }
+    abort(null);
+  }
+
+  /// Starts the next round. A leader begins with an empty entry, which follows all earlier ones.
+  synchronized void advance() {
+    if (active != null || raftTerm == 0) {
+      return;
+    }
+    Round round = leads(term()) ? waiting.poll() : new Round();
+    active = round;
+    if (round == null) {
+      return;
+    }
+    if (round.changes.isEmpty() && leads(term())) {
+      consensus.confirm(
+          raftTerm,
+          confirmed -> {
+            if (confirmed) {
+              finish(round, 0);
+            } else {
+              appendInstead(round);
+            }
+          });
+    } else {
+      consensus.append(raftTerm, round);
+    }
+  }
+
+  /// A quorum check fails when followers are merely slow; an entry waits for them.
+  private synchronized void appendInstead(Round round) {
+    if (isActive(round)) {
+      consensus.append(raftTerm, round);
+    }
+  }
+
+  private synchronized boolean isActive(@Nullable Round round) {
+    return round != null && round == active;
+  }
+
+  synchronized boolean isIdle() {
+    return active == null && waiting.isEmpty();
+  }
+
+  /// Applies a committed entry through `write`, and returns whether the local shard evaluated it.
+  boolean apply(@Nullable Round round, long index, Runnable write) {
+    if (round != null && isActive(round)) {
+      write.run();
+      finish(round, index);
+      return true;
+    }
+    isolate(
+        () -> {
+          write.run();
+          epoch.addAndGet(2);
+        });
+    return false;
+  }
+
+  private void finish(Round round, long index) {
+    synchronized (this) {
+      if (!isActive(round)) {
+        return;
+      }
+      active = null;
+      epoch.updateAndGet(value -> value | 1);
+      advance();
+    }
+    round.index.complete(index);
+  }
+
+  /// Ends the epoch, unless `cause` is a round that has already ended.
+  private void abort(@Nullable Round cause) {
+    Round sent;
+    List<Round> unsent;
+    synchronized (this) {
+      if (cause != null && !isActive(cause)) {
+        return;
+      }
+      sent = active;
+      unsent = List.copyOf(waiting);
+      active = null;
+      waiting.clear();
+      epoch.updateAndGet(value -> (value | 1) + 1);
+    }
+    if (sent != null) {
+      sent.index.completeExceptionally(
+          sent.changes.isEmpty()
+              ? notLeader()
+              : new IllegalStateException("leadership was lost during the commit"));
+    }
+    unsent.forEach(round -> round.index.completeExceptionally(notLeader()));
+  }
+
+  private static NotCommittedException notLeader() {
+    return new NotCommittedException("this node is not the leader");
+  }
+
+  @Override
+  public void isolate(Runnable task) {
+    evaluation.lock();
+    try {
+      task.run();
+    } finally {
+      evaluation.unlock();
+    }
+  }
+
+  @Override
+  public boolean appliesImmediately() {
+    return false;
+  }
+
+  @Override
+  public boolean prefersFullBatches() {
+    return true;
+  }
+}

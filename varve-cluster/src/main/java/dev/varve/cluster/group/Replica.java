@@ -1,0 +1,275 @@
+package dev.varve.cluster.group;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.util.BytesUtil;
+import dev.varve.cluster.net.Network;
+import dev.varve.cluster.net.RaftRpc;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.EntryCodec;
+import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.RaftLog;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.storage.Snapshots;
+import dev.varve.cluster.storage.Votes;
+import dev.varve.kv.Change;
+import dev.varve.kv.CorruptionException;
+import dev.varve.server.shard.Committer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's member of one shard's Raft group.
+///
+/// @threads safe
+public final class Replica implements AutoCloseable {
+  /// While a peer catches up, the log may grow to this multiple of its usual size.
+  private static final int CATCH_UP_FACTOR = 16;
+
+  private final int shard;
+  private final Member self;
+  private final Tuning tuning;
+  private final Disk disk;
+  private final ShardListener listener;
+  private final RaftLog log;
+  private final Votes votes;
+  private final Snapshots snapshots;
+  private final Admission admission;
+  private final Proposer proposer;
+  private final ShardMachine machine;
+  private final NodeImpl node;
+  private volatile boolean handingOver;
+  private final AtomicLong freshUntil = new AtomicLong(System.nanoTime());
+  private final AtomicBoolean probing = new AtomicBoolean();
+  private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
+  private long compactedBelow;
+
+  /// Opens the shard's data.
+  public Replica(
+      int shard,
+      Member self,
+      Tuning tuning,
+      Disk disk,
+      Path directory,
+      RaftStore raft,
+      ShardListener listener) {
+    this.shard = shard;
+    this.self = self;
+    this.tuning = tuning;
+    this.disk = disk;
+    this.listener = listener;
+    log = new RaftLog(raft, shard);
+    votes = new Votes(raft, shard);
+    snapshots = new Snapshots(disk, directory);
+    admission = new Admission(disk.resources().memory().bytes());
+    proposer = new Proposer(new Raft(), admission);
+    node = new NodeImpl("shard-" + shard, self.peerId());
+    machine =
+        new ShardMachine(
+            () -> new ShardStore(disk, directory),
+            snapshots,
+            proposer,
+            listener,
+            node::getLastAppliedLogIndex);
+  }
+
+  /// Reports the store to the listener and joins the group.
+  public void start(Network network) {
+    listener.opened(machine.data.store());
+    NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet);
+    options.setFsm(machine);
+    new RaftSettings(log, votes, snapshots).configure(options, tuning);
+    NodeManager.getInstance().addAddress(self.peerId().getEndpoint());
+    if (!node.init(options)) {
+      throw new CorruptionException(
+          snapshots.directory(), 0, "a valid snapshot that the Raft log continues", "none");
+    }
+  }
+
+  /// Connects the proposer to JRaft.
+  private final class Raft implements Proposer.Consensus {
+    @Override
+    public void append(long raftTerm, Proposer.Round round) {
+      try {
+        node.apply(new Task(EntryCodec.encode(round.changes), round, raftTerm));
+      } catch (RuntimeException | OutOfMemoryError e) {
+        listener.failed(e);
+      }
+    }
+
+    @Override
+    public void confirm(long raftTerm, Consumer<Boolean> result) {
+      // A deposed leader forwards the request to its successor, so success alone proves nothing.
+      readIndex(succeeded -> result.accept(succeeded && votes.getTerm() == raftTerm));
+    }
+  }
+
+  private void readIndex(Consumer<Boolean> result) {
+    node.readIndex(
+        BytesUtil.EMPTY_BYTES,
+        new ReadIndexClosure(2 * tuning.electionTimeout().toMillis()) {
+          @Override
+          public void run(Status status, long index, byte[] context) {
+            result.accept(status.isOk());
+          }
+        });
+  }
+
+  /// Does the periodic work, on one thread. Truncating the log while a peer is catching up could
+  /// force it to install one snapshot after another.
+  public void tick(boolean peerIsCatchingUp) {
+    proposer.advance();
+    probeFreshness();
+    if (leads()) {
+      measureCapacity();
+    }
+    long limit = Math.max(tuning.snapshotAfter().bytes(), machine.snapshotCost);
+    if (machine.bytesSinceSnapshot.get() / (peerIsCatchingUp ? CATCH_UP_FACTOR : 1) > limit) {
+      node.snapshot(_ -> {});
+    }
+    if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
+      compactedBelow = log.getFirstLogIndex();
+      compaction = CompletableFuture.runAsync(log::compact, machine.workers);
+    }
+  }
+
+  /// A successful probe proves that all writes acknowledged before its start are applied here.
+  private void probeFreshness() {
+    long began = System.nanoTime();
+    if (!probing.getAndSet(true)) {
+      readIndex(
+          succeeded -> {
+            if (succeeded) {
+              freshUntil.set(began + tuning.maxStaleness().toNanos());
+            }
+            probing.set(false);
+          });
+    }
+  }
+
+  private void measureCapacity() {
+    long resident =
+        machine.data.store().keyspaces().stream()
+            .filter(Admission::isPlainResident)
+            .mapToLong(each -> each.stats().memoryBytes())
+            .sum();
+    Disk.access(
+        snapshots.directory(),
+        () -> admission.update(disk.fileSystem().usableSpace(snapshots.directory()), resident));
+  }
+
+  /// Finishes the admitted commands, asks `successor` to lead, and returns whether another node
+  /// leads.
+  public synchronized boolean handOver(PeerId successor) {
+    Duration patience = tuning.electionTimeout().multipliedBy(2);
+    handingOver = true;
+    try {
+      listener.drain();
+      return Waits.until(
+              patience,
+              () ->
+                  leader() != null
+                      || (proposer.isIdle() && node.transferLeadershipTo(successor).isOk()))
+          && Waits.until(patience, () -> leader() != null);
+    } finally {
+      handingOver = false;
+    }
+  }
+
+  /// Replicates changes that were decided in a committer term, and returns their log index.
+  public CompletableFuture<Long> propose(long term, List<Change> changes) {
+    return proposer.propose(term, changes, 0);
+  }
+
+  public Committer committer() {
+    return proposer;
+  }
+
+  /// Returns whether new commands may run in this committer term.
+  public boolean leads(long term) {
+    return proposer.leads(term) && !handingOver;
+  }
+
+  public boolean leads() {
+    return proposer.leads(proposer.term());
+  }
+
+  /// Returns the node that this one follows, or null.
+  public @Nullable PeerId leader() {
+    return machine.leader;
+  }
+
+  /// Returns whether the data is within the staleness bound.
+  public boolean isFresh() {
+    return freshUntil.get() - System.nanoTime() > 0;
+  }
+
+  /// Returns the latest Raft configuration, which may be uncommitted.
+  public Configuration configuration() {
+    return node.getNodeState().isActive() ? node.getCurrentConf() : new Configuration();
+  }
+
+  /// Returns the Raft node, for changing the configuration.
+  public Node node() {
+    return node;
+  }
+
+  public int shard() {
+    return shard;
+  }
+
+  public Member self() {
+    return self;
+  }
+
+  public ShardStore data() {
+    return machine.data;
+  }
+
+  public long raftTerm() {
+    return votes.getTerm();
+  }
+
+  /// Returns the size of the local snapshot.
+  public long snapshotBytes() {
+    return machine.snapshotBytes;
+  }
+
+  /// Returns the downloaded bytes of the snapshot being installed.
+  public long snapshotReceived() {
+    return machine.snapshotReceived.get();
+  }
+
+  /// Returns the checksum that the entry at `index` asked for, or null if it is not the last such
+  /// entry applied.
+  public @Nullable CompletableFuture<String> checksumAt(long index) {
+    return machine.checksumAt(index);
+  }
+
+  @Override
+  public void close() {
+    proposer.close();
+    node.shutdown();
+    try {
+      node.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    listener.closing();
+    machine.data.close();
+    machine.workers.close();
+  }
+}

@@ -1,0 +1,210 @@
+package dev.varve.cluster.group;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.EntryCodec;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.storage.Snapshots;
+import dev.varve.kv.Change;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.LimitException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies committed entries to a shard's store, and saves and loads its snapshots.
+///
+/// @threads JRaft calls it on one thread; the accessors are safe
+final class ShardMachine extends StateMachineAdapter {
+  private static final System.Logger LOG = System.getLogger(ShardMachine.class.getName());
+  private static final int ENTRY_OVERHEAD = 64;
+  private static final int APPLY_ATTEMPTS = 3;
+
+  private record Checksum(long index, CompletableFuture<String> value) {}
+
+  final AtomicLong bytesSinceSnapshot = new AtomicLong();
+  final AtomicLong snapshotReceived = new AtomicLong();
+  final ExecutorService workers =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("varve-snapshot-", 0).factory());
+  volatile ShardStore data;
+  volatile @Nullable PeerId leader;
+  volatile long snapshotBytes;
+
+  /// The bytes of the last snapshot that could not be linked.
+  volatile long snapshotCost;
+
+  private final Supplier<ShardStore> opener;
+  private final Snapshots snapshots;
+  private final Proposer proposer;
+  private final ShardListener listener;
+  private final LongSupplier appliedIndex;
+  private volatile @Nullable Checksum checksum;
+
+  ShardMachine(
+      Supplier<ShardStore> opener,
+      Snapshots snapshots,
+      Proposer proposer,
+      ShardListener listener,
+      LongSupplier appliedIndex) {
+    this.opener = opener;
+    this.snapshots = snapshots;
+    this.proposer = proposer;
+    this.listener = listener;
+    this.appliedIndex = appliedIndex;
+    this.data = opener.get();
+  }
+
+  @Override
+  public void onApply(com.alipay.sofa.jraft.Iterator entries) {
+    try {
+      for (; entries.hasNext(); entries.next()) {
+        bytesSinceSnapshot.addAndGet((long) entries.getData().remaining() + ENTRY_OVERHEAD);
+        if (entries.getIndex() > data.applied()) {
+          apply(entries.getIndex(), entries.getData(), (Proposer.Round) entries.done());
+        }
+      }
+    } catch (RuntimeException | Error e) {
+      listener.failed(e);
+      throw e;
+    }
+  }
+
+  private void apply(long index, ByteBuffer entry, Proposer.@Nullable Round round) {
+    List<Change> changes = round == null ? EntryCodec.decode(entry) : round.changes;
+    boolean local = proposer.apply(round, index, () -> write(index, changes));
+    List<byte[]> messages = new ArrayList<>();
+    for (Change change : changes) {
+      if (change.keyspace().equals(ShardStore.CHECKSUM)) {
+        checksum = new Checksum(index, data.checksum(workers));
+      } else if (!local
+          && change instanceof Change.Put put
+          && put.keyspace().equals(ShardStore.MESSAGES)) {
+        messages.add(put.value());
+      }
+    }
+    if (!messages.isEmpty()) {
+      listener.published(messages);
+    }
+  }
+
+  private void write(long index, List<Change> changes) {
+    for (int attempt = 1; attempt < APPLY_ATTEMPTS; attempt++) {
+      try {
+        data.apply(index, changes);
+        return;
+      } catch (LimitException | DiskFullException e) {
+        LOG.log(System.Logger.Level.WARNING, "Retrying log entry " + index + ": " + e.getMessage());
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      }
+    }
+    data.apply(index, changes);
+  }
+
+  @Nullable CompletableFuture<String> checksumAt(long index) {
+    Checksum last = checksum;
+    return last != null && last.index == index ? last.value : null;
+  }
+
+  @Override
+  public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+    bytesSinceSnapshot.set(0);
+    var _ =
+        CompletableFuture.runAsync(this::recordIndex, Runnable::run)
+            .thenApplyAsync(_ -> snapshots.save(data, writer), workers)
+            .whenComplete(
+                (report, error) -> {
+                  if (error == null) {
+                    snapshotBytes = report.bytes();
+                    snapshotCost = report.bytes() - report.linkedBytes();
+                  } else {
+                    LOG.log(
+                        System.Logger.Level.WARNING,
+                        "Cannot save a snapshot: " + error.getMessage());
+                  }
+                  done.run(
+                      error == null ? Status.OK() : new Status(RaftError.ECANCELED, "not saved"));
+                });
+  }
+
+  /// Accounts for configuration entries, which JRaft does not pass to [#onApply].
+  private void recordIndex() {
+    data.apply(Math.max(data.applied(), appliedIndex.getAsLong()), List.of());
+  }
+
+  @Override
+  public boolean onSnapshotLoad(SnapshotReader snapshot) {
+    try {
+      long index = snapshot.load().getLastIncludedIndex();
+      snapshotBytes =
+          Disk.list(Path.of(snapshot.getPath())).stream()
+              .mapToLong(file -> file.toFile().length())
+              .sum();
+      if (data.applied() < index) {
+        snapshots.install(
+            snapshot,
+            () -> {
+              listener.closing();
+              data.close();
+            });
+        data = opener.get();
+        listener.opened(data.store());
+        LOG.log(System.Logger.Level.INFO, "Installed the snapshot at index " + index);
+      }
+      snapshotReceived.set(0);
+      return true;
+    } catch (RuntimeException | Error e) {
+      listener.failed(e);
+      return false;
+    }
+  }
+
+  @Override
+  public void onLeaderStart(long term) {
+    LOG.log(System.Logger.Level.INFO, "Leading in term " + term);
+    proposer.leaderStarted(term);
+  }
+
+  @Override
+  public void onLeaderStop(Status status) {
+    proposer.leaderStopped();
+    LOG.log(System.Logger.Level.INFO, "No longer leading: " + status.getErrorMsg());
+  }
+
+  @Override
+  public void onStartFollowing(LeaderChangeContext context) {
+    leader = context.getLeaderId();
+    LOG.log(
+        System.Logger.Level.INFO,
+        "Following " + context.getLeaderId().getEndpoint() + " in term " + context.getTerm());
+  }
+
+  @Override
+  public void onStopFollowing(LeaderChangeContext context) {
+    leader = null;
+    snapshotReceived.set(0);
+  }
+
+  @Override
+  public void onError(RaftException error) {
+    listener.failed(new IllegalStateException(error.getStatus().getErrorMsg(), error));
+  }
+}

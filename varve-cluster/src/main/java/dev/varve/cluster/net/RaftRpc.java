@@ -1,0 +1,119 @@
+package dev.varve.cluster.net;
+
+import static java.util.Objects.requireNonNull;
+
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RaftRpcFactory;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.SPI;
+import com.google.protobuf.Message;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes JRaft send through a [Network]. JRaft loads this class as a service.
+@SPI(priority = 100)
+public final class RaftRpc implements RaftRpcFactory {
+  /// The options of a group, which carry the network to its client.
+  public static final class Options extends NodeOptions {
+    private final Network network;
+    private final LongConsumer onSnapshotBytes;
+
+    /// Creates options; `onSnapshotBytes` receives the size of each downloaded part of a snapshot.
+    public Options(Network network, LongConsumer onSnapshotBytes) {
+      this.network = network;
+      this.onSnapshotBytes = onSnapshotBytes;
+    }
+  }
+
+  @Override
+  public void registerProtobufSerializer(String className, Object... args) {}
+
+  @Override
+  public RpcClient createRpcClient(ConfigHelper<RpcClient> helper) {
+    return new Client();
+  }
+
+  @Override
+  public RpcServer createRpcServer(Endpoint endpoint, ConfigHelper<RpcServer> helper) {
+    throw new UnsupportedOperationException("Network.listen serves all groups");
+  }
+
+  /// Reports every peer as connected; otherwise JRaft would ping it while holding its lock.
+  private static final class Client implements RpcClient {
+    private final Map<Endpoint, Address> addresses = new ConcurrentHashMap<>();
+    private @Nullable Options options;
+
+    @Override
+    public boolean init(RpcOptions given) {
+      options = (Options) given;
+      return true;
+    }
+
+    @Override
+    public void invokeAsync(
+        Endpoint endpoint,
+        Object request,
+        InvokeContext context,
+        InvokeCallback callback,
+        long timeoutMillis)
+        throws RemotingException {
+      CompletableFuture<Message> response = new CompletableFuture<>();
+      var _ =
+          request instanceof RpcRequests.AppendEntriesRequest
+              ? response.whenComplete(callback::complete)
+              : response.whenCompleteAsync(
+                  (message, error) -> {
+                    if (message instanceof RpcRequests.GetFileResponse part) {
+                      requireNonNull(options).onSnapshotBytes.accept(part.getData().size());
+                    }
+                    callback.complete(message, error);
+                  },
+                  callback.executor());
+      Address peer =
+          addresses.computeIfAbsent(
+              endpoint, _ -> new Address(endpoint.getIp(), endpoint.getPort()));
+      try {
+        requireNonNull(options).network.send(peer, (Message) request, timeoutMillis, response);
+      } catch (RejectedExecutionException e) {
+        throw new RemotingException(e);
+      }
+    }
+
+    @Override
+    public Object invokeSync(
+        Endpoint endpoint, Object request, InvokeContext context, long timeoutMillis) {
+      throw new UnsupportedOperationException("only needed for pings");
+    }
+
+    @Override
+    public boolean checkConnection(Endpoint endpoint) {
+      return true;
+    }
+
+    @Override
+    public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
+      return true;
+    }
+
+    @Override
+    public void closeConnection(Endpoint endpoint) {}
+
+    @Override
+    public void registerConnectEventListener(ReplicatorGroup group) {}
+
+    @Override
+    public void shutdown() {}
+  }
+}

@@ -1,0 +1,74 @@
+package dev.varve.cluster.net;
+
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// Passes a peer's request to the Raft group that it names. JRaft's remote administration is not
+/// served.
+final class Requests {
+  private final AppendEntriesRequestProcessor appends;
+  private final Executor workers;
+  private final UnaryOperator<String> answers;
+
+  Requests(Executor workers, UnaryOperator<String> answers) {
+    this.appends = new AppendEntriesRequestProcessor(workers);
+    this.workers = workers;
+    this.answers = answers;
+  }
+
+  void handle(Message request, Consumer<Message> respond) {
+    Responder responder = new Responder(respond);
+    if (request instanceof RpcRequests.AppendEntriesRequest append) {
+      appends.handleRequest(responder, append); // Appends must stay in order.
+    } else {
+      workers.execute(() -> handleBlocking(request, responder));
+    }
+  }
+
+  private void handleBlocking(Message request, Responder responder) {
+    switch (request) {
+      case StringValue question ->
+          responder.sendResponse(StringValue.of(answers.apply(question.getValue())));
+      case RpcRequests.RequestVoteRequest vote ->
+          new RequestVoteRequestProcessor(workers).handleRequest(responder, vote);
+      case RpcRequests.ReadIndexRequest read ->
+          new ReadIndexRequestProcessor(workers).handleRequest(responder, read);
+      case RpcRequests.TimeoutNowRequest now ->
+          new TimeoutNowRequestProcessor(workers).handleRequest(responder, now);
+      case RpcRequests.InstallSnapshotRequest install ->
+          new InstallSnapshotRequestProcessor(workers).handleRequest(responder, install);
+      case RpcRequests.GetFileRequest file ->
+          new GetFileRequestProcessor(workers).handleRequest(responder, file);
+      default -> throw new IllegalArgumentException("not a request: " + request.getClass());
+    }
+  }
+
+  private record Responder(Consumer<Message> respond) implements RpcContext {
+    @Override
+    public void sendResponse(Object response) {
+      respond.accept((Message) response);
+    }
+
+    @Override
+    public Connection getConnection() {
+      throw new UnsupportedOperationException("only needed with replicatorPipeline");
+    }
+
+    @Override
+    public String getRemoteAddress() {
+      return "peer";
+    }
+  }
+}

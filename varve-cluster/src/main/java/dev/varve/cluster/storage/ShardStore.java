@@ -1,0 +1,166 @@
+package dev.varve.cluster.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.kv.Change;
+import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.cluster.Cluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// One shard's data. Each commit includes the applied log index and needs no sync of its own: after
+/// a crash, the Raft log supplies the rest.
+///
+/// @threads one changes it; reads are safe
+public final class ShardStore implements AutoCloseable {
+  private static final String LAYER_PREFIX = "varve:layer:";
+  private static final String LAYER = "varve.cluster";
+  private static final String MEMBERS = LAYER_PREFIX + LAYER + ":members";
+  private static final byte[] APPLIED = {'a'};
+
+  /// Puts into this keyspace are published messages, and are not stored.
+  public static final String MESSAGES = LAYER_PREFIX + "redis:" + Cluster.MESSAGES;
+
+  /// A change of this keyspace asks for a checksum, and is not stored.
+  public static final String CHECKSUM = LAYER_PREFIX + LAYER + ":checksum";
+
+  /// Layers that each node writes on its own: job schedules and the embedded API's expiry.
+  private static final Set<String> LOCAL_LAYERS = Set.of("server", "varve.expiry");
+
+  private final Store store;
+  private final Keyspace position;
+  private final Keyspace memberTable;
+  private final Map<String, Keyspace> keyspaces = new HashMap<>();
+  private volatile long applied;
+  private volatile List<Member> members;
+
+  /// Opens or creates the store in a shard's directory.
+  public ShardStore(Disk disk, Path shard) {
+    store = disk.store(directory(shard)).options(disk.options()).open();
+    position = store.layerKeyspace(LAYER, "position", KeyspaceOptions.of(EngineKind.ARRAY));
+    memberTable = store.layerKeyspace(LAYER, "members", KeyspaceOptions.of(EngineKind.RBTREE));
+    applied = Disk.number(position.get(APPLIED), 0);
+    members = readMembers();
+  }
+
+  public static Path directory(Path shard) {
+    return shard.resolve("data");
+  }
+
+  public Store store() {
+    return store;
+  }
+
+  public long applied() {
+    return applied;
+  }
+
+  /// Returns all members, including removed ones.
+  public List<Member> members() {
+    return members;
+  }
+
+  private List<Member> readMembers() {
+    return memberTable.entries(KeyRange.all(), Integer.MAX_VALUE).stream()
+        .map(entry -> Member.parse(new String(entry.value(), UTF_8)))
+        .toList();
+  }
+
+  /// Returns the change that adds or updates a member.
+  public static Change save(Member member) {
+    return new Change.Put(MEMBERS, member.name().getBytes(UTF_8), member.toText().getBytes(UTF_8));
+  }
+
+  /// Makes the data the initial state of a new cluster.
+  void found(Member founder) {
+    apply(Snapshots.FIRST, List.of(new Change.DeleteRange(MEMBERS, KeyRange.all()), save(founder)));
+  }
+
+  /// Applies a log entry atomically. Keyspaces are created first, which is safe to repeat.
+  public void apply(long index, List<Change> changes) {
+    WriteBatch batch = new WriteBatch().put(position, APPLIED, Disk.bytes(index));
+    for (Change change : changes) {
+      if (!change.keyspace().equals(MESSAGES) && !change.keyspace().equals(CHECKSUM)) {
+        add(batch, change);
+      }
+    }
+    store.write(batch, Durability.NONE);
+    if (batch.keyspaces().stream().anyMatch(each -> each.id() == memberTable.id())) {
+      members = readMembers();
+    }
+    applied = index;
+  }
+
+  private void add(WriteBatch batch, Change change) {
+    switch (change) {
+      case Change.Put put -> batch.put(keyspace(put), put.key(), put.value());
+      case Change.Delete delete -> batch.delete(keyspace(delete), delete.key());
+      case Change.DeleteRange delete -> batch.deleteRange(keyspace(delete), delete.range());
+      case Change.CreateKeyspace(String name, KeyspaceOptions options) -> {
+        if (store.findKeyspace(name).isEmpty()) {
+          keyspaces.put(name, store.keyspace(name, options));
+        }
+      }
+      default -> throw new IllegalArgumentException("cannot apply " + change);
+    }
+  }
+
+  private Keyspace keyspace(Change change) {
+    return keyspaces.computeIfAbsent(change.keyspace(), this::find);
+  }
+
+  private Keyspace find(String name) {
+    if (!name.startsWith(LAYER_PREFIX)) {
+      return store.findKeyspace(name).orElseThrow();
+    }
+    // The server creates its tables at startup, but does not run during an offline recovery.
+    String[] parts = name.substring(LAYER_PREFIX.length()).split(":", 2);
+    return store.layerKeyspace(parts[0], parts[1], KeyspaceOptions.of(EngineKind.LSM));
+  }
+
+  /// Starts computing a checksum of the replicated data as it is now.
+  public CompletableFuture<String> checksum(Executor worker) {
+    List<Keyspace> all = new ArrayList<>(store.keyspaces());
+    store.layers().stream()
+        .filter(layer -> !LOCAL_LAYERS.contains(layer))
+        .forEach(layer -> all.addAll(store.layerKeyspaces(layer).values()));
+    all.sort(Comparator.comparing(Keyspace::name));
+    Snapshot snapshot = store.snapshot();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try (snapshot) {
+            long sum = 0;
+            for (Keyspace keyspace : all) {
+              KeyspaceView view = keyspace.at(snapshot);
+              sum =
+                  view.isEmpty()
+                      ? sum
+                      : 31 * (31 * sum + keyspace.name().hashCode()) + view.checksum();
+            }
+            return HexFormat.of().toHexDigits(sum);
+          }
+        },
+        worker);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.varve.server.client;
+
+import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.reply.Reply;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Administers a cluster through one node. Only [#replicas] works on a follower.
+///
+/// @threads one at a time
+public final class RemoteCluster implements AutoCloseable {
+  private final Requests requests;
+
+  /// Takes ownership of `client` and logs in, as [RemoteStore#over] does.
+  public RemoteCluster(RespClient client, @Nullable String user, String password) {
+    requests = Requests.logIn(client, user, password);
+  }
+
+  /// See [Cluster#replicas].
+  public List<ReplicaStatus> replicas() {
+    return List.of(requests.json(ReplicaStatus[].class, "CLUSTER", "STATUS"));
+  }
+
+  /// See [Cluster#promote].
+  public void promote(String node) {
+    requests.call("CLUSTER", "PROMOTE", node);
+  }
+
+  /// See [Cluster#remove].
+  public void remove(String node) {
+    requests.call("CLUSTER", "FORGET", node);
+  }
+
+  /// See [Cluster#transferLeadership].
+  public void transferLeadership(String node) {
+    requests.call("CLUSTER", "TRANSFER", node);
+  }
+
+  /// See [Cluster#checksums].
+  public Cluster.Checksums checksums() {
+    List<Reply> reply = Requests.items(requests.call("CLUSTER", "CHECKSUMS"));
+    List<Reply> pairs = Requests.items(reply.get(1));
+    Map<String, String> sums = new TreeMap<>();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      sums.put(Requests.text(pairs.get(i)), Requests.text(pairs.get(i + 1)));
+    }
+    return new Cluster.Checksums(Requests.number(reply.getFirst()), sums);
+  }
+
+  @Override
+  public void close() {
+    requests.client().close();
+  }
+}
