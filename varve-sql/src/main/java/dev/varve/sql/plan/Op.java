@@ -59,6 +59,12 @@ public enum Op {
     return compareTo(EQ) >= 0 && compareTo(GE) <= 0;
   }
 
+  /// Returns whether this is a comparison, arithmetic or a cast, which yield null for a null
+  /// operand.
+  public boolean isStrict() {
+    return isComparison() || (compareTo(ADD) >= 0 && compareTo(CAST) <= 0);
+  }
+
   /// Returns the same comparison for swapped operands.
   public Op mirrored() {
     return switch (this) {

@@ -59,7 +59,7 @@ public final class Var implements Scalar {
     nullable = true;
   }
 
-  /// Returns whether the statement mentions the column, which decides whether an index covers it.
+  /// Returns whether the statement mentions the column.
   public boolean used() {
     return used;
   }

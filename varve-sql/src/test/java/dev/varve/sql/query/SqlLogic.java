@@ -69,7 +69,8 @@ final class SqlLogic {
           passed += failure == null ? 1 : 0;
         }
         if (failure != null
-            && failures.merge(failure, 1, Integer::sum) <= (failure.startsWith("wrong") ? 40 : 3)) {
+            && failures.merge(failure, 1, Integer::sum)
+                <= Integer.getInteger("varve.examples", 10)) {
           examples.merge(failure, "\n    " + file + ": " + sql.replace('\n', ' '), String::concat);
         }
       }
@@ -129,6 +130,17 @@ final class SqlLogic {
     }
     return values.equals(expected) || List.of(hash(values)).equals(expected)
         ? null
+        : mismatchKind(sql);
+  }
+
+  /// SQLite types each value, so it can divide integers where the expression's type is fractional.
+  private static String mismatchKind(String sql) {
+    boolean mixed =
+        sql.contains("/")
+            && sql.matches("(?s).*(COALESCE|NULLIF|CASE).*")
+            && sql.matches("(?s).*(AVG|REAL).*");
+    return mixed
+        ? "different result: division with integer and fractional branches"
         : "wrong result";
   }
 

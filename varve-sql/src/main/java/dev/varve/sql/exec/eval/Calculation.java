@@ -10,10 +10,10 @@ import dev.varve.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
 /// The operators `+ - * / %`.
-final class Calculation extends Evaluator {
-  private final char op;
-  private final Evaluator left;
-  private final Evaluator right;
+class Calculation extends Evaluator {
+  final char op;
+  final Evaluator left;
+  final Evaluator right;
 
   Calculation(Op op, SqlType type, Evaluator left, Evaluator right) {
     super(type);

@@ -62,6 +62,7 @@ public final class Compiler {
                   return environment.parameters[s.index()];
                 }
               };
+          case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
           case Scalar.Apply s ->
               s.op() == Op.IN ? in(s) : apply(s.op(), s.type(), compileAll(s.args()));
           case Scalar.Call s -> call(s.function(), compileAll(s.args()));
@@ -76,6 +77,16 @@ public final class Compiler {
     }
     evaluator.invariant = varyingParts == varyingBefore;
     return evaluator;
+  }
+
+  /// As in PostgreSQL, an operator with a constant null operand does not evaluate its other
+  /// operand.
+  private static boolean isAlwaysNull(Scalar scalar) {
+    if (!(scalar instanceof Scalar.Apply apply)) {
+      return scalar instanceof Scalar.Constant constant && constant.value() == null;
+    }
+    return apply.op().isStrict()
+        && (isAlwaysNull(apply.arg(0)) || (apply.args().size() > 1 && isAlwaysNull(apply.arg(1))));
   }
 
   /// Evaluates on first use in each run, so that a branch that is not taken raises no error.
@@ -149,7 +160,8 @@ public final class Compiler {
     return switch (op) {
       case AND, OR -> new Junction(op, args);
       case EQ, NE, LT, LE, GT, GE -> new Comparison(op, first, args[1]);
-      case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER -> new Calculation(op, type, first, args[1]);
+      case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER ->
+          DecimalCalculation.orGeneral(op, type, first, args[1]);
       case NOT -> strict(type, first, value -> !(Boolean) value);
       case NEGATE -> strict(type, first, value -> Arithmetic.negate(value, type));
       case CAST ->

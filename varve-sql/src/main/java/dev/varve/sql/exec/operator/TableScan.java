@@ -142,6 +142,10 @@ final class TableScan extends Operator {
       if (end == at) {
         continue;
       }
+      if (end == at + 1 && prefixes.size() == 1 && arguments[at] != null) {
+        prefixes.getFirst()[column] = arguments[at++];
+        continue;
+      }
       TreeSet<Object> choices = new TreeSet<>(Values::compare);
       while (at < end) {
         Object choice = arguments[at++];

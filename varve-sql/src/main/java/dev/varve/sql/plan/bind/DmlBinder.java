@@ -93,7 +93,7 @@ final class DmlBinder {
   }
 
   private List<Scalar> newRow(List<Statement.Assignment> assignments, Scope visible) {
-    target.columns().forEach(Var::markUsed);
+
     List<Scalar> row = new ArrayList<>(target.columns().subList(0, targetFields.size()));
     List<Integer> ordinals =
         ordinals(assignments.stream().map(Statement.Assignment::column).toList());

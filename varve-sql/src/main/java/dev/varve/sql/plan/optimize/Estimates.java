@@ -120,9 +120,9 @@ final class Estimates {
     };
   }
 
-  /// Without an index the guess is cautious, because too low an estimate leads to many lookups.
+  /// Without information the guess is cautious, because too low an estimate leads to many lookups.
   private double oneValue(Scalar value) {
     double distinct = distinct(value);
-    return 1 / (distinct > DEFAULT_DISTINCT || isUnique(value) ? distinct : Math.min(distinct, 10));
+    return 1 / (distinct == DEFAULT_DISTINCT && !isUnique(value) ? 10 : distinct);
   }
 }

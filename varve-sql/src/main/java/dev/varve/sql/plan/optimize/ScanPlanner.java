@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Chooses how to read one table.
 final class ScanPlanner {
   static final double GET_COST = 15;
-  private static final double SEEK_COST = 25;
+  private static final double SEEK_COST = 30;
 
   /// Optimistic, because the executor abandons a range that turns out to be large.
   private static final double BOUND_SELECTIVITY = 0.04;
@@ -162,7 +162,7 @@ final class ScanPlanner {
       return null;
     }
     double rows = unique ? seeks : scannedRows(used);
-    boolean covering = covers(index);
+    boolean covering = index.primary();
     boolean optional =
         !covering
             && !unique
@@ -239,10 +239,6 @@ final class ScanPlanner {
     return conditions.stream()
         .filter(condition -> used.stream().noneMatch(r -> r.source() == condition))
         .toList();
-  }
-
-  private boolean covers(Index index) {
-    return index.primary();
   }
 
   /// Returns 1 or -1 if a forward or backward scan is in the goal's order, and otherwise 0. Equal
