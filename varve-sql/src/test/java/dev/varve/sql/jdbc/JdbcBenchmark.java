@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /// medians. With a product's name it measures that product in this JVM.
 public final class JdbcBenchmark {
   private static final int ROWS = Integer.getInteger("rows", 1_000_000);
+  private static final int PASSES = Integer.getInteger("passes", 5);
   private static final int CUSTOMERS = 10_000;
   private static final int BATCH = 1000;
   private static final String[] REGIONS =
@@ -109,6 +110,7 @@ public final class JdbcBenchmark {
                 "-Xmx2g",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Drows=" + ROWS,
+                "-Dpasses=" + PASSES,
                 "-cp",
                 System.getProperty("java.class.path"),
                 JdbcBenchmark.class.getName(),
@@ -136,9 +138,9 @@ public final class JdbcBenchmark {
     }
     measure("batched insert, new JVM", ROWS, 1, () -> insert("first_orders", ROWS, false));
     measure("batched insert", ROWS, 1, () -> insert("orders", ROWS, false));
-    measure("key lookup, in a transaction", 100_000, 5, this::lookups);
+    measure("key lookup, in a transaction", 100_000, PASSES, this::lookups);
     db.setAutoCommit(true);
-    measure("key lookup, auto-commit", 100_000, 5, this::lookups);
+    measure("key lookup, auto-commit", 100_000, PASSES, this::lookups);
     String filter = "SELECT count(*), sum(amount) FROM orders WHERE quantity < 25 AND amount > 100";
     measure("filter with aggregate, first run", ROWS, 1, () -> query(filter));
     measure("filter with aggregate", ROWS, 5, () -> query(filter));
