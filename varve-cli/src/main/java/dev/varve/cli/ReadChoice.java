@@ -57,7 +57,9 @@ final class ReadChoice {
   @Option(
       names = "--max-record-size",
       paramLabel = "SIZE",
-      description = "The longest record, in characters. Default: 16MiB; 1GiB for kv.")
+      description =
+          "The longest record, in characters. Default: 16MiB, at most 1/16 of the heap; 1GiB for"
+              + " kv.")
   private @Nullable String recordSize;
 
   /// Returns the validated options.

@@ -17,7 +17,10 @@ public record ReadOptions(
   public static final ReadOptions DEFAULTS =
       new ReadOptions(null, null, null, new Csv(null, null, null, true, false, 0));
 
-  private static final int DEFAULT_RECORD_SIZE = 16 << 20;
+  /// Parsing holds several copies of a record, so a small heap lowers the limit.
+  private static final int DEFAULT_RECORD_SIZE =
+      (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
+
   private static final int FOOTER_ROWS_MAX = 1000;
 
   /// Options for delimited text.
