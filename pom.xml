@@ -26,6 +26,7 @@
     <module>varve-zstd</module>
     <module>varve-sql</module>
     <module>varve-search</module>
+    <module>varve-mcap</module>
     <module>varve-server</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
@@ -98,6 +99,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-mcap</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
