@@ -1,7 +1,9 @@
 package dev.varve.kv;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
 
 /// A temporary, append-only file on the store's file system for data that does not fit in memory.
 /// It is never synced and is not part of checkpoints, backups or exports.
@@ -23,6 +25,14 @@ public interface SpillFile extends AutoCloseable {
 
   /// Returns the number of bytes written.
   long size();
+
+  /// Maps the file into memory, read-only. Further writes are rejected. The segment may be read by
+  /// any thread until the file closes.
+  ///
+  /// @throws IOException if an I/O error occurs
+  default MemorySegment map() throws IOException {
+    throw new UnsupportedOperationException("map");
+  }
 
   /// Deletes the file. A second call does nothing.
   @Override

@@ -1,6 +1,8 @@
 package dev.varve.store;
 
 import dev.varve.format.StoreFileName;
+import dev.varve.fs.MapMode;
+import dev.varve.fs.MappedRegion;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.StoreIoException;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A spill file. Its name is removed at once where the platform allows that, so a crash leaves
 /// nothing behind. Elsewhere it is removed on close, or by the first flush after a crash.
@@ -32,6 +35,7 @@ final class StoreSpillFile implements SpillFile {
   private final boolean unlinked;
   private final Output output = new Output();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private @Nullable MappedRegion mapping;
 
   StoreSpillFile(StoreCore store, Consumer<StoreSpillFile> onClose) {
     this.store = store;
@@ -77,12 +81,31 @@ final class StoreSpillFile implements SpillFile {
   }
 
   @Override
+  public synchronized MemorySegment map() throws IOException {
+    if (mapping == null) {
+      output.flush();
+      mapping = file.map(MapMode.READ_ONLY);
+    }
+    return mapping.segment();
+  }
+
+  private synchronized void unmap() throws IOException {
+    if (mapping != null) {
+      mapping.close();
+    }
+  }
+
+  @Override
   public void close() {
     if (closed.getAndSet(true)) {
       return;
     }
     try {
-      file.close();
+      try {
+        file.close();
+      } finally {
+        unmap();
+      }
     } catch (IOException e) {
       // The content is being discarded, so nothing is lost.
     }
@@ -117,6 +140,9 @@ final class StoreSpillFile implements SpillFile {
     private void makeSpace() throws IOException {
       if (closed.get()) {
         throw new IOException("the spill file or its store is closed");
+      }
+      if (mapping != null) {
+        throw new IOException("the spill file is mapped");
       }
       if (!buffer.hasRemaining()) {
         flush();

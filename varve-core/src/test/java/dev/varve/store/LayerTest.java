@@ -39,6 +39,7 @@ import dev.varve.kv.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -186,9 +187,12 @@ class LayerTest {
       assertArrayEquals(data, file.input().readAllBytes());
       assertArrayEquals(
           Arrays.copyOfRange(data, 70_000, data.length), file.input(70_000).readAllBytes());
+      assertArrayEquals(data, file.map().toArray(ValueLayout.JAVA_BYTE));
+      assertThrows(IOException.class, () -> file.output().write(1));
     }
     assertThrows(IOException.class, () -> file.output().write(1));
     assertThrows(IOException.class, () -> file.input().read());
+    assertFalse(file.map().scope().isAlive());
   }
 
   @Test

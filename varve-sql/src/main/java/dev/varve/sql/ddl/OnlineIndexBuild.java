@@ -27,10 +27,11 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
 
   private void fill(Table table) {
     Index index = table.indexes().getLast();
-    try (IndexBackfill backfill = new IndexBackfill(store, table, index)) {
-      boolean more = true;
-      while (more) {
-        more = transact(backfill::step);
+    try {
+      if (store.derivedKind(index.kind()) != null) {
+        store.derived(table, index).build(interrupts::check);
+      } else {
+        backfill(table, index);
       }
       edit(table, indexes -> indexes.replaceAll(i -> i.id() == index.id() ? i.withReady(true) : i));
     } catch (RuntimeException | Error e) {
@@ -41,6 +42,15 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
         e.addSuppressed(cleanup);
       }
       throw e;
+    }
+  }
+
+  private void backfill(Table table, Index index) {
+    try (IndexBackfill backfill = new IndexBackfill(store, table, index)) {
+      boolean more = true;
+      while (more) {
+        more = transact(backfill::step);
+      }
     }
   }
 

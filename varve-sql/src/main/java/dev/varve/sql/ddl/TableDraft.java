@@ -71,7 +71,7 @@ final class TableDraft {
     space = ddl.editor().newSpace(engine);
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(
-        index -> index.withSpace(index.primary() ? space : ddl.editor().newSpace(engine)));
+        index -> index.withSpace(index.primary() ? space : indexSpace(index.kind())));
     return save();
   }
 
@@ -264,7 +264,7 @@ final class TableDraft {
           case UNIQUE -> constraintName(given, positions, "key");
           case PLAIN -> constraintName(given, positions, "idx");
         };
-    Space entries = role == Index.Role.PRIMARY ? space : ddl.editor().newSpace(space.engine());
+    Space entries = role == Index.Role.PRIMARY ? space : indexSpace(kind);
     Index index =
         new Index(
             entries.id(),
@@ -278,6 +278,12 @@ final class TableDraft {
             true);
     validate(index);
     return index;
+  }
+
+  /// A derived index stores large files and short-lived change records, which suit a B+Tree.
+  private Space indexSpace(String kind) {
+    return ddl.editor()
+        .newSpace(ddl.statement().derivedKind(kind) != null ? EngineKind.BTREE : space.engine());
   }
 
   void validate(Index index) {

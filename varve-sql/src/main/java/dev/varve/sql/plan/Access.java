@@ -44,6 +44,35 @@ public sealed interface Access {
     }
   }
 
+  /// Narrows the rows by several indexes at once, and by rank. The rows must be filtered again.
+  ///
+  /// @param filters accesses that each find all wanted rows
+  /// @param fallback used if neither the filters nor the ranking turn out to be selective
+  record Combined(List<Access> filters, @Nullable Ranking ranking, Access fallback)
+      implements Access {
+    @Override
+    public List<Scalar> operands() {
+      List<Scalar> all = new ArrayList<>(fallback.operands());
+      filters.forEach(filter -> all.addAll(filter.operands()));
+      if (ranking != null) {
+        all.addAll(
+            List.of(ranking.query(), ranking.count(), ranking.offset(), ranking.condition()));
+      }
+      return all;
+    }
+  }
+
+  /// Asks a derived index for the best `count + offset` rows that satisfy a condition.
+  ///
+  /// @param keepsTies whether further sort keys decide among equally good rows
+  record Ranking(
+      Index index,
+      Scalar query,
+      Scalar count,
+      Scalar offset,
+      boolean keepsTies,
+      Scalar condition) {}
+
   /// An end of a range on the column after the prefix.
   record Bound(Scalar value, boolean inclusive) {}
 

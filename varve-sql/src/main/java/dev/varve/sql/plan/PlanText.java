@@ -110,6 +110,7 @@ public final class PlanText {
     return switch (scan.access()) {
       case Access.Full _ -> "Table Scan" + table;
       case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
+      case Access.Combined a -> "Index Search" + table + combined(a);
       case Access.Search a ->
           "Index Search" + table + " using " + a.index().name() + " for " + a.function();
       case Access.Range a ->
@@ -120,6 +121,17 @@ public final class PlanText {
               + bounds(a)
               + (a.reverse() ? " backward" : "");
     };
+  }
+
+  private static String combined(Access.Combined access) {
+    StringJoiner names = new StringJoiner(", ", " using ", "").setEmptyValue("");
+    for (Access filter : access.filters()) {
+      names.add(
+          (filter instanceof Access.Range range ? range.index() : ((Access.Search) filter).index())
+              .name());
+    }
+    return names
+        + (access.ranking() == null ? "" : " ranked by " + access.ranking().index().name());
   }
 
   private static String bounds(Access.Range range) {
@@ -158,7 +170,11 @@ public final class PlanText {
       case Var s -> s.toString();
       case Scalar.Constant s -> Values.describe(s.value());
       case Scalar.Parameter s -> "$" + (s.index() + 1);
-      case Scalar.Call s -> s.name() + "(" + list(s.args(), ", ") + ")";
+      case Scalar.Call s ->
+          (s.name().equals(Scalar.Call.MATCHES) ? "match" : s.name())
+              + "("
+              + list(s.args(), ", ")
+              + ")";
       case Subquery s ->
           switch (s.kind()) {
             case VALUE -> "(subquery)";

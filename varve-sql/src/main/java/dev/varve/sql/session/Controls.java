@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes transaction control, `SET`, `SHOW` and `DESCRIBE`.
 record Controls(Session session) {
-  private static final List<String> SETTINGS = List.of("statement_timeout", "lock_timeout");
+  private static final List<String> SETTINGS =
+      List.of("statement_timeout", "lock_timeout", "ef_search");
   private static final List<String> SUBJECTS =
       List.of(
           "tables",
@@ -33,6 +34,7 @@ record Controls(Session session) {
           "columns",
           "statement_timeout",
           "lock_timeout",
+          "ef_search",
           "transaction_isolation");
 
   SqlResult execute(Statement.Control control) {
@@ -68,8 +70,18 @@ record Controls(Session session) {
     switch (name.text()) {
       case "statement_timeout" -> session.interrupts.statementTimeoutMillis(millis(value));
       case "lock_timeout" -> session.interrupts.lockTimeoutMillis(millis(value));
+      case "ef_search" -> session.interrupts.efSearch(candidates(value));
       default -> throw unknown(name, SETTINGS);
     }
+  }
+
+  private static int candidates(String value) {
+    if (!value.matches("\\d{1,4}|10000")) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "ef_search must be from 1 to 10000, or 0 for each index's own value");
+    }
+    return Integer.parseInt(value);
   }
 
   private static long millis(String value) {
@@ -101,6 +113,7 @@ record Controls(Session session) {
       case "statement_timeout" ->
           single(subject, session.interrupts.statementTimeoutMillis() + "ms");
       case "lock_timeout" -> single(subject, session.interrupts.lockTimeoutMillis() + "ms");
+      case "ef_search" -> single(subject, Integer.toString(session.interrupts.efSearch()));
       case "transaction_isolation" ->
           single(subject, session.isolation().name().toLowerCase(Locale.ROOT).replace('_', ' '));
       default -> throw unknown(show.subject(), SUBJECTS);

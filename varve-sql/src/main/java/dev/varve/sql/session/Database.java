@@ -18,6 +18,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -38,6 +39,8 @@ public final class Database implements AutoCloseable {
       tables =
           new SqlStore(
               storage, (sql, columns) -> RowExpression.compile(sql, columns, functions)::evaluate);
+      ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
+          .forEach(extension -> extension.install(tables, functions));
       try {
         new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
       } catch (UsageException | DiskFullException _) {
@@ -136,6 +139,7 @@ public final class Database implements AutoCloseable {
     synchronized (OPEN) {
       if (--shared.handles == 0) {
         OPEN.remove(store);
+        shared.tables.close();
       }
     }
     if (ownsStore) {

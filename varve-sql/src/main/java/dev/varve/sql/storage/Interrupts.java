@@ -4,13 +4,14 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
 
-/// One session's timeouts, and the execution to which they currently apply.
+/// One session's timeouts and search effort, and the execution to which they currently apply.
 ///
 /// @threads [#cancel] from any thread, the rest from the session's
 public final class Interrupts {
   private volatile Cancellation current = new Cancellation(0);
   private long statementTimeoutMillis;
   private long lockTimeoutMillis = 10_000;
+  private int efSearch;
   private long limit;
   private long start;
 
@@ -60,6 +61,16 @@ public final class Interrupts {
   /// Sets the longest wait for one lock.
   public void lockTimeoutMillis(long millis) {
     lockTimeoutMillis = millis;
+  }
+
+  /// Returns the number of candidates that a vector search keeps; 0 leaves it to the index.
+  public int efSearch() {
+    return efSearch;
+  }
+
+  /// Sets the number of candidates that a vector search keeps.
+  public void efSearch(int candidates) {
+    efSearch = candidates;
   }
 
   /// Throws if the execution was cancelled or has timed out.

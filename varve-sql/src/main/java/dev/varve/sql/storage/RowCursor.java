@@ -36,7 +36,9 @@ public final class RowCursor implements AutoCloseable {
 
   /// Decodes the current row into consecutive elements.
   public void read(@Nullable Object[] into, int offset) {
-    if (columns.length > 0) {
+    if (wantsKey && columns.length == 1) {
+      into[offset] = rows.key();
+    } else if (columns.length > 0) {
       RowCodec.decode(table, rows.value(), wantsKey ? rows.key() : null, columns, into, offset);
     }
   }

@@ -34,6 +34,7 @@ public final class SqlStore {
   final Storage storage;
   final RowRules.Compiler compiler;
   final LockWaits lockWaits = new LockWaits();
+  final DerivedIndexes derivedIndexes = new DerivedIndexes(this);
 
   /// The number of open transactions that hold a lock.
   final AtomicInteger writers = new AtomicInteger();
@@ -87,6 +88,32 @@ public final class SqlStore {
     }
   }
 
+  /// Returns the registered kind of this name if it is a derived one, or null.
+  public @Nullable DerivedKind derivedKind(String name) {
+    return indexKinds.get(name) instanceof DerivedKind kind ? kind : null;
+  }
+
+  /// Returns the runtime state of an index whose kind is derived.
+  public DerivedIndex derived(Table table, Index index) {
+    return derivedIndexes.get(table, index);
+  }
+
+  /// Stops the background work of indexes. The store stays open.
+  public void close() {
+    derivedIndexes.close(true);
+  }
+
+  /// Applies a write to a derived index's own data.
+  synchronized void commitDerived(Space space, WriteBatch batch) {
+    long number = commits + 1;
+    open(space).lastCommit = number;
+    try {
+      lastDurable = storage.commit(batch, false);
+    } finally {
+      commits = number;
+    }
+  }
+
   IndexKind indexKind(Index index) {
     IndexKind kind = indexKinds.get(index.kind());
     if (kind == null) {
@@ -97,7 +124,9 @@ public final class SqlStore {
               + " needs the index kind "
               + Names.quote(index.kind())
               + ", which is not registered"
-              + Names.suggest(index.kind(), indexKinds.keySet()));
+              + (Set.of("text", "vector").contains(index.kind())
+                  ? "; add dev.varve:varve-search to the class path"
+                  : Names.suggest(index.kind(), indexKinds.keySet())));
     }
     return kind;
   }

@@ -55,6 +55,9 @@ public final class SqlTransaction implements AutoCloseable {
   /// The schema with this transaction's changes, if it has made any.
   @Nullable Schema changedSchema;
 
+  /// Whether a derived index must be told of the commit.
+  boolean recordedChanges;
+
   private final Isolation isolation;
   private final boolean readOnly;
   private final Map<Space, WriteSet> sets = new HashMap<>();
@@ -378,6 +381,12 @@ public final class SqlTransaction implements AutoCloseable {
     } catch (CompletionException e) {
       throw new SqlException(
           SqlState.IO_ERROR, "the commit may not be durable: " + e.getMessage(), e);
+    }
+    if (changedSchema != null) {
+      store.derivedIndexes.close(false);
+    }
+    if (recordedChanges) {
+      tables.values().forEach(TableRows::reportChanges);
     }
   }
 

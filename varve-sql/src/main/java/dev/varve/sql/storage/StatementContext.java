@@ -17,7 +17,9 @@ import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -41,6 +43,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   private final long lastInsertId;
   private final List<RowCursor> cursors = new ArrayList<>();
   private final List<TableWriter> writers = new ArrayList<>();
+  private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
   private boolean keepOpen;
   private boolean closed;
@@ -171,7 +174,39 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return fetch(table, found, columns);
   }
 
-  private RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
+  /// Returns the registered kind of this name if it is a derived one, or null.
+  public @Nullable DerivedKind derivedKind(String name) {
+    return transaction.store.derivedKind(name);
+  }
+
+  /// Returns this statement's reader of a derived index. Any row can affect a ranking, so a
+  /// serializable transaction counts the whole table as read.
+  public DerivedIndex.Reader derived(Table table, Index index) {
+    if (transaction.reads != null) {
+      transaction.reads.add(table.space(), Keys.all(table.space()));
+    }
+    if (readers == null) {
+      readers = new HashMap<>();
+    }
+    return readers.computeIfAbsent(
+        index.space(),
+        _ -> transaction.store.derived(table, index).read(new DerivedView(this, table, index)));
+  }
+
+  private void closeReaders() {
+    if (readers != null) {
+      readers.values().forEach(DerivedIndex.Reader::close);
+      readers = null;
+    }
+  }
+
+  /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
+  public int efSearch() {
+    return transaction.interrupts.efSearch();
+  }
+
+  /// Reads rows whose keys came from an index.
+  public RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
     return cursor(table, new Entries.Listed(keys, key -> indexedRow(table, key)), columns);
   }
 
@@ -214,6 +249,10 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (transaction.reads != null) {
       transaction.reads.add(space, range);
     }
+    return untrackedEntries(space, range, reverse);
+  }
+
+  Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
     Entries.Stored stored = new Entries.Stored(view.of(space).cursor(range), reverse);
     WriteSet own = transaction.findWrites(space);
     return own == null || own.first() == null
@@ -280,6 +319,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       while (!cursors.isEmpty()) {
         cursors.getLast().close();
       }
+      closeReaders();
       view.release();
     }
   }

@@ -106,13 +106,50 @@ final class TableRows {
           || (!index.isOrdered()
               && !Arrays.deepEquals(
                   Keys.pick(old, index.columns()), Keys.pick(row, index.columns())))) {
-        removeEntries(index, node.key, old);
+        if (derivedKind(index) == null) {
+          removeEntries(index, node.key, old);
+        }
         addEntries(context, index, node.key, row);
       }
     }
   }
 
+  private @Nullable DerivedKind derivedKind(Index index) {
+    return index.isOrdered() ? null : transaction.store.derivedKind(index.kind());
+  }
+
+  private void recordChange(Index index, byte[] rowKey) {
+    WriteSet set = writes(index);
+    transaction.write(
+        set.space.lock(set, DerivedStorage.changeKey(index.space(), rowKey), 0), rowKey, 0);
+    transaction.recordedChanges = true;
+  }
+
+  /// Tells the table's derived indexes how many changes the transaction has committed.
+  void reportChanges() {
+    Table current = transaction.store.schema().findTable(table.id());
+    if (current == null) {
+      return;
+    }
+    for (Index index : current.indexes()) {
+      WriteSet set = transaction.findWrites(index.space());
+      if (set != null && derivedKind(index) != null) {
+        int changes = 0;
+        for (Node node = set.first(); node != null; node = node.next) {
+          changes += node.version == null ? 0 : 1;
+        }
+        transaction.store.derived(current, index).committed(changes);
+      }
+    }
+  }
+
   void addEntries(StatementContext context, Index index, byte[] rowKey, @Nullable Object[] row) {
+    DerivedKind derived = derivedKind(index);
+    if (derived != null) {
+      derived.check(index, Keys.pick(row, index.columns()));
+      recordChange(index, rowKey);
+      return;
+    }
     for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
       if (!addEntry(context, index, key, rowKey)) {
         throw duplicate(index, row);
@@ -134,6 +171,10 @@ final class TableRows {
   }
 
   private void removeEntries(Index index, byte[] rowKey, @Nullable Object[] row) {
+    if (derivedKind(index) != null) {
+      recordChange(index, rowKey);
+      return;
+    }
     WriteSet set = writes(index);
     for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
       Node node = set.space.lock(set, key, index.unique() ? WriteSet.WRITE : 0);

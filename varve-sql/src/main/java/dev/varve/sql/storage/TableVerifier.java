@@ -87,8 +87,14 @@ public final class TableVerifier {
       }
     }
     for (int i = 0; i < expected.length; i++) {
-      if (expected[i] != hashStored(indexes.get(i))) {
-        countDifferences(table, indexes.get(i));
+      Index index = indexes.get(i);
+      if (context.derivedKind(index.kind()) != null) {
+        context
+            .derived(table, index)
+            .verify()
+            .forEach((problem, count) -> report(table, index.name(), problem, count));
+      } else if (expected[i] != hashStored(index)) {
+        countDifferences(table, index);
       }
     }
   }

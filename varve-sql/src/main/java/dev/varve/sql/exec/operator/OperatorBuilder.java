@@ -9,6 +9,7 @@ import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Compiler;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -109,6 +110,10 @@ public final class OperatorBuilder {
     return measured(
         rel,
         switch (rel) {
+          case Rel.Scan r when r.access() instanceof Access.Combined ->
+              new Node(
+                  new CombinedScan(environment, this, r, among(r.columns(), needed)),
+                  among(r.columns(), needed));
           case Rel.Scan r ->
               new Node(
                   new TableScan(

@@ -75,6 +75,13 @@ final class TableScan extends Operator {
         }
       }
       case Access.Full _ -> cursor = statement.scan(table, columns);
+      case Access.Combined _ -> throw new IllegalStateException("needs a combined scan");
+      case Access.Search search when statement.derivedKind(search.index().kind()) != null ->
+          cursor =
+              statement.fetch(
+                  table,
+                  () -> statement.derived(table, search.index()).matching(arguments),
+                  columns);
       case Access.Search search ->
           cursor =
               Arrays.asList(arguments).contains(null)

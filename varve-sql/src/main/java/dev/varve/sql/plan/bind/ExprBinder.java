@@ -48,7 +48,11 @@ final class ExprBinder {
 
   Scalar typed(Expr expr, SqlType type, String what) {
     try {
-      return types.require(bind(expr), type, what);
+      Scalar value = bind(expr);
+      return types.require(
+          type.equals(SqlType.BOOLEAN) ? SearchCalls.asCondition(binder.functions, value) : value,
+          type,
+          what);
     } catch (SqlException e) {
       throw e.at(expr.position());
     }
@@ -292,6 +296,9 @@ final class ExprBinder {
               call.position()));
     }
     List<Scalar> args = bindAll(arguments);
+    if (SearchCalls.handles(name)) {
+      return function(SearchCalls.rewrite(binder.functions, name, args), args);
+    }
     if (!args.isEmpty()
         && (name.equals("coalesce") || name.equals("ifnull") || name.equals("nvl"))) {
       args = types.unify(args, name);

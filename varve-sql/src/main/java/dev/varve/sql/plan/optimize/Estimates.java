@@ -43,13 +43,21 @@ final class Estimates {
     if (conditions.isEmpty()) {
       return input;
     }
-    List<Scalar> cheapFirst = new ArrayList<>(conditions);
-    cheapFirst.sort(Comparator.comparing(Scalars::isCorrelated));
+
     return candidate(
-        new Rel.Filter(input.plan(), cheapFirst),
+        new Rel.Filter(input.plan(), cheapFirst(conditions)),
         rows,
         input.cost() + 0.1 * input.rows(),
         input.ordered());
+  }
+
+  static List<Scalar> cheapFirst(List<Scalar> conditions) {
+    List<Scalar> sorted = new ArrayList<>(conditions);
+    sorted.sort(
+        Comparator.comparing(Scalars::isCorrelated)
+            .thenComparing(
+                c -> c instanceof Scalar.Call call && call.name().equals(Scalar.Call.MATCHES)));
+    return sorted;
   }
 
   long storedRows(Table table) {

@@ -332,11 +332,14 @@ public final class Optimizer {
         limit.count() == Scalars.NULL
             ? Double.POSITIVE_INFINITY
             : number(limit.count(), UNKNOWN_LIMIT);
+    Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count);
     Candidate input =
-        plan(
-            limit.input(),
-            List.of(),
-            new Goal(List.of(), Math.max(1, count + number(limit.offset(), 0))));
+        ranked != null
+            ? ranked
+            : plan(
+                limit.input(),
+                List.of(),
+                new Goal(List.of(), Math.max(1, count + number(limit.offset(), 0))));
     return estimates.candidate(
         new Rel.Limit(input.plan(), limit.count(), limit.offset()),
         Math.min(count, input.rows()),

@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.optimize;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Op;
@@ -9,6 +11,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +58,7 @@ final class ScanPlanner {
   }
 
   Candidate best() {
-    Candidate best = bestSingleIndex();
+    Candidate best = intersected(bestSingleIndex());
     List<Scalar> choices =
         conditions.stream()
             .filter(c -> c.is(Op.OR) && c.args().size() <= MAX_OR_BRANCHES)
@@ -65,6 +68,80 @@ final class ScanPlanner {
       best = goal.cheaper(best, union(choice, best.cost()));
     }
     return best;
+  }
+
+  /// Adds the other usable indexes to a plan, if one of them is not ordered.
+  private Candidate intersected(Candidate single) {
+    if (single.ordered() || scan.table().indexes().stream().allMatch(Index::isOrdered)) {
+      return single;
+    }
+    Access best = access(single);
+    List<Access> filters = filters(best);
+    boolean worthwhile =
+        filters.size() > 1
+            && filters.stream().anyMatch(Access.Search.class::isInstance)
+            && filters.stream().allMatch(filter -> Scalars.columns(filter.operands()).isEmpty());
+    return worthwhile
+        ? finish(
+            new Access.Combined(filters, null, best), resultRows, single.cost(), false, conditions)
+        : single;
+  }
+
+  /// Plans a scan for the first rows of a ranking, unless the conditions name a single row.
+  @Nullable Candidate ranked(Access.Ranking ranking, double rows) {
+    Access best = access(bestSingleIndex());
+    if (best instanceof Access.Lookup) {
+      return null;
+    }
+    Rel plan =
+        new Rel.Scan(
+            scan.table(),
+            scan.alias(),
+            scan.columns(),
+            new Access.Combined(filters(best), ranking, best));
+    return estimates.filter(
+        estimates.candidate(plan, rows, SEEK_COST + rows * GET_COST, false), conditions, rows);
+  }
+
+  private static Access access(Candidate candidate) {
+    return requireNonNull(SearchPlanner.scanOf(candidate.plan())).access();
+  }
+
+  /// Returns each index access that restricts the rows. The primary key's reads whole rows, so it
+  /// counts only if it is the best.
+  private List<Access> filters(Access best) {
+    List<Access> filters = new ArrayList<>();
+    for (Index index : scan.table().readableIndexes()) {
+      Candidate candidate = index.isOrdered() ? range(index) : search(index);
+      Access access = candidate == null ? null : access(candidate);
+      if (access instanceof Access.Search) {
+        filters.add(access);
+      } else if (access instanceof Access.Range r
+          && !r.operands().isEmpty()
+          && (!index.primary() || r.equals(best))) {
+        filters.add(new Access.Range(index, r.prefix(), r.low(), r.high(), false, false));
+      }
+    }
+    return filters;
+  }
+
+  /// A derived index answers its predicate exactly, so the rows are not tested again.
+  private @Nullable Candidate derivedSearch(Index index, DerivedKind kind) {
+    for (Scalar condition : conditions) {
+      if (condition instanceof Scalar.Call call && kind.supports(call.name())) {
+        List<Scalar> operands = SearchPlanner.operands(call, scan, index);
+        if (operands != null) {
+          double rows = tableRows * SEARCH_SELECTIVITY;
+          return finish(
+              new Access.Search(index, call.name(), operands),
+              rows,
+              SEEK_COST + rows * GET_COST,
+              false,
+              conditions.stream().filter(other -> other != condition).toList());
+        }
+      }
+    }
+    return null;
   }
 
   private Candidate bestSingleIndex() {
@@ -113,6 +190,10 @@ final class ScanPlanner {
   }
 
   private @Nullable Candidate search(Index index) {
+    DerivedKind derived = context.derivedKind(index.kind());
+    if (derived != null) {
+      return derivedSearch(index, derived);
+    }
     for (Scalar condition : conditions) {
       if (condition instanceof Scalar.Call call
           && !call.args().isEmpty()

@@ -1,0 +1,44 @@
+package dev.varve.search;
+
+import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.Store;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The indexing thread and the cache memory that a database's indexes share.
+final class Resources {
+  private static final int BUDGET_SHARE = 8;
+
+  private @Nullable ScheduledThreadPoolExecutor executor;
+  private @Nullable MemoryReservation memory;
+
+  /// Runs a task on the indexing thread, which exits when it is idle.
+  synchronized ScheduledFuture<?> schedule(Runnable task, long delayMillis) {
+    if (executor == null) {
+      executor =
+          new ScheduledThreadPoolExecutor(
+              1, Thread.ofPlatform().daemon().name("varve-indexer").factory());
+      executor.setKeepAliveTime(1, TimeUnit.SECONDS);
+      executor.allowCoreThreadTimeOut(true);
+      executor.setRemoveOnCancelPolicy(true);
+    }
+    return executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+  }
+
+  /// Charges cached data to the store's budget, unless the caches have used their share.
+  synchronized boolean tryReserve(Store store, long bytes) {
+    if (memory == null) {
+      memory = store.memoryReservation();
+    }
+    return memory.bytes() + bytes <= store.options().memory().bytes() / BUDGET_SHARE
+        && memory.tryReserve(bytes);
+  }
+
+  synchronized void release(long bytes) {
+    if (memory != null) {
+      memory.release(bytes);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.varve.search;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.lucene.index.FilterMergePolicy;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.MergeTrigger;
+import org.apache.lucene.index.SegmentCommitInfo;
+import org.apache.lucene.index.SegmentInfos;
+import org.apache.lucene.index.TieredMergePolicy;
+import org.jspecify.annotations.Nullable;
+
+/// Lucene's tiered merging, plus a compaction that runs one merge at a time to bound its heap.
+final class SegmentPolicy extends FilterMergePolicy {
+  /// Flushed segments are incomplete and must all be merged, but not yet.
+  volatile boolean bulk;
+
+  volatile boolean compacting;
+  private final long segmentBytesMax;
+
+  SegmentPolicy(long segmentBytesMax) {
+    super(
+        new TieredMergePolicy()
+            .setMaxMergedSegmentMB(segmentBytesMax / (double) (1 << 20))
+            .setFloorSegmentMB(1));
+    this.segmentBytesMax = segmentBytesMax;
+    // Separate files let a query copy only those that it reads often.
+    in.setNoCFSRatio(0);
+  }
+
+  @Override
+  public @Nullable MergeSpecification findMerges(
+      MergeTrigger trigger, SegmentInfos segments, MergeContext context) throws IOException {
+    if (compacting) {
+      return nextGroup(segments, context);
+    }
+    return bulk ? null : in.findMerges(trigger, segments, context);
+  }
+
+  private @Nullable MergeSpecification nextGroup(SegmentInfos segments, MergeContext context)
+      throws IOException {
+    if (segments.asList().stream().anyMatch(context.getMergingSegments()::contains)) {
+      return null;
+    }
+    List<SegmentCommitInfo> group = new ArrayList<>();
+    long bytes = 0;
+    for (SegmentCommitInfo segment : segments) {
+      long size = size(segment, context);
+      if (size > 0.8 * segmentBytesMax && !needsRewrite(segment)) {
+        continue;
+      }
+      if (bytes + size > segmentBytesMax) {
+        if (isWorthMerging(group)) {
+          break;
+        }
+        group.clear();
+        bytes = 0;
+      }
+      group.add(segment);
+      bytes += size;
+    }
+    if (!isWorthMerging(group)) {
+      return null;
+    }
+    MergeSpecification merge = new MergeSpecification();
+    merge.add(new OneMerge(group));
+    return merge;
+  }
+
+  private boolean isWorthMerging(List<SegmentCommitInfo> group) {
+    return group.size() > 1 || group.stream().anyMatch(this::needsRewrite);
+  }
+
+  private boolean needsRewrite(SegmentCommitInfo segment) {
+    return segment.hasDeletions()
+        || (bulk
+            && IndexWriter.SOURCE_FLUSH.equals(
+                segment.info.getDiagnostics().get(IndexWriter.SOURCE)));
+  }
+}

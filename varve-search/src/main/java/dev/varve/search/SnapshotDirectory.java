@@ -1,0 +1,63 @@
+package dev.varve.search;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.storage.DerivedView;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.util.Map;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.MultiReader;
+import org.jspecify.annotations.Nullable;
+
+/// The files that the calling statement's snapshot contains.
+///
+/// Statements share Lucene readers, but each reads blocks through its own snapshot. A merge can
+/// therefore delete files at once, and an idle index holds no snapshot.
+final class SnapshotDirectory extends BlockDirectory {
+  private static final ScopedValue<DerivedView> VIEW = ScopedValue.newInstance();
+
+  private Map<String, Manifest.File> files = Map.of();
+
+  SnapshotDirectory(OpenFiles openFiles) {
+    super(openFiles);
+  }
+
+  /// Runs Lucene code that may read blocks.
+  static <T> T at(DerivedView view, ScopedValue.CallableOp<T, IOException> body) {
+    try {
+      return ScopedValue.where(VIEW, view).call(body);
+    } catch (IOException e) {
+      throw new SqlException(
+          SqlState.DATA_CORRUPTED,
+          "a search index is corrupt; drop it and create it again: " + e.getMessage(),
+          e);
+    }
+  }
+
+  /// Opens a manifest's commit, sharing unchanged segments with an older reader.
+  synchronized IndexReader open(Manifest manifest, @Nullable IndexReader older) throws IOException {
+    files = manifest.files();
+    if (files.isEmpty()) {
+      return new MultiReader();
+    }
+    if (!(older instanceof DirectoryReader previous)) {
+      return DirectoryReader.open(this);
+    }
+    return requireNonNull(DirectoryReader.openIfChanged(previous));
+  }
+
+  @Override
+  Map<String, Manifest.File> files() {
+    return files;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    DerivedView view = VIEW.get();
+    view.statement().checkCancelled();
+    return view.get(key);
+  }
+}

@@ -1,0 +1,87 @@
+package dev.varve.search;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
+import org.apache.lucene.util.ArrayUtil;
+import org.apache.lucene.util.IntsRef;
+import org.jspecify.annotations.Nullable;
+
+/// The terms of one row with their positions, for matching it without Lucene's index.
+final class TextDocument {
+  private final Map<String, IntsRef> positions = new HashMap<>();
+  private int length;
+  private int occurrences;
+
+  TextDocument(
+      TextAnalyzer analyzer, @Nullable Object[] values, Predicate<CharTermAttribute> wanted) {
+    int next = 0;
+    for (Object value : values) {
+      if (value instanceof String text) {
+        int first = next;
+        length +=
+            analyzer.analyze(
+                analyzer.stored(text),
+                (term, position, _) -> {
+                  if (wanted.test(term)) {
+                    add(term.toString(), first + position);
+                  }
+                });
+        next += text.length() + TextAnalyzer.COLUMN_GAP;
+      }
+    }
+  }
+
+  private void add(String term, int position) {
+    IntsRef list = positions.computeIfAbsent(term, _ -> new IntsRef(2));
+    list.ints = ArrayUtil.grow(list.ints, list.length + 1);
+    list.ints[list.length++] = position;
+    occurrences++;
+  }
+
+  int length() {
+    return length;
+  }
+
+  /// Unlike the length, this counts each of the terms that share a position.
+  int occurrences() {
+    return occurrences;
+  }
+
+  long heapBytes() {
+    return 140L * positions.size() + 4L * length;
+  }
+
+  boolean contains(String term) {
+    return positions.containsKey(term);
+  }
+
+  boolean hasPrefix(String prefix) {
+    return positions.keySet().stream().anyMatch(term -> term.startsWith(prefix));
+  }
+
+  /// Counts the occurrences of a phrase, which may be a single term.
+  int frequency(List<TextQuery.Token> phrase) {
+    IntsRef starts = positions.get(phrase.getFirst().term());
+    int count = 0;
+    for (int i = 0; starts != null && i < starts.length; i++) {
+      count += continues(phrase, starts.ints[i] - phrase.getFirst().position()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  private boolean continues(List<TextQuery.Token> phrase, int start) {
+    for (int i = 1; i < phrase.size(); i++) {
+      IntsRef found = positions.get(phrase.get(i).term());
+      if (found == null
+          || Arrays.binarySearch(found.ints, 0, found.length, start + phrase.get(i).position())
+              < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.varve.search;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.DerivedIndex;
+import dev.varve.sql.storage.DerivedKind;
+import dev.varve.sql.storage.DerivedStorage;
+import org.jspecify.annotations.Nullable;
+
+/// `CREATE VECTOR INDEX`: an HNSW graph on one `VECTOR(n)` column.
+record VectorKind(Resources resources) implements DerivedKind {
+  static final String NAME = "vector";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public void validate(Table table, Index index) {
+    var _ = new VectorLayout(table, index);
+  }
+
+  @Override
+  public boolean supports(String function) {
+    return function.equals("knn_search");
+  }
+
+  @Override
+  public boolean ranks(Index index, String function, boolean descending) {
+    Metric metric = Metric.of(index);
+    return switch (function) {
+      case "<->", "l2_distance", "knn_distance" -> metric == Metric.L2 && !descending;
+      case "<=>", "cosine_distance" -> metric == Metric.COSINE && !descending;
+      case "<#>" -> metric == Metric.DOT && !descending;
+      case "inner_product" -> metric == Metric.DOT && descending;
+      default -> false;
+    };
+  }
+
+  @Override
+  public void check(Index index, @Nullable Object[] values) {
+    if (values[0] instanceof float[] vector) {
+      Metric.requireInRange(vector);
+    }
+  }
+
+  @Override
+  public DerivedIndex open(Table table, Index index, DerivedStorage storage) {
+    return new LuceneIndex<>(index.name(), new VectorLayout(table, index), storage, resources);
+  }
+}

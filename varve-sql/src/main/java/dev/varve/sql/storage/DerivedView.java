@@ -1,0 +1,92 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A [DerivedIndex]'s data, its unapplied changes and its table's rows, all at one snapshot.
+///
+/// @threads one at a time
+/// @lifetime that of its statement
+public final class DerivedView {
+  /// The version of a view that cannot be compared with others.
+  public static final long UNKNOWN_VERSION = -1;
+
+  /// A write to a row that the index does not contain yet. No two changes have equal ids.
+  public record Change(byte[] id, byte[] rowKey) {
+    /// Returns a random number that distinguishes the changes of one row.
+    public long stamp() {
+      return ByteBuffer.wrap(id).getLong(id.length - Long.BYTES);
+    }
+  }
+
+  private final StatementContext context;
+  private final Table table;
+  private final Space space;
+  private final int[] columns;
+
+  DerivedView(StatementContext context, Table table, Index index) {
+    this.context = context;
+    this.table = table;
+    space = index.space();
+    columns = new int[index.columns().size()];
+    Arrays.setAll(columns, index.columns()::get);
+  }
+
+  /// Returns the statement, for cancellation and settings.
+  public StatementContext statement() {
+    return context;
+  }
+
+  /// Returns a number that is equal for views with equal data and changes, or [#UNKNOWN_VERSION].
+  public long version() {
+    SpaceState state = context.transaction.store.find(space);
+    long last = state == null ? UNKNOWN_VERSION : state.lastCommit;
+    return last > context.view.commit || context.transaction.findWrites(space) != null
+        ? UNKNOWN_VERSION
+        : last;
+  }
+
+  /// Returns a value written through [DerivedStorage].
+  public byte @Nullable [] get(byte[] key) {
+    return context.view.of(space).get(DerivedStorage.key(space, key));
+  }
+
+  /// Returns the changes in row key order, ending with the row at which `limit` is reached.
+  public List<Change> changes(int limit) {
+    List<Change> changes = new ArrayList<>();
+    try (Entries entries =
+        context.untrackedEntries(
+            space, KeyRange.prefix(DerivedStorage.key(space, DerivedStorage.CHANGES)), false)) {
+      while (entries.next()
+          && (changes.size() < limit
+              || entries.value().compareTo(changes.getLast().rowKey()) == 0)) {
+        changes.add(new Change(entries.key(), entries.value().toArray()));
+      }
+    }
+    return changes;
+  }
+
+  /// Returns a row's indexed values. They are all null if the row does not exist.
+  public @Nullable Object[] values(byte[] rowKey) {
+    context.checkCancelled();
+    Object[] values = new Object[columns.length];
+    byte[] stored = context.read(table.space(), rowKey);
+    if (stored != null) {
+      RowCodec.decode(table, new ByteSlice().wrap(stored), rowKey, columns, values, 0);
+    }
+    return values;
+  }
+
+  /// Scans the indexed values of all rows.
+  public RowCursor scan() {
+    return context.scan(table, columns);
+  }
+}
