@@ -46,7 +46,7 @@ speed() {
       for test in $tests; do
         for each in "$port" "$peer_port"; do
           measure "$each" "${common[@]}" -t "$test" -P "$pipeline" \
-            -n $((pipeline == 1 ? 50000 : 300000)) >>"$work/$((round > 0))-$test-$pipeline-$each"
+            -n $((pipeline == 1 ? ${REQUESTS:-50000} : 12 * ${REQUESTS:-50000})) >>"$work/$((round > 0))-$test-$pipeline-$each"
         done
       done
     done
@@ -84,7 +84,7 @@ collections() {
     for size in 1000 1000000 1000 1000000; do
       words=$(sed "s/N/$size/g; s/M/$((size / 2))/; s/R/__rand_int__/g" <<<"$command")
       # shellcheck disable=SC2086
-      measure "$port" -c 50 -n 30000 -r "$size" $words
+      measure "$port" -c 50 -n "${REQUESTS:-50000}" -r "$size" $words
     done | tail -n 2 | paste -sd' ' | awk -v name="$command" '{ printf "%s %.2f %s\n", $0, $1 / $3, name }'
   done
 }
@@ -100,7 +100,7 @@ capacity() {
   for descriptor in $(seq $((idle - 9999)) "$idle"); do
     exec {descriptor}>&-
   done
-  local keys=2100000
+  local keys=${KEYS:-2100000}
   SECONDS=0
   head -c $((keys * 768)) /dev/urandom | base64 -w 1024 |
     awk '{ printf "set key:%012d %s\n", NR - 1, $0 }' | cli --pipe --pipe-timeout 0 | tail -n 1
