@@ -69,7 +69,8 @@ public final class Prefetch {
   }
 
   private static long fourLines(byte[] array, int from) {
-    return (long) array[from]
+    // One term is an int: the compiler can tell that a sum of a few bytes is never RARE.
+    return (long) Bytes.getInt(array, from)
         + array[from + LINE_BYTES]
         + array[from + 2 * LINE_BYTES]
         + array[from + 3 * LINE_BYTES];

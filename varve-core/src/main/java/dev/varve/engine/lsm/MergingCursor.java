@@ -6,7 +6,6 @@ import dev.varve.engine.EngineCursor;
 import dev.varve.engine.lsm.blob.BlobReference;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
-import dev.varve.engine.lsm.sstable.BlockRun;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.StoreIoException;
@@ -29,8 +28,6 @@ final class MergingCursor implements EngineCursor {
    *
    * The direction changes by seeking anew. */
 
-  private static final int RUN_LENGTH_MIN = 16;
-  private static final int RUN_PROBE_INTERVAL = 32;
   private static final long STEPS_TOLD_AFTER = 8L * ReadLoad.TOLD_AFTER;
 
   private final byte @Nullable [] from;
@@ -54,13 +51,9 @@ final class MergingCursor implements EngineCursor {
 
   private boolean forward;
   private boolean closed;
-  private @Nullable EntrySource current;
 
-  /** While set, this is the position, and the current source lags behind. */
-  private @Nullable BlockRun run;
-
-  /** About the steps of the last eight runs. Runs are not worth finding where sources alternate. */
-  private int runLength = 4 * RUN_LENGTH_MIN;
+  /** Whether the first source of the queue is positioned at the cursor's entry. */
+  private boolean valid;
 
   private final ReadLoad load;
 
@@ -97,9 +90,9 @@ final class MergingCursor implements EngineCursor {
     for (int i = 0; i < state.ingested().size(); i++) {
       sources[count++] = new SstableSource(state.ingested().get(i).run(), range, sequence);
     }
-    for (SstableRun level : runs) {
-      hasRanges |= level.hasRanges();
-      sources[count++] = new SstableSource(level, range, sequence);
+    for (SstableRun run : runs) {
+      hasRanges |= run.hasRanges();
+      sources[count++] = new SstableSource(run, range, sequence);
     }
     this.queue = new SourceQueue(count);
   }
@@ -156,7 +149,10 @@ final class MergingCursor implements EngineCursor {
         boolean _ = target == null ? source.seekToFirst() : source.seek(target);
         queue.add(source);
       }
-      return settle();
+      if (settle() && queue.first() instanceof SstableSource file) {
+        file.fetchValues();
+      }
+      return valid;
     } catch (IOException e) {
       throw unreadable(e);
     }
@@ -207,8 +203,7 @@ final class MergingCursor implements EngineCursor {
   }
 
   private boolean begin(boolean inForwardDirection) {
-    current = null;
-    run = null;
+    valid = false;
     forward = inForwardDirection;
     queue.clear(inForwardDirection);
     deleted.end();
@@ -240,29 +235,24 @@ final class MergingCursor implements EngineCursor {
 
   @Override
   public boolean next() {
-    return forward ? (run != null && run.advance()) || advance() : seekBehind(key());
+    return forward ? advance() : seekBehind(key());
   }
 
   @Override
   public boolean previous() {
-    return forward ? seekBackward(key(), true) : (run != null && run.advance()) || advance();
+    return forward ? seekBackward(key(), true) : advance();
   }
 
   private EntrySource own() {
-    EntrySource own = current;
-    if (own == null) {
+    if (!valid) {
       throw new IllegalStateException("the cursor stands on no entry");
     }
-    return own;
+    return queue.first();
   }
 
   private boolean advance() {
     EntrySource _ = own();
-    if (run != null) {
-      run.positionCursor();
-      run = null;
-    }
-    current = null;
+    valid = false;
     steps++;
     try {
       queue.leaveFirstKey();
@@ -286,31 +276,12 @@ final class MergingCursor implements EngineCursor {
           || (hasRanges && nearest.sequence() < coverage(nearest).sequence())) {
         skipDeleted(nearest);
       } else {
-        current = nearest;
+        valid = true;
         break;
       }
     }
     deleted.end();
-    if (current instanceof SstableSource source
-        && (runLength >= RUN_LENGTH_MIN || steps % RUN_PROBE_INTERVAL == 0)
-        && !source.isBlob()) {
-      startRun(source);
-    }
-    return current != null;
-  }
-
-  private void startRun(SstableSource source) {
-    BlockRun found = source.blockRun();
-    if (queue.count() > 1) {
-      EntrySource other = queue.second();
-      found.stopAt(other.keyArray(), other.keyOffset(), other.keyLength());
-    }
-    found.stopAt(forward ? to : from);
-    found.stopAt(coverage == null ? null : coverage.bound(forward));
-    found.keepValues(coverage == null ? 0 : coverage.sequence(), sequence);
-    runLength = runLength + found.remaining() - (runLength + 7) / 8;
-    steps += found.remaining();
-    run = found;
+    return valid;
   }
 
   /** Leaves a deleted key, and with it as many others as are known to be deleted. */
@@ -383,15 +354,11 @@ final class MergingCursor implements EngineCursor {
 
   @Override
   public byte[] key() {
-    return run != null ? run.key() : keyOf(own());
+    return keyOf(own());
   }
 
   @Override
   public byte[] value() {
-    return run != null ? run.value() : sourceValue();
-  }
-
-  private byte[] sourceValue() {
     EntrySource own = own();
     if (own.isBlob()) {
       try {
@@ -406,27 +373,18 @@ final class MergingCursor implements EngineCursor {
 
   @Override
   public long valueSize() {
-    if (run != null) {
-      return run.valueLength();
-    }
     EntrySource own = own();
     return own.isBlob() ? reference(own).valueLength() : own.valueLength();
   }
 
   @Override
   public ByteSlice borrowKey(ByteSlice slice) {
-    if (run != null) {
-      return run.borrowKey(slice);
-    }
     EntrySource own = own();
     return slice.wrap(own.keyArray(), own.keyOffset(), own.keyLength());
   }
 
   @Override
   public ByteSlice borrowValue(ByteSlice slice) {
-    if (run != null) {
-      return run.borrowValue(slice);
-    }
     EntrySource own = own();
     return own.isBlob()
         ? slice.wrap(value())
@@ -443,8 +401,7 @@ final class MergingCursor implements EngineCursor {
       return;
     }
     closed = true;
-    run = null;
-    current = null;
+    valid = false;
     tell();
     try {
       for (int i = 0; i < count; i++) {

@@ -44,11 +44,6 @@ final class SourceQueue {
     return sources[0];
   }
 
-  /// Returns the source after the nearest; there must be one.
-  EntrySource second() {
-    return sources[1];
-  }
-
   /// Adds a source that was moved, unless it has nothing.
   void add(EntrySource source) {
     if (!source.isValid()) {
@@ -139,8 +134,8 @@ final class SourceQueue {
       sources[at] = sources[at + 1];
       heads[at] = heads[at + 1];
       at++;
+      sources[at] = source;
     }
-    sources[at] = source;
     heads[at] = head;
   }
 

@@ -2,7 +2,6 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
-import dev.varve.engine.lsm.sstable.BlockRun;
 import dev.varve.engine.lsm.sstable.SstableCursor;
 import dev.varve.engine.lsm.sstable.Stamp;
 import dev.varve.kv.KeyRange;
@@ -53,9 +52,9 @@ final class SstableSource implements EntrySource {
     return open;
   }
 
-  /// Starts a run at the current entry, in the direction of the last move.
-  BlockRun blockRun() {
-    return own().run(forward);
+  /// Prefetches the values of the next few entries.
+  void fetchValues() {
+    own().fetchValues();
   }
 
   private SstableCursor open() throws IOException {

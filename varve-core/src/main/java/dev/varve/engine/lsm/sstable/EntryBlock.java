@@ -28,6 +28,7 @@ final class EntryBlock {
   private static final int GROUP_MASK = (1 << GROUP_SHIFT) - 1;
   private static final int PREFIX_BYTES = 2;
 
+  private static final int SHORT_SCAN_BYTES = 1024;
   private static final int WALKED_BYTES_MAX = 16 << 10;
   private static final byte[] EMPTY = {};
 
@@ -288,6 +289,12 @@ final class EntryBlock {
     return values + (i == 0 ? 0 : valueEnd(i - 1));
   }
 
+  /// Has the processor fetch the values that a short scan from entry `i` reads.
+  void fetchValues(int i) {
+    int from = valueOffset(i);
+    Prefetch.bytes(array, from, from + SHORT_SCAN_BYTES);
+  }
+
   /// How long an entry's value is.
   int valueLength(int i) {
     return valueLength >= 0 ? valueLength : valueEnd(i) - (i == 0 ? 0 : valueEnd(i - 1));
@@ -314,23 +321,6 @@ final class EntryBlock {
     System.arraycopy(array, keys + begin(rest), target, prefix, length(rest));
   }
 
-  /// Returns a copy of an entry's key.
-  byte[] key(int i) {
-    int group = i >>> GROUP_SHIFT;
-    int first = keys + groupOffset(group);
-    int prefix = prefix(group);
-    if (keyLength == 0) {
-      byte[] key = new byte[keyLength(i)];
-      copyKey(i, key);
-      return key;
-    }
-    // The stored part and the bytes before it, which the shared prefix then replaces.
-    int begin = first + (i & GROUP_MASK) * (keyLength - prefix);
-    byte[] key = Arrays.copyOfRange(array, begin, begin + keyLength);
-    System.arraycopy(array, first, key, 0, prefix);
-    return key;
-  }
-
   /// Writes to `target` what the key of an entry does not share with the entry before or behind it
   /// in the same group, whose key stands there; with another group as neighbour all of it.
   void copyKeyFrom(int neighbour, int i, byte[] target) {
@@ -340,6 +330,16 @@ final class EntryBlock {
       return;
     }
     int prefix = prefix(group);
+    if (keyLength != 0) {
+      int stored = keyLength - prefix;
+      System.arraycopy(
+          array,
+          keys + groupOffset(group) + prefix + (i & GROUP_MASK) * stored,
+          target,
+          prefix,
+          stored);
+      return;
+    }
     long own = ownPart(i, prefix);
     System.arraycopy(array, keys + begin(own), target, prefix, length(own));
   }

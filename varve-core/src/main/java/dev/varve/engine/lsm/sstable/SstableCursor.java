@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 /// @lifetime until [#close]. Keys and values that it lends are good until it moves
 public final class SstableCursor implements AutoCloseable {
-  private static final byte[] NO_KEY = {};
+  private static final int KEY_BYTES_FIRST = 32;
 
   private SstableReader reader;
   private final CursorBlocks blocks;
@@ -21,9 +21,11 @@ public final class SstableCursor implements AutoCloseable {
   private boolean closed;
   private boolean valid;
   private int at;
-  private byte[] key = NO_KEY;
+  private byte[] key = new byte[KEY_BYTES_FIRST];
   private int keyLength;
-  private @Nullable BlockRun run;
+
+  /** The entry's stamp as it is in the file. */
+  private long stamp;
 
   SstableCursor(
       SstableReader reader,
@@ -150,11 +152,9 @@ public final class SstableCursor implements AutoCloseable {
         from = -1;
       }
       // What the key has left is older; it stays in `key` until the cursor stands elsewhere.
-      if (Stamp.sequence(block.stamp(i)) <= seen) {
-        boolean beside = i - 1 == from && EntryBlock.isInGroupBefore(i);
-        if (beside ? !block.repeatsKey(i) : !block.hasKey(i, key, 0, keyLength)) {
-          return from < 0 ? stand(i) : standBeside(from, i);
-        }
+      long found = block.stamp(i);
+      if (Stamp.sequence(found) <= seen && (reader.uniqueKeys || !hasCurrentKey(from, i))) {
+        return standBeside(from, i, found);
       }
     }
   }
@@ -166,7 +166,13 @@ public final class SstableCursor implements AutoCloseable {
   /// @throws IOException when the device refuses
   public boolean previousKey(long sequence) throws IOException {
     requireValid();
-    return settleBackward(at - 1, reader.inFile(sequence));
+    return settleBackward(at, at - 1, reader.inFile(sequence));
+  }
+
+  private boolean hasCurrentKey(int from, int i) {
+    return (i - 1 == from && EntryBlock.isInGroupBefore(i))
+        ? block.repeatsKey(i)
+        : block.hasKey(i, key, 0, keyLength);
   }
 
   private boolean openNext() throws IOException {
@@ -202,16 +208,28 @@ public final class SstableCursor implements AutoCloseable {
 
   /** Stands on the newest entry that can be seen of the nearest key from `last` back. */
   private boolean settleBackward(int last, long sequence) throws IOException {
+    return settleBackward(-1, last, sequence);
+  }
+
+  /** The same, coming from entry {@code current} of the block, or from none (-1). */
+  private boolean settleBackward(int current, int last, long sequence) throws IOException {
+    int from = current;
     for (int i = last; ; i--) {
       if (i < 0) {
         if (!openPrevious()) {
           return false;
         }
         i = block.count() - 1;
+        from = -1;
       }
-      if (Stamp.sequence(block.stamp(i)) <= sequence) {
-        boolean _ = stand(i);
-        return settleNewest(sequence);
+      long found = block.stamp(i);
+      if (Stamp.sequence(found) <= sequence) {
+        boolean _ = standBeside(from, i, found);
+        if (!reader.uniqueKeys) {
+          boolean _ = settleNewest(sequence);
+          stamp = block.stamp(at);
+        }
+        return true;
       }
     }
   }
@@ -319,10 +337,10 @@ public final class SstableCursor implements AutoCloseable {
     return stand(block.count() - 1);
   }
 
-  private int find(SstableIndex own, byte[] target, long stamp) throws IOException {
-    own.seek(position, target, 0, target.length, stamp);
+  private int find(SstableIndex own, byte[] target, long bound) throws IOException {
+    own.seek(position, target, 0, target.length, bound);
     blocks.open(true);
-    return block.find(target, 0, target.length, stamp);
+    return block.find(target, 0, target.length, bound);
   }
 
   /// Moves on; answers whether there is an entry.
@@ -332,7 +350,7 @@ public final class SstableCursor implements AutoCloseable {
   public boolean next() throws IOException {
     requireValid();
     if (at + 1 < block.count()) {
-      return standBeside(at, at + 1);
+      return standBeside(at, at + 1, block.stamp(at + 1));
     }
     valid = false;
     SstableIndex own = blocks.index();
@@ -350,7 +368,7 @@ public final class SstableCursor implements AutoCloseable {
   public boolean previous() throws IOException {
     requireValid();
     if (at > 0) {
-      return standBeside(at, at - 1);
+      return standBeside(at, at - 1, block.stamp(at - 1));
     }
     valid = false;
     SstableIndex own = blocks.index();
@@ -367,22 +385,9 @@ public final class SstableCursor implements AutoCloseable {
     }
   }
 
-  /// Starts a run at the current entry. The caller narrows it before use.
-  public BlockRun run(boolean forward) {
-    requireValid();
-    if (run == null) {
-      run = new BlockRun(this, block);
-    }
-    run.start(at, forward);
-    return run;
-  }
-
-  SstableReader reader() {
-    return reader;
-  }
-
-  boolean stand(int i) {
+  private boolean stand(int i) {
     at = i;
+    stamp = block.stamp(i);
     keyLength = block.keyLength(i);
     ensureKey();
     block.copyKey(i, key);
@@ -390,7 +395,9 @@ public final class SstableCursor implements AutoCloseable {
     return true;
   }
 
-  private boolean standBeside(int before, int i) {
+  private boolean standBeside(int before, int i, long itsStamp) {
+    valid = true;
+    stamp = itsStamp;
     at = i;
     keyLength = block.keyLength(i);
     if (key.length < keyLength) {
@@ -433,14 +440,14 @@ public final class SstableCursor implements AutoCloseable {
   /// Sequence number and kind of the entry; see [Stamp].
   public long stamp() {
     requireValid();
-    return reader.stampOf(block.stamp(at));
+    return reader.stampOf(stamp);
   }
 
   /// The stamp that the entry was written with, which its file's properties count: another one than
   /// [#stamp] in an ingested file.
   public long stampInFile() {
     requireValid();
-    return block.stamp(at);
+    return stamp;
   }
 
   /// The sequence number of the entry.
@@ -450,7 +457,8 @@ public final class SstableCursor implements AutoCloseable {
 
   /// The kind of the entry, one of [Stamp].
   public int kind() {
-    return Stamp.kind(stamp());
+    requireValid();
+    return Stamp.kind(stamp);
   }
 
   /// The array that the value stands in.
@@ -469,6 +477,11 @@ public final class SstableCursor implements AutoCloseable {
   public int valueLength() {
     requireValid();
     return block.valueLength(at);
+  }
+
+  /// Prefetches the values of the next few entries.
+  public void fetchValues() {
+    block.fetchValues(at);
   }
 
   /// A copy of the value.

@@ -42,6 +42,9 @@ public final class SstableReader {
   private final RangeTombstones tombstones;
   private final long memoryBytes;
 
+  /** Whether no key has several revisions. */
+  final boolean uniqueKeys;
+
   /** The sequence number of all entries, or 0 where their stamps count. */
   private long ingestedAt;
 
@@ -56,6 +59,7 @@ public final class SstableReader {
       long ingestedAt) {
     this.environment = environment;
     this.info = info;
+    this.uniqueKeys = info.properties().keys() == info.properties().entries();
     this.blocks = blocks;
     this.index = parts.index;
     this.filter = parts.filter;
