@@ -34,8 +34,13 @@ record KeyValueRow(boolean synced) implements Row {
   }
 
   @Override
+  public List<String> jvmFlags() {
+    return List.of("-Xmx4g");
+  }
+
+  @Override
   public List<String> jvmFlags(String process) {
-    return Stream.concat(Stream.of("-Xmx4g"), Products.find(process).jvmFlags().stream()).toList();
+    return Stream.concat(jvmFlags().stream(), Products.find(process).jvmFlags().stream()).toList();
   }
 
   @Override
