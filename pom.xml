@@ -277,6 +277,8 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
+                <!-- Tests run on the class path, so they are compiled on it too. -->
+                <useModulePath>false</useModulePath>
                 <!-- As above, without NullAway: in a test a null that must not be is a failure. -->
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:${varve.lint}</arg>
