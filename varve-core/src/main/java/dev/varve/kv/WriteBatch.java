@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Mutations that become one commit: all of them or, whatever happens, none. They may concern any
-/// keyspaces of one store. Of several mutations of one key the last counts; [#deduplicate] takes
-/// the others out of the batch before it is written.
+/// Mutations that commit atomically across the keyspaces of one store. The last mutation of a key
+/// wins; [#deduplicate] removes the others in advance.
 ///
 /// ```java
 /// store.write(new WriteBatch().put(users, key, value).delete(events, other), Durability.SYNC);
@@ -32,10 +31,10 @@ public final class WriteBatch {
     this.writer = new MutationWriter(BYTES_AT_FIRST);
   }
 
-  /// An empty batch of at most `bytesMax` [#byteSize], which is what it needs of memory, but for
-  /// what it grows in advance: what would make it larger is refused, and the batch stays as it was.
+  /// Creates an empty batch whose [#byteSize] is limited to `bytesMax`. A mutation past the limit
+  /// is rejected and leaves the batch unchanged.
   ///
-  /// @throws LimitException when that is more than [Limits#BATCH_BYTES_MAX]
+  /// @throws LimitException if that is more than [Limits#BATCH_BYTES_MAX]
   public WriteBatch(ByteSize bytesMax) {
     this.writer =
         new MutationWriter(
@@ -44,7 +43,7 @@ public final class WriteBatch {
 
   /// Adds a put. Key and value are copied.
   ///
-  /// @throws LimitException when the key, the value or the batch gets too long
+  /// @throws LimitException if the key, the value or the batch gets too long
   public WriteBatch put(Keyspace keyspace, byte[] key, byte[] value) {
     Limits.checkKey(key);
     Limits.checkValue(value);
@@ -56,7 +55,7 @@ public final class WriteBatch {
 
   /// Adds a delete. The key is copied.
   ///
-  /// @throws LimitException when the key or the batch gets too long
+  /// @throws LimitException if the key or the batch gets too long
   public WriteBatch delete(Keyspace keyspace, byte[] key) {
     Limits.checkKey(key);
     writer.delete(keyspace.id(), key);
@@ -66,15 +65,14 @@ public final class WriteBatch {
 
   /// Adds the deletion of every key in a range.
   ///
-  /// @throws LimitException when an end of the range is longer than a key can be, or the batch gets
-  ///   too long
-  /// @throws UsageException when the engine has no order and the range is not [KeyRange#all]
+  /// @throws LimitException if a bound exceeds the key size limit, or the batch gets too long
+  /// @throws UsageException if the engine has no order and the range is not [KeyRange#all]
   public WriteBatch deleteRange(Keyspace keyspace, KeyRange range) {
     if (!range.isAll() && !keyspace.options().engine().isOrdered()) {
       throw new UsageException(
           "the engine "
               + keyspace.options().engine()
-              + " keeps no order and cannot delete a range of keys; use an ordered engine");
+              + " is unordered and cannot delete a range of keys; use an ordered engine");
     }
     if (!range.isEmpty()) {
       writer.deleteRange(keyspace.id(), range);
@@ -83,11 +81,9 @@ public final class WriteBatch {
     return this;
   }
 
-  /// Takes away each put and delete that a later one of the same key makes void; the others stay in
-  /// their order. What the batch does is the same, but the log and the engines get less to do.
-  ///
-  /// It pays where most keys repeat, and costs a good part of the time of a write where none does,
-  /// so it is not done unasked.
+  /// Removes each put and delete that a later one of the same key supersedes. The effect of the
+  /// batch is unchanged. This saves work if most keys repeat and wastes time otherwise, so it is
+  /// not automatic.
   public WriteBatch deduplicate() {
     writer.deduplicate();
     return this;
@@ -102,7 +98,7 @@ public final class WriteBatch {
     keyspaces.add(keyspace);
   }
 
-  /// Forgets all mutations.
+  /// Removes all mutations.
   public WriteBatch clear() {
     writer.clear();
     keyspaces.clear();
@@ -110,17 +106,17 @@ public final class WriteBatch {
     return this;
   }
 
-  /// How many mutations there are.
+  /// Returns how many mutations there are.
   public int size() {
     return writer.count();
   }
 
-  /// Whether there is none.
+  /// Returns whether the batch has no mutations.
   public boolean isEmpty() {
     return writer.count() == 0;
   }
 
-  /// How many bytes they take in the log.
+  /// Returns how many bytes they take in the log.
   public int byteSize() {
     return writer.byteSize();
   }
@@ -153,7 +149,8 @@ public final class WriteBatch {
     return changes;
   }
 
-  /// Whether it only takes away; such a batch is taken even when memory or disk are full.
+  /// Returns whether the batch only deletes. Such a batch is accepted even if memory or disk is
+  /// full.
   public boolean isOnlyDeletes() {
     return onlyDeletes;
   }
