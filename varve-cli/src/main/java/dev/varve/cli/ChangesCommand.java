@@ -73,7 +73,10 @@ final class ChangesCommand implements Callable<Integer> {
           show(form, commit.sequence(), change);
         }
         if (consumer != null) {
-          feed.acknowledge(commit.sequence());
+          console.flush();
+          if (!console.isOutputGone()) {
+            feed.acknowledge(commit.sequence());
+          }
         }
         shown++;
       }
