@@ -3,8 +3,9 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Point;
+import dev.varve.sql.type.Sphere;
 
-/// Exact functions on vectors and Cartesian points.
+/// Exact functions on vectors and points.
 final class GeometryFunctions {
   private GeometryFunctions() {}
 
@@ -46,6 +47,27 @@ final class GeometryFunctions {
     f.add(
         "st_ontopof(point, point) bool",
         a -> Math.abs(a.point(0).x() - a.point(1).x()) < 1 && a.point(0).y() > a.point(1).y());
+    addSphere(f);
+  }
+
+  private static void addSphere(Builtins f) {
+    f.add("st_distance_sphere(point, point) double", a -> Sphere.distance(a.point(0), a.point(1)));
+    f.add(
+        "st_distance_sphere(point, double, double) double",
+        a -> Sphere.distance(a.point(0), flat(a, 1)));
+    f.add(
+        "st_radius_sphere(point, point, double) bool",
+        a -> Sphere.distance(a.point(0), a.point(1)) <= a.number(2));
+    f.add(
+        "st_radius_sphere(point, double, double, double) bool",
+        a -> Sphere.distance(a.point(0), flat(a, 1)) <= a.number(3));
+    f.add(
+        "st_within_sphere(point, double, double, double, double) bool",
+        a -> Sphere.within(a.point(0), flat(a, 1), flat(a, 3)));
+  }
+
+  private static Point flat(Arguments a, int first) {
+    return new Point(a.number(first), a.number(first + 1), 0);
   }
 
   private static Point point(Arguments a, int first) {

@@ -2,8 +2,10 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
+import dev.varve.sql.type.ColumnVector;
 import java.util.Iterator;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A stream of stored keys and values.
 interface Entries extends AutoCloseable {
@@ -14,6 +16,21 @@ interface Entries extends AutoCloseable {
 
   /// Returns the value, which is valid until the next move.
   ByteSlice value();
+
+  /// Returns the key, which is valid until the next move.
+  default ByteSlice borrowKey() {
+    return new ByteSlice().wrap(key());
+  }
+
+  /// Reads the cursor's columns without the stored row. Returns false if this source cannot.
+  default boolean readRow(@Nullable Object[] into, int offset) {
+    return false;
+  }
+
+  /// Like [#readRow] for up to `max` further rows. Returns their number, or -1 if it cannot.
+  default int readBatch(ColumnVector[] into, int max) {
+    return -1;
+  }
 
   @Override
   void close();
@@ -44,6 +61,11 @@ interface Entries extends AutoCloseable {
     @Override
     public byte[] key() {
       return cursor.key();
+    }
+
+    @Override
+    public ByteSlice borrowKey() {
+      return cursor.borrowKey();
     }
 
     @Override

@@ -63,6 +63,10 @@ final class Keys {
   }
 
   static byte[] term(Index index, byte[] term) {
+    // Spatial terms are read in place, and none is a prefix of another, so they are not escaped.
+    if (SpatialKind.named(index.kind()) != null) {
+      return concat(start(index.space()).toByteArray(), term);
+    }
     return checked(start(index.space()).writeBytes(term).toByteArray(), index);
   }
 

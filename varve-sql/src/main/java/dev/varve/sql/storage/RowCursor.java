@@ -38,7 +38,7 @@ public final class RowCursor implements AutoCloseable {
   public void read(@Nullable Object[] into, int offset) {
     if (wantsKey && columns.length == 1) {
       into[offset] = rows.key();
-    } else if (columns.length > 0) {
+    } else if (columns.length > 0 && !rows.readRow(into, offset)) {
       RowCodec.decode(table, rows.value(), wantsKey ? rows.key() : null, columns, into, offset);
     }
   }
@@ -58,6 +58,13 @@ public final class RowCursor implements AutoCloseable {
   /// Fills the vectors with up to `max` rows and returns their number. Only 0 means the end.
   public int nextBatch(ColumnVector[] into, int max) {
     context.checkCancelled();
+    for (int i = 0; i < columns.length; i++) {
+      into[i].clearNulls();
+    }
+    int direct = rows.readBatch(into, max);
+    if (direct >= 0) {
+      return direct;
+    }
     if (batches == null) {
       batches = new BatchDecoder(table, columns);
     }

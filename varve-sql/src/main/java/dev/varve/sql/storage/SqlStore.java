@@ -55,6 +55,9 @@ public final class SqlStore {
   public SqlStore(Storage storage, RowRules.Compiler compiler) {
     this.storage = storage;
     this.compiler = compiler;
+    for (SpatialKind kind : SpatialKind.values()) {
+      register(kind.registration());
+    }
     storage
         .store()
         .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)

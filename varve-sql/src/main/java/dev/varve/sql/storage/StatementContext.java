@@ -158,6 +158,16 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Returns, once each, the rows that may satisfy `function(column, constants...)`.
   public RowCursor search(
       Table table, Index index, String function, @Nullable Object[] constants, int[] columns) {
+    SpatialKind spatial = SpatialKind.named(index.kind());
+    if (Arrays.asList(constants).contains(null)) {
+      return spatial == null || spatial.orders(function)
+          ? scan(table, columns)
+          : fetch(table, List.of(), columns);
+    }
+    if (spatial != null) {
+      return cursor(
+          table, spatial.search(this, table, index, function, constants, columns), columns);
+    }
     Set<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
     long budget = store().options().memory().bytes() / 32;
     for (KeyRange terms : indexKind(index).search(index, function, constants)) {
@@ -210,7 +220,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return cursor(table, new Entries.Listed(keys, key -> indexedRow(table, key)), columns);
   }
 
-  private byte[] indexedRow(Table table, byte[] key) {
+  byte[] indexedRow(Table table, byte[] key) {
     byte[] row = read(table.space(), key);
     if (row == null) {
       throw new SqlException(

@@ -83,10 +83,7 @@ final class TableScan extends Operator {
                   () -> statement.derived(table, search.index()).matching(arguments),
                   columns);
       case Access.Search search ->
-          cursor =
-              Arrays.asList(arguments).contains(null)
-                  ? statement.scan(table, columns)
-                  : statement.search(table, search.index(), search.function(), arguments, columns);
+          cursor = statement.search(table, search.index(), search.function(), arguments, columns);
       case Access.Range range -> openRanges(range, ranges(range, arguments), expectedRows);
     }
     pending = out.size > 0;

@@ -296,6 +296,9 @@ final class ExprBinder {
               call.position()));
     }
     List<Scalar> args = bindAll(arguments);
+    if (NearestCalls.handles(name)) {
+      return new NearestCalls(binder).bind(name, args);
+    }
     if (SearchCalls.handles(name)) {
       return function(SearchCalls.rewrite(binder.functions, name, args), args);
     }

@@ -306,7 +306,9 @@ public final class Optimizer {
   private Candidate sort(Rel.Sort sort, List<Scalar> filters, Goal outer) {
     Goal goal =
         new Goal(sort.keys(), outer.order().isEmpty() ? outer.limit() : Double.POSITIVE_INFINITY);
-    Candidate input = plan(sort.input(), filters, goal);
+    Candidate input =
+        new NearestPlanner(estimates, goal)
+            .improve(plan(sort.input(), filters, goal), sort.input(), filters);
     return estimates.candidate(
         input.ordered() ? input.plan() : new Rel.Sort(input.plan(), sort.keys()),
         input.rows(),

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.DerivedKind;
+import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.storage.StatementContext;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -210,7 +211,9 @@ final class ScanPlanner {
               rows,
               SEEK_COST + rows * GET_COST,
               false,
-              conditions);
+              SpatialKind.named(index.kind()) == null
+                  ? conditions
+                  : conditions.stream().filter(other -> other != condition).toList());
         }
       }
     }
