@@ -5,36 +5,31 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.ExportReport;
-import dev.varve.kv.ProgressListener;
-import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Writes a whole store to a file or to standard output.
 @Command(
     name = "export",
-    header = "Write a snapshot of the whole store to a file.",
+    header = "Write the whole store, or a recording, to a file.",
     description =
         "Write all keyspaces with their options and entries to a new file, or to standard output"
-            + " (-). Read it with import. The file appears only when it is complete and synced.")
+            + " (-). Read it with import. The file appears only when it is complete and synced."
+            + " A FILE that ends in .mcap receives only the imported recordings, as MCAP.")
 final class ExportCommand implements Callable<Integer> {
   static final String STANDARD_STREAM = "-";
 
   private final VarveCommand root;
+
+  @Mixin private RecordingExport recording = new RecordingExport();
 
   @Parameters(
       paramLabel = "[STORE] FILE",
@@ -54,6 +49,12 @@ final class ExportCommand implements Callable<Integer> {
     Console console = root.console();
     String file = arguments.getLast();
     @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
+    if (RecordingImport.hasMcapName(Path.of(file))) {
+      return recording.run(root.access(store), Path.of(file), console);
+    }
+    if (recording.isAsked()) {
+      throw new UsageException("--start, --end and --topic need a FILE that ends in .mcap");
+    }
     boolean standard = file.equals(STANDARD_STREAM);
     if (standard && console.streams().outIsTerminal()) {
       throw new UsageException("an export is binary; give a file name or redirect the output");
@@ -65,7 +66,7 @@ final class ExportCommand implements Callable<Integer> {
       report =
           standard
               ? lease.store().exportTo(console.streams().out(), meter)
-              : toFile(lease.store(), Path.of(file), meter);
+              : NewFile.write(Path.of(file), out -> lease.store().exportTo(out, meter));
     }
     String said =
         "exported " + summary(report) + ", as of commit " + Amounts.count(report.sequenceNumber());
@@ -77,31 +78,6 @@ final class ExportCommand implements Callable<Integer> {
       console.line(said);
     }
     return ExitCode.DONE;
-  }
-
-  private static ExportReport toFile(Store store, Path file, ProgressListener listener)
-      throws IOException {
-    if (Files.exists(file)) {
-      throw new UsageException(file + " already exists; remove it or choose another name");
-    }
-    Path part = file.resolveSibling(file.getFileName() + ".part");
-    try {
-      ExportReport report;
-      try (FileChannel channel =
-              FileChannel.open(
-                  part,
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.TRUNCATE_EXISTING,
-                  StandardOpenOption.WRITE);
-          OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 18)) {
-        report = store.exportTo(out, listener);
-        channel.force(true);
-      }
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-      return report;
-    } finally {
-      boolean _ = Files.deleteIfExists(part);
-    }
   }
 
   /// What an export holds, for people.

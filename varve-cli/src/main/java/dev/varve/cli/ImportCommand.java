@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,13 @@ import picocli.CommandLine.Parameters;
 /// Takes an export, or another product's store, into a store.
 @Command(
     name = "import",
-    header = "Import an export file or another product's database.",
+    header = "Import an export, an MCAP file or another database.",
     description =
         "Import a Varve export (plain or gzipped), or a RocksDB, LMDB, MapDB, H2 MVStore or Xodus"
             + " database. Missing keyspaces are created. Existing ones keep their engine and must"
             + " be empty unless --overwrite is given. The source is never modified, and a failed"
-            + " import leaves the target as it was.")
+            + " import leaves the target as it was. An MCAP recording, or a directory of them,"
+            + " becomes one SQL table per topic; repeat an interrupted MCAP import to complete it.")
 final class ImportCommand implements Callable<Integer> {
 
   private final VarveCommand root;
@@ -47,7 +49,7 @@ final class ImportCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "The export file, - for standard input, or another product's directory or file.")
+          "The export or MCAP file, - for standard input, or another product's directory or file.")
   private String file = "";
 
   @Parameters(
@@ -78,6 +80,14 @@ final class ImportCommand implements Callable<Integer> {
     StoreAccess access = root.access(store);
     if (product != null) {
       return fromProduct(access, product, path);
+    }
+    List<Path> recordings = standard ? List.of() : RecordingImport.find(path);
+    if (!recordings.isEmpty()) {
+      if (overwrite || foreign.isAsked()) {
+        throw new UsageException(
+            "--overwrite, --only, --engine and --types do not apply to MCAP files");
+      }
+      return RecordingImport.run(recordings, access, root.console());
     }
     if (foreign.isAsked() && (standard || Files.exists(path))) {
       throw new UsageException(

@@ -2,7 +2,7 @@ package dev.varve.zstd;
 
 import static dev.varve.zstd.MalformedException.require;
 
-/// Reads one frame into exactly as many bytes as there should be.
+/// Reads one frame into an array.
 ///
 /// @threads one at a time
 final class FrameDecoder {
@@ -16,6 +16,8 @@ final class FrameDecoder {
   private final BlockDecoder blocks;
   private final int targetEnd;
   private int at;
+  private int decodedEnd;
+  private boolean hasChecksum;
 
   FrameDecoder(
       DecoderTables tables,
@@ -27,6 +29,7 @@ final class FrameDecoder {
       int targetLength) {
     this.array = array;
     this.at = offset;
+    this.decodedEnd = from;
     this.end = offset + length;
     this.targetEnd = from + targetLength;
     this.blocks = new BlockDecoder(tables, array, target, from, targetEnd);
@@ -44,7 +47,22 @@ final class FrameDecoder {
 
   /// Reads the frame, which ends with the bytes.
   void decode() throws MalformedException {
-    readHeader();
+    readFrame();
+    require(!hasChecksum && at == end && decodedEnd == targetEnd);
+  }
+
+  /// Reads as many blocks as are complete. The frame need not fill the source or the target.
+  ZstdFrame decodePrefix() {
+    try {
+      readFrame();
+      return new ZstdFrame(at, decodedEnd, hasChecksum);
+    } catch (MalformedException _) {
+      return new ZstdFrame(-1, decodedEnd, hasChecksum);
+    }
+  }
+
+  private void readFrame() throws MalformedException {
+    long declaredEnd = readHeader();
     boolean last = false;
     while (!last) {
       int header = (int) take(BLOCK_HEADER);
@@ -65,16 +83,19 @@ final class FrameDecoder {
         }
         default -> require(false);
       }
+      decodedEnd = blocks.position();
     }
-    require(at == end && blocks.position() == targetEnd);
+    require(declaredEnd < 0 || declaredEnd == decodedEnd);
   }
 
   private static final int BLOCK_HEADER = FrameEncoder.BLOCK_HEADER_BYTES;
 
-  private void readHeader() throws MalformedException {
+  /// Returns where the output will end, or -1 if the header does not say.
+  private long readHeader() throws MalformedException {
     require((int) take(4) == FrameEncoder.MAGIC);
     int descriptor = (int) take(1);
-    require((descriptor & (RESERVED | CHECKSUM | DICTIONARY)) == 0);
+    require((descriptor & (RESERVED | DICTIONARY)) == 0);
+    hasChecksum = (descriptor & CHECKSUM) != 0;
     boolean single = (descriptor & SINGLE_SEGMENT) != 0;
     if (!single) {
       // The size of the window; all of the target is one.
@@ -83,7 +104,9 @@ final class FrameDecoder {
     int form = descriptor >>> 6;
     if (form > 0 || single) {
       long length = take(1 << form) + (form == 1 ? 256 : 0);
-      require(length == targetEnd - blocks.position());
+      require(length >= 0 && length <= targetEnd - decodedEnd);
+      return decodedEnd + length;
     }
+    return -1;
   }
 }

@@ -92,7 +92,7 @@ public final class ResultPrinter {
   }
 
   /// Escapes the characters that a terminal would interpret.
-  static String printable(String text) {
+  public static String printable(String text) {
     return text.codePoints().allMatch(Escapes::isPrintable)
         ? text
         : Escapes.escape(text.getBytes(UTF_8));

@@ -1,0 +1,118 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.console.Meter;
+import dev.varve.cli.console.Table;
+import dev.varve.cli.sql.ResultPrinter;
+import dev.varve.cli.text.Amounts;
+import dev.varve.mcap.McapImport;
+import dev.varve.mcap.file.McapReader;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.type.SqlException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+
+/// The part of `import` that reads MCAP recordings.
+final class RecordingImport {
+  private RecordingImport() {}
+
+  static boolean hasMcapName(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".mcap");
+  }
+
+  /// Returns the recording at this path, or those in this directory; empty if there are none.
+  static List<Path> find(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> files = Files.list(path)) {
+        return files
+            .filter(RecordingImport::hasMcapName)
+            .filter(Files::isRegularFile)
+            .sorted()
+            .toList();
+      }
+    }
+    // A power loss can leave a recording empty.
+    boolean isEmpty = hasMcapName(path) && Files.isRegularFile(path) && Files.size(path) == 0;
+    return isEmpty || McapReader.isMcap(path) ? List.of(path) : List.of();
+  }
+
+  static int run(List<Path> files, StoreAccess access, Console console) throws IOException {
+    boolean valid = true;
+    try (StoreAccess.Lease lease = access.existingOrNew();
+        Database database = Database.on(lease.store())) {
+      for (Path file : files) {
+        valid &= importFile(database, file, console);
+      }
+    } catch (IOException | CancellationException | SqlException e) {
+      console.note("the import is incomplete; repeat it to add the missing messages");
+      throw e;
+    }
+    return valid ? ExitCode.DONE : ExitCode.DIFFERS;
+  }
+
+  private static boolean importFile(Database database, Path file, Console console)
+      throws IOException {
+    if (!McapReader.isMcap(file)) {
+      console.error("skipped " + file + ": it is empty or not an MCAP file");
+      return false;
+    }
+    McapImport.Report report;
+    try (Meter meter = console.meter()) {
+      report = McapImport.run(database, file, meter);
+    }
+    if (console.isJson()) {
+      console.json(
+          new JsonLine()
+              .put("file", file.toString())
+              .put("messages", report.messages())
+              .put("added", report.added())
+              .put(
+                  "undecoded",
+                  report.topics().stream().mapToLong(McapImport.Topic::undecoded).sum())
+              .put("tables", report.topics().stream().map(McapImport.Topic::table).toList())
+              .put("truncated", report.cutOff())
+              .put("problems", report.problems()));
+    } else {
+      print(file, report, console);
+    }
+    report
+        .problems()
+        .forEach(problem -> console.error(ResultPrinter.printable(file + ": " + problem)));
+    return report.problems().isEmpty();
+  }
+
+  private static void print(Path file, McapImport.Report report, Console console) {
+    Table table = new Table("", "llr").row("topic", "table", "messages");
+    for (McapImport.Topic topic : report.topics()) {
+      table.row(
+          ResultPrinter.printable(topic.name()), topic.table(), Amounts.count(topic.messages()));
+      if (topic.undecoded() > 0) {
+        console.note(
+            ResultPrinter.printable(
+                topic.name()
+                    + ": kept "
+                    + Amounts.count(topic.undecoded(), "message")
+                    + " as bytes in the column raw: "
+                    + topic.reason()));
+      }
+    }
+    console.table(table);
+    long present = report.messages() - report.added();
+    console.line(
+        "imported "
+            + Amounts.count(report.added(), "message")
+            + " from "
+            + file
+            + (present == 0 ? "" : "; " + Amounts.count(present) + " already present"));
+    if (report.cutOff()) {
+      console.note(
+          file + " is cut off, as after a power loss; its complete messages were imported");
+    }
+  }
+}

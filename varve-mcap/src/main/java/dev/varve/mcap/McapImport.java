@@ -1,0 +1,234 @@
+package dev.varve.mcap;
+
+import dev.varve.kv.ProgressListener;
+import dev.varve.mcap.file.McapReader;
+import dev.varve.mcap.file.McapRecord;
+import dev.varve.mcap.file.RecordKind;
+import dev.varve.mcap.message.DecodeException;
+import dev.varve.mcap.message.Decoder;
+import dev.varve.mcap.message.Field;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Imports an MCAP recording into one table per topic.
+///
+/// Rows commit in batches. A message is identified by the file's hash and its place in the file, so
+/// repeating an import adds only the missing rows.
+public final class McapImport {
+  private static final int BATCH_RECORDS = 10_000;
+  private static final int PROBLEMS_MAX = 20;
+  private static final McapRecord NO_SCHEMA =
+      new McapRecord(RecordKind.SCHEMA, List.of(0L, "", "", new byte[0]));
+
+  /// The outcome for one topic.
+  ///
+  /// @param added the messages that were not in the table yet
+  /// @param undecoded the messages with fields that are only in the `raw` column
+  /// @param reason why the first of those was not decoded, or an empty string
+  public record Topic(
+      String name, String table, long messages, long added, long undecoded, String reason) {}
+
+  /// The outcome for one file.
+  ///
+  /// @param cutOff whether the recorder did not finish the file
+  /// @param problems the first 20 corrupt or oversized parts
+  public record Report(List<Topic> topics, boolean cutOff, List<String> problems) {
+    /// Returns the number of messages read.
+    public long messages() {
+      return topics.stream().mapToLong(Topic::messages).sum();
+    }
+
+    /// Returns the number of rows added.
+    public long added() {
+      return topics.stream().mapToLong(Topic::added).sum();
+    }
+  }
+
+  /// A topic's table and counters.
+  private static final class Target {
+    final TopicTable table;
+    long messages;
+    long added;
+    long undecoded;
+    String reason = "";
+
+    Target(TopicTable table) {
+      this.table = table;
+    }
+
+    void undecoded(String why) {
+      if (undecoded++ == 0) {
+        reason = why.substring(0, Math.min(why.length(), 200));
+      }
+    }
+  }
+
+  private record Channel(long id, Decoder decoder, Target target) {}
+
+  private final Sql sql;
+  private final Catalog catalog;
+  private final Consumer<String> problems;
+  private final Map<Long, McapRecord> schemas = new HashMap<>();
+  private final Map<Long, Channel> channels = new HashMap<>();
+  private final Map<String, Target> targets = new TreeMap<>();
+  private long ordinal;
+  private boolean missedChannel;
+
+  private McapImport(Sql sql, Catalog catalog, Consumer<String> problems) {
+    this.sql = sql;
+    this.catalog = catalog;
+    this.problems = problems;
+  }
+
+  /// Imports a file. Run one import at a time on a database.
+  ///
+  /// @throws CancellationException if the listener returns false; committed batches stay
+  public static Report run(Database database, Path file, ProgressListener listener)
+      throws IOException {
+    List<String> found = new ArrayList<>();
+    Consumer<String> problems =
+        problem -> {
+          if (found.size() < PROBLEMS_MAX && !found.contains(problem)) {
+            found.add(problem);
+          }
+        };
+    try (McapReader reader = new McapReader(file, problems);
+        Session session = database.session()) {
+      byte[] hash = sha256(file, new Ticker(listener, "hashing", "bytes", Files.size(file)));
+      session.autoCommit(false);
+      Sql sql = new Sql(session);
+      McapImport job =
+          new McapImport(sql, new Catalog(sql, String.valueOf(file.getFileName()), hash), problems);
+      job.read(reader, new Ticker(listener, "importing", "bytes", Files.size(file)));
+      if (job.missedChannel) {
+        // The definitions of a corrupt chunk are repeated in the summary, which is known now.
+        job.targets.values().forEach(target -> target.messages = target.undecoded = 0);
+        try (McapReader again = new McapReader(file, problems)) {
+          job.read(again, new Ticker(listener, "recovering", "bytes", Files.size(file)));
+        }
+      }
+      List<Topic> topics = job.finish();
+      return new Report(topics, reader.isCutOff(), List.copyOf(found));
+    }
+  }
+
+  private static byte[] sha256(Path file, Ticker ticker) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      byte[] buffer = new byte[1 << 16];
+      long done = 0;
+      for (int count; (count = in.read(buffer)) >= 0; done += count) {
+        digest.update(buffer, 0, count);
+        ticker.tick(done);
+      }
+      return digest.digest();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  private void read(McapReader reader, Ticker ticker) throws IOException {
+    ordinal = 0;
+    missedChannel = false;
+    for (McapRecord record; (record = reader.next()) != null; ) {
+      accept(record);
+      if (++ordinal % BATCH_RECORDS == 0 || sql.session().isTransactionLarge()) {
+        sql.session().commit();
+      }
+      ticker.tick(reader.position());
+    }
+  }
+
+  private List<Topic> finish() {
+    if (missedChannel) {
+      problems.accept("skipped messages whose channel is not defined in the file");
+    }
+    catalog.finish();
+    sql.session().commit();
+    List<Topic> topics = new ArrayList<>();
+    targets.forEach(
+        (name, t) ->
+            topics.add(new Topic(name, t.table.name, t.messages, t.added, t.undecoded, t.reason)));
+    return List.copyOf(topics);
+  }
+
+  private void accept(McapRecord record) {
+    if (record.values().stream()
+        .anyMatch(v -> v instanceof byte[] bytes && bytes.length > SqlType.VALUE_BYTES_MAX)) {
+      problems.accept("skipped record " + ordinal + ": its data exceeds the limit of 64 MiB");
+      return;
+    }
+    switch (record.kind()) {
+      case HEADER -> catalog.header(record);
+      case SCHEMA -> schemas.putIfAbsent(record.number("id"), record);
+      case CHANNEL -> channels.computeIfAbsent(record.number("id"), _ -> channel(record));
+      case MESSAGE -> message(record);
+      case METADATA -> catalog.metadata(ordinal, record);
+      case ATTACHMENT -> catalog.attachment(ordinal, record);
+      default -> {}
+    }
+  }
+
+  private Channel channel(McapRecord record) {
+    McapRecord schema = schemas.getOrDefault(record.number("schema_id"), NO_SCHEMA);
+    Decoder decoder =
+        Decoder.of(
+            record.text("message_encoding"),
+            schema.text("name"),
+            schema.text("encoding"),
+            schema.bytes("data"));
+    Target target =
+        targets.computeIfAbsent(
+            record.text("topic"),
+            topic -> new Target(new TopicTable(sql, topic, catalog.tableOf(topic))));
+    return new Channel(catalog.channel(record, schema), decoder, target);
+  }
+
+  private void message(McapRecord message) {
+    Channel channel = channels.get(message.number("channel_id"));
+    if (channel == null) {
+      missedChannel = true;
+      return;
+    }
+    Target target = channel.target();
+    target.messages++;
+    try {
+      insert(channel, message, channel.decoder().decode(message.bytes("data")));
+      return;
+    } catch (DecodeException e) {
+      target.undecoded(String.valueOf(e.getMessage()));
+    } catch (SqlException e) {
+      boolean isBadValue =
+          e.state().code().startsWith("22") || e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED;
+      if (!isBadValue) {
+        throw e;
+      }
+      target.undecoded(e.reason());
+    }
+    insert(channel, message, Map.of());
+  }
+
+  private void insert(Channel channel, McapRecord message, Map<Field, Object> fields) {
+    Target target = channel.target();
+    boolean fits = target.table.addColumns(fields.keySet());
+    target.added += target.table.insert(catalog.fileId, ordinal, channel.id(), message, fields);
+    if (!fits) {
+      target.undecoded("the topic has more than " + Decoder.FIELDS_MAX + " different fields");
+    }
+  }
+}

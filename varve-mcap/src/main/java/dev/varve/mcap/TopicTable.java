@@ -1,0 +1,108 @@
+package dev.varve.mcap;
+
+import dev.varve.mcap.file.McapRecord;
+import dev.varve.mcap.message.Decoder;
+import dev.varve.mcap.message.Field;
+import dev.varve.sql.type.Names;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The table of one topic. It gains a column for each new field.
+final class TopicTable {
+  static final String KEY = "ts, log_time, file_id, ordinal";
+  static final String PAYLOAD = "channel_id, sequence, publish_time, raw";
+
+  final String name;
+  private final Sql sql;
+  private final String topic;
+  private final Map<Field, String> columns = new LinkedHashMap<>();
+  private String insert;
+
+  TopicTable(Sql sql, String topic, String name) {
+    this.sql = sql;
+    this.topic = topic;
+    this.name = name;
+    sql.update(
+        """
+        CREATE TABLE IF NOT EXISTS %s (ts TIMESTAMPTZ, log_time BIGINT, file_id BIGINT,
+          ordinal BIGINT, channel_id BIGINT NOT NULL, sequence BIGINT NOT NULL,
+          publish_time BIGINT NOT NULL, raw BYTEA NOT NULL, PRIMARY KEY (%s)) WITH (engine = lsm)
+        """
+            .formatted(Names.quote(name), KEY));
+    var table = sql.session().schema().table(name);
+    for (Sql.Row row :
+        sql.rows("SELECT column_name, path FROM mcap_columns WHERE topic = ?", topic)) {
+      int column = table.columnIndex(row.text(0));
+      if (column >= 0) {
+        columns.put(new Field(row.text(1), table.columns().get(column).type()), row.text(0));
+      } else {
+        sql.update(
+            "DELETE FROM mcap_columns WHERE topic = ? AND column_name = ?", topic, row.text(0));
+      }
+    }
+    insert = insertStatement();
+  }
+
+  /// Returns the `ts` of a log time.
+  static Instant timestamp(long nanos) {
+    return Instant.EPOCH.plusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
+  }
+
+  /// Adds the missing columns, and returns false if the limit leaves some out.
+  boolean addColumns(Set<Field> fields) {
+    for (Field field : fields) {
+      if (!columns.containsKey(field)) {
+        if (columns.size() >= Decoder.FIELDS_MAX) {
+          return false;
+        }
+        var table = sql.session().schema().table(name);
+        String column = Sql.freeName(field.path(), taken -> table.columnIndex(taken) >= 0);
+        sql.update(
+            "ALTER TABLE "
+                + Names.quote(name)
+                + " ADD COLUMN "
+                + Names.quote(column)
+                + " "
+                + field.type());
+        sql.update("INSERT INTO mcap_columns VALUES (?, ?, ?)", topic, column, field.path());
+        columns.put(field, column);
+        insert = insertStatement();
+      }
+    }
+    return true;
+  }
+
+  private String insertStatement() {
+    String decoded =
+        columns.values().stream().map(c -> ", " + Names.quote(c)).collect(Collectors.joining());
+    return "INSERT INTO %s (%s, %s%s) VALUES (?, ?, ?, ?, ?, ?, ?, ?%s) ON CONFLICT (%s) DO NOTHING"
+        .formatted(Names.quote(name), KEY, PAYLOAD, decoded, ", ?".repeat(columns.size()), KEY);
+  }
+
+  /// Returns 1, or 0 if an earlier import added this message.
+  long insert(
+      long fileId, long ordinal, long channelId, McapRecord message, Map<Field, Object> fields) {
+    long time = message.number("log_time");
+    List<@Nullable Object> values = new ArrayList<>();
+    Collections.addAll(
+        values,
+        timestamp(time),
+        time,
+        fileId,
+        ordinal,
+        channelId,
+        message.get("sequence"),
+        message.get("publish_time"),
+        message.get("data"));
+    columns.keySet().forEach(field -> values.add(fields.get(field)));
+    return sql.update(insert, values.toArray());
+  }
+}

@@ -1,0 +1,182 @@
+package dev.varve.mcap.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.mcap.message.RosSchema.Member;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.SqlType;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Decodes one ROS 2 message from plain CDR in either byte order.
+final class CdrMessage {
+  private static final int HEADER_BYTES = 4;
+  private static final int JSON_CHARS_MAX = 16 << 20;
+
+  private final RosSchema schema;
+  private final ByteBuffer in;
+  private final Map<Field, Object> fields = new LinkedHashMap<>();
+
+  /// The text of all arrays so far, so that one limit covers the message.
+  private final StringBuilder json = new StringBuilder();
+
+  CdrMessage(RosSchema schema, byte[] message) throws DecodeException {
+    if (message.length < HEADER_BYTES || message[0] != 0 || (message[1] & ~1) != 0) {
+      throw new DecodeException("the message is not plain CDR");
+    }
+    this.schema = schema;
+    in =
+        ByteBuffer.wrap(message)
+            .position(HEADER_BYTES)
+            .slice()
+            .order(message[1] == 0 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
+  }
+
+  Map<Field, Object> decode() throws DecodeException {
+    flatten(schema.root, "", 1);
+    // Up to three bytes of padding may hold anything.
+    while (in.remaining() > 3) {
+      if (in.get() != 0) {
+        throw new DecodeException("the message is longer than its definition");
+      }
+    }
+    return fields;
+  }
+
+  private void flatten(String type, String parent, int depth) throws DecodeException {
+    for (Member member : enter(type, depth)) {
+      String path = parent + "/" + member.name();
+      if (fields.size() == Decoder.FIELDS_MAX) {
+        throw new DecodeException("the message has more than " + Decoder.FIELDS_MAX + " fields");
+      }
+      if (member.count() != RosSchema.SCALAR) {
+        array(member, path, depth);
+      } else if (member.type().contains("/")) {
+        flatten(member.type(), path, depth + 1);
+      } else {
+        fields.put(new Field(path, sqlType(member.type())), primitive(member.type()));
+      }
+    }
+  }
+
+  private List<Member> enter(String type, int depth) throws DecodeException {
+    if (depth > Decoder.DEPTH_MAX) {
+      throw new DecodeException("the message is nested more than " + Decoder.DEPTH_MAX + " deep");
+    }
+    List<Member> members = schema.members(type);
+    if (members.isEmpty() && depth > 1) {
+      // ROS gives an empty type one placeholder byte.
+      aligned(1).get();
+    } else if (members.isEmpty() && in.remaining() <= 4) {
+      in.position(in.limit());
+    }
+    return members;
+  }
+
+  private void array(Member member, String path, int depth) throws DecodeException {
+    if (member.type().equals("uint8")) {
+      fields.put(new Field(path, SqlType.BYTES), bytes(member.count()));
+    } else {
+      int start = json.length();
+      appendArray(member, depth);
+      fields.put(new Field(path, SqlType.JSON), new Json(json.substring(start)));
+    }
+  }
+
+  private void appendArray(Member member, int depth) throws DecodeException {
+    int count = count(member.count());
+    json.append('[');
+    for (int i = 0; i < count; i++) {
+      json.append(i == 0 ? "" : ",");
+      appendValue(member.type(), depth);
+    }
+    json.append(']');
+  }
+
+  private void appendValue(String type, int depth) throws DecodeException {
+    if (json.length() > JSON_CHARS_MAX) {
+      throw new DecodeException("the arrays of the message exceed 16 MiB as JSON");
+    }
+    if (!type.contains("/")) {
+      Object value = primitive(type);
+      boolean quoted =
+          value instanceof String
+              || (value instanceof Number number && !Double.isFinite(number.doubleValue()));
+      json.append(quoted ? Json.of(value.toString()) : value);
+      return;
+    }
+    json.append('{');
+    String separator = "";
+    for (Member member : enter(type, depth + 1)) {
+      json.append(separator).append('"').append(member.name()).append("\":");
+      separator = ",";
+      if (member.count() == RosSchema.SCALAR) {
+        appendValue(member.type(), depth + 1);
+      } else {
+        appendArray(member, depth + 1);
+      }
+    }
+    json.append('}');
+  }
+
+  private static SqlType sqlType(String primitive) {
+    return switch (primitive) {
+      case "bool" -> SqlType.BOOLEAN;
+      case "uint64" -> SqlType.DECIMAL;
+      case "float32" -> SqlType.REAL;
+      case "float64" -> SqlType.DOUBLE;
+      case "string" -> SqlType.TEXT;
+      default -> SqlType.BIGINT;
+    };
+  }
+
+  private Object primitive(String type) throws DecodeException {
+    return switch (type) {
+      case "bool" -> aligned(1).get() != 0;
+      case "int8" -> (long) aligned(1).get();
+      case "uint8" -> Byte.toUnsignedLong(aligned(1).get());
+      case "int16" -> (long) aligned(2).getShort();
+      case "uint16" -> Short.toUnsignedLong(aligned(2).getShort());
+      case "int32" -> (long) aligned(4).getInt();
+      case "uint32" -> Integer.toUnsignedLong(aligned(4).getInt());
+      case "int64" -> aligned(8).getLong();
+      case "uint64" -> new BigDecimal(Long.toUnsignedString(aligned(8).getLong()));
+      case "float32" -> aligned(4).getFloat();
+      case "float64" -> aligned(8).getDouble();
+      case "string" -> {
+        byte[] terminated = bytes(RosSchema.SEQUENCE);
+        yield new String(terminated, 0, Math.max(0, terminated.length - 1), UTF_8);
+      }
+      default -> throw new DecodeException("the type " + type + " is not supported");
+    };
+  }
+
+  private byte[] bytes(int declared) throws DecodeException {
+    byte[] bytes = new byte[count(declared)];
+    in.get(bytes);
+    return bytes;
+  }
+
+  /// Every element takes at least one byte, which bounds the work for a corrupt count.
+  private int count(int declared) throws DecodeException {
+    int count = declared == RosSchema.SEQUENCE ? aligned(4).getInt() : declared;
+    require(count);
+    return count;
+  }
+
+  private ByteBuffer aligned(int size) throws DecodeException {
+    int padding = -in.position() & (size - 1);
+    require(padding + size);
+    return in.position(in.position() + padding);
+  }
+
+  private void require(int bytes) throws DecodeException {
+    if (bytes < 0 || bytes > in.remaining()) {
+      throw new DecodeException("the message is shorter than its definition");
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package dev.varve.mcap.message;
+
+/// A message or its schema cannot be decoded.
+public final class DecodeException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  DecodeException(String reason) {
+    super(reason, null, false, false);
+  }
+}

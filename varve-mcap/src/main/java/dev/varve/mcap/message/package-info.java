@@ -1,0 +1,5 @@
+/// Decodes ROS 2 and JSON messages into SQL values.
+@NullMarked
+package dev.varve.mcap.message;
+
+import org.jspecify.annotations.NullMarked;

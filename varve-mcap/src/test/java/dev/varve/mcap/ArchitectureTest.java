@@ -1,0 +1,36 @@
+package dev.varve.mcap;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The container and the decoders are independent, and only the core's public API is used.
+class ArchitectureTest {
+  @Test
+  void imports_point_one_way() {
+    Map<String, String> allowed =
+        Map.of(
+            "dev.varve.mcap",
+            "mcap.*|sql.*|kv",
+            "dev.varve.mcap.file",
+            "mcap.file|zstd|kv",
+            "dev.varve.mcap.message",
+            "mcap.message|sql.type");
+    var classes =
+        new ClassFileImporter()
+            .importUrl(McapImport.class.getProtectionDomain().getCodeSource().getLocation());
+    assertTrue(classes.contain(McapImport.class));
+    for (JavaClass from : classes) {
+      for (var dependency : from.getDirectDependenciesFromSelf()) {
+        String to = dependency.getTargetClass().getPackageName();
+        assertTrue(
+            !to.startsWith("dev.varve.")
+                || to.matches("dev.varve.(" + allowed.get(from.getPackageName()) + ")"),
+            dependency.toString());
+      }
+    }
+  }
+}
