@@ -80,4 +80,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The peer of the vector benchmark. Its dependencies need not converge with Varve's. -->
+    <profile>
+      <id>arcadedb</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.arcadedb</groupId>
+          <artifactId>arcadedb-engine</artifactId>
+          <version>26.12.1</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

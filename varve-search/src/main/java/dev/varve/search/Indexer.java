@@ -89,6 +89,14 @@ final class Indexer {
     }
   }
 
+  /// Resumes the work that an earlier process left, when a query finds it before any commit does.
+  void found(int changes) {
+    if (changes >= BACKLOG_DUE && !storage.store().isReadOnly() && !counted.getAndSet(true)) {
+      backlog.addAndGet(changes);
+      schedule(0);
+    }
+  }
+
   private synchronized void schedule(long delayMillis) {
     if (!closed && (scheduled == null || scheduled.getDelay(TimeUnit.MILLISECONDS) > delayMillis)) {
       unschedule();

@@ -5,12 +5,25 @@ import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.DerivedStorage;
 import dev.varve.sql.storage.DerivedView;
 import java.io.IOException;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.lucene.index.IndexReader;
 import org.jspecify.annotations.Nullable;
 
 /// A text or vector index. It caches the reader and the tail that the latest statement used.
 final class LuceneIndex<D> implements DerivedIndex {
   private static final int TAIL_BUDGET_SHARE = 16;
+
+  /// Lucene reports on standard error whether it uses SIMD. The field keeps the logger's level
+  /// alive.
+  private static final Logger SIMD_LOG =
+      Logger.getLogger("org.apache.lucene.internal.vectorization");
+
+  static {
+    if (SIMD_LOG.getLevel() == null) {
+      SIMD_LOG.setLevel(Level.SEVERE);
+    }
+  }
 
   private record State<D>(
       long version, long generation, IndexReader reader, @Nullable Tail<D> tail) {}
@@ -46,6 +59,7 @@ final class LuceneIndex<D> implements DerivedIndex {
     }
     Tail<D> tail =
         new Tail<>(layout, view, knownTail, store.options().memory().bytes() / TAIL_BUDGET_SHARE);
+    indexer.found(tail.size());
     Manifest manifest = Manifest.decode(view.get(Manifest.KEY));
     return layout.search(
         view, SnapshotDirectory.at(view, () -> acquire(version, manifest, tail)), tail);

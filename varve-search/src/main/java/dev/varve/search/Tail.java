@@ -39,6 +39,10 @@ final class Tail<D> {
         });
   }
 
+  int size() {
+    return rows.size();
+  }
+
   long bytes() {
     return bytes;
   }

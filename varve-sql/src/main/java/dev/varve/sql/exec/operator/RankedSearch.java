@@ -98,7 +98,7 @@ final class RankedSearch {
         }
       }
       if (hits.size() < width) {
-        return found.size() >= needed ? found : null;
+        return found.size() >= needed && reader.scoresAreExact() ? found : null;
       }
       width *= found.size() >= needed ? 4 : Math.clamp(2L * needed / (found.size() + 1), 2, 16);
     }

@@ -1,0 +1,137 @@
+package dev.varve.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.StoreOptions;
+import dev.varve.sql.session.Database;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The crash harness for text and vector indexes. It cuts the power during writes, builds, indexing
+/// and merges. Each image must hold every acknowledged commit, answer like a scan, and leak no
+/// blocks.
+class SearchCrashTest {
+  private static final List<String> MAINTENANCE =
+      List.of(
+          "SELECT optimize_index('words')",
+          "SELECT optimize_index('near')",
+          "DROP INDEX words, near");
+
+  private record Cut(MemoryFileSystem files, int acknowledged, int started, String label) {}
+
+  private final Queue<Cut> cuts = new ConcurrentLinkedQueue<>();
+  private final List<String> states = new CopyOnWriteArrayList<>();
+
+  @Test
+  void power_cuts_keep_indexes_and_rows_together() {
+    run(1, 24, 8);
+  }
+
+  @Test
+  @Tag("soak")
+  void power_cuts_at_every_file_operation() {
+    for (int seed = 0; seed < Integer.getInteger("seeds", 10); seed++) {
+      new SearchCrashTest().run(seed, 60, 1);
+    }
+  }
+
+  private static Sql open(FileSystem files) {
+    return new Sql(
+        Database.owning(
+            Varve.builder(Path.of("db"))
+                .fileSystem(files)
+                .options(StoreOptions.defaults().with("segment", "64KiB").with("memory", "32MiB"))
+                .open()));
+  }
+
+  private void run(long seed, int steps, int oneIn) {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    Random random = new Random(seed);
+    Random faults = new Random(~seed);
+    AtomicInteger operations = new AtomicInteger();
+    try (Sql sql =
+        open(
+            new FaultFileSystem(
+                disk,
+                operation -> {
+                  if (operation.kind().changes()
+                      && !states.isEmpty()
+                      && operations.incrementAndGet() % oneIn == 0) {
+                    cut(disk, faults, "seed " + seed + " at " + operation);
+                  }
+                }))) {
+      Notes.create(sql);
+      Notes.insert(sql, 100);
+      states.add(dump(sql));
+      for (int step = 0; step < steps; step++) {
+        Notes.change(sql, random);
+        states.add(dump(sql));
+        if (step % 4 == 3) {
+          List.of(MAINTENANCE.get(step / 4 % MAINTENANCE.size()), Notes.TEXT, Notes.VECTORS)
+              .forEach(sql::run);
+        }
+        if (step % 10 == 9) {
+          sql.database().store().flush();
+        }
+        recoverAll();
+      }
+    }
+    recoverAll();
+    assertTrue(operations.get() > steps, "too few power cuts");
+  }
+
+  private void cut(MemoryFileSystem disk, Random random, String label) {
+    CrashImage.Mode[] modes = CrashImage.Mode.values();
+    CrashImage image = new CrashImage(random.nextLong(), modes[random.nextInt(modes.length)]);
+    int acknowledged = states.size() - 1;
+    cuts.add(new Cut(disk.crash(image), acknowledged, states.size(), image + ", " + label));
+  }
+
+  private void recoverAll() {
+    for (Cut cut = cuts.poll(); cut != null; cut = cuts.poll()) {
+      try {
+        recover(cut);
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError(cut.label(), e);
+      }
+    }
+  }
+
+  private void recover(Cut cut) {
+    try (Sql sql = open(cut.files())) {
+      assertTrue(
+          states
+              .subList(cut.acknowledged(), Math.min(cut.started() + 1, states.size()))
+              .contains(dump(sql)));
+      Notes.compare(sql);
+      sql.verify();
+      List.of(Notes.TEXT, Notes.VECTORS).forEach(sql::run);
+      Notes.insert(sql, 3);
+      for (String index : List.of("words", "near")) {
+        sql.optimize(index);
+        Manifest manifest = Manifest.decode(sql.stored().get(sql.keys(index, 1).from()));
+        assertEquals(
+            manifest.files().values().stream().mapToLong(Manifest.File::blocks).sum(),
+            sql.stored().count(sql.keys(index, 2)));
+      }
+      sql.verify();
+    }
+  }
+
+  private static String dump(Sql sql) {
+    return sql.run("SELECT id, s, v::text FROM t");
+  }
+}
