@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored form of tables and views, described in `docs/format/sql.md`.
 public final class CatalogCodec {
+  /// Added to the engine code of a columnar space.
+  private static final int COLUMNAR = 256;
+
   private CatalogCodec() {}
 
   /// Encodes a table.
@@ -45,6 +48,16 @@ public final class CatalogCodec {
                 .number(k.parentIndexId())
                 .text(k.onDelete().name())
                 .text(k.onUpdate().name()));
+    TimeSeries series = table.series();
+    if (series != null) {
+      out.number(series.slot())
+          .bytes
+          .writeBytes(
+              ByteBuffer.allocate(16)
+                  .putLong(series.ttlSeconds())
+                  .putLong(series.maxBytes())
+                  .array());
+    }
     return out.bytes.toByteArray();
   }
 
@@ -80,7 +93,10 @@ public final class CatalogCodec {
         in.number(),
         in.list(in::index),
         in.list(() -> new Check(in.text(), in.text())),
-        in.list(in::foreignKey));
+        in.list(in::foreignKey),
+        in.bytes.hasRemaining()
+            ? new TimeSeries(in.number(), in.bytes.getLong(), in.bytes.getLong())
+            : null);
   }
 
   /// Decodes a view.
@@ -123,7 +139,7 @@ public final class CatalogCodec {
     }
 
     Out space(Space space) {
-      return number(space.id()).number(space.engine().code());
+      return number(space.id()).number(space.engine().code() | (space.columnar() ? COLUMNAR : 0));
     }
 
     <T> Out list(Collection<T> items, Consumer<T> writer) {
@@ -157,7 +173,9 @@ public final class CatalogCodec {
     }
 
     Space space() {
-      return new Space(number(), EngineKind.ofCode(number()));
+      int id = number();
+      int code = number();
+      return new Space(id, EngineKind.ofCode(code & ~COLUMNAR), (code & COLUMNAR) != 0);
     }
 
     Column column() {

@@ -38,6 +38,11 @@ public record Index(
     return role == Role.PRIMARY;
   }
 
+  /// Returns whether the entries are the table's rows.
+  public boolean holdsRows() {
+    return primary() || space.columnar();
+  }
+
   /// Returns whether the index supports range scans in column order.
   public boolean isOrdered() {
     return kind.equals(ORDERED);

@@ -4,4 +4,11 @@ import dev.varve.kv.EngineKind;
 
 /// The key range that holds one table's rows or one index's entries. All spaces of an engine share
 /// a keyspace, in which the id is the key prefix.
-public record Space(int id, EngineKind engine) {}
+///
+/// @param columnar whether it holds the rows of a time series, in column segments
+public record Space(int id, EngineKind engine, boolean columnar) {
+  /// Creates a space with one entry for each row.
+  public Space(int id, EngineKind engine) {
+    this(id, engine, false);
+  }
+}

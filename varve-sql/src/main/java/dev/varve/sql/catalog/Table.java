@@ -5,6 +5,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param id stays the same across `ALTER` and `TRUNCATE`; 0 in `information_schema`
 /// @param slots the number of fields in a stored row, including those of dropped columns
 /// @param indexes the primary key, if any, then the other indexes
+/// @param series set for a time series, which has no primary key and stores rows in time order
 public record Table(
     int id,
     String name,
@@ -21,7 +23,8 @@ public record Table(
     int slots,
     List<Index> indexes,
     List<Check> checks,
-    List<ForeignKey> foreignKeys) {
+    List<ForeignKey> foreignKeys,
+    @Nullable TimeSeries series) {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
 
@@ -34,6 +37,48 @@ public record Table(
     indexes = List.copyOf(indexes);
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
+  }
+
+  /// Creates a table that is not a time series.
+  public Table(
+      int id,
+      String name,
+      Space space,
+      List<Column> columns,
+      int slots,
+      List<Index> indexes,
+      List<Check> checks,
+      List<ForeignKey> foreignKeys) {
+    this(id, name, space, columns, slots, indexes, checks, foreignKeys, null);
+  }
+
+  /// Returns the position of the `TIMESERIES` column, or -1.
+  public int timeColumn() {
+    for (int i = 0; series != null && i < columns.size(); i++) {
+      if (columns.get(i).slot() == series.slot()) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /// Returns the readable indexes, after one that stands for the row order of a time series.
+  public List<Index> accessPaths() {
+    if (series == null) {
+      return readableIndexes();
+    }
+    Index time =
+        new Index(
+            id,
+            "timeseries",
+            space,
+            Index.ORDERED,
+            Index.Role.PLAIN,
+            List.of(timeColumn()),
+            List.of(false),
+            Map.of(),
+            true);
+    return Stream.concat(Stream.of(time), readableIndexes().stream()).toList();
   }
 
   /// Returns whether the rows are computed from the schema.

@@ -67,6 +67,7 @@ final class AlterTable {
   private void setOptions(Map<String, String> options) {
     EngineKind engine = TableDraft.engine(options, table.space().engine());
     draft.applyAutoIncrement(options);
+    draft.series = SeriesOptions.alter(draft, options);
     if (engine == table.space().engine()) {
       draft.save();
     } else {

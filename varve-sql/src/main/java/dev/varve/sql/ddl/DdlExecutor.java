@@ -23,6 +23,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -57,15 +58,20 @@ public final class DdlExecutor {
 
   private long createTable(Ddl.CreateTable create) {
     String name = ddl.newName(create.name());
-    Space space = ddl.editor().newSpace(TableDraft.engine(create.options(), EngineKind.BTREE));
+    Space space =
+        ddl.editor()
+            .newSpace(
+                TableDraft.engine(create.options(), EngineKind.BTREE),
+                create.options().containsKey("timeseries"));
     TableDraft draft =
         new TableDraft(
             ddl, new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
     create.columns().forEach(draft::addColumn);
     draft.applyAutoIncrement(create.options());
     if (create.asQuery() != null) {
-      return createFromQuery(draft, create.asQuery());
+      return createFromQuery(draft, create.asQuery(), create.options());
     }
+    draft.series = SeriesOptions.create(draft, create.options());
     if (draft.columns.isEmpty()) {
       throw draft.invalid("needs at least one column");
     }
@@ -77,7 +83,7 @@ public final class DdlExecutor {
     return 0;
   }
 
-  private long createFromQuery(TableDraft draft, Ddl.Source source) {
+  private long createFromQuery(TableDraft draft, Ddl.Source source, Map<String, String> options) {
     if (!draft.columns.isEmpty()) {
       throw draft.invalid("cannot have both column definitions and AS");
     }
@@ -89,6 +95,7 @@ public final class DdlExecutor {
           false,
           false);
     }
+    draft.series = SeriesOptions.create(draft, options);
     TableWriter writer = ddl.statement().writer(draft.save());
     long count = 0;
     try (Result rows = query.execute(ddl.statement(), new Object[0])) {

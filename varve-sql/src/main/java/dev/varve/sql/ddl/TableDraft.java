@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Casts;
@@ -32,13 +33,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A table definition under construction. Each addition is validated.
 final class TableDraft {
-  private static final List<String> OPTIONS = List.of("engine", "auto_increment");
+  private static final List<String> OPTIONS =
+      List.of("engine", "auto_increment", "timeseries", "ttl", "max_size");
 
   final List<Column> columns;
   final List<Index> indexes;
   final List<Check> checks;
   final List<ForeignKey> foreignKeys;
   String name;
+  @Nullable TimeSeries series;
 
   private final DdlContext ddl;
   private final Table original;
@@ -51,6 +54,7 @@ final class TableDraft {
     name = table.name();
     space = table.space();
     slots = table.slots();
+    series = table.series();
     columns = new ArrayList<>(table.columns());
     indexes = new ArrayList<>(table.indexes());
     checks = new ArrayList<>(table.checks());
@@ -58,17 +62,19 @@ final class TableDraft {
   }
 
   Table build() {
-    return new Table(original.id(), name, space, columns, slots, indexes, checks, foreignKeys);
+    return new Table(
+        original.id(), name, space, columns, slots, indexes, checks, foreignKeys, series);
   }
 
   Table save() {
+    SeriesOptions.validate(this);
     return ddl.put(build());
   }
 
   /// Saves the table with empty spaces for its rows and indexes.
   Table saveEmpty(EngineKind engine) {
     long last = ddl.editor().lastAutoIncrement(space);
-    space = ddl.editor().newSpace(engine);
+    space = ddl.editor().newSpace(engine, space.columnar());
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(
         index -> index.withSpace(index.primary() ? space : indexSpace(index.kind())));
@@ -213,7 +219,11 @@ final class TableDraft {
           throw invalid("can have only one primary key").at(key.columns().getFirst().position());
         }
         key.columns().forEach(column -> change(column, c -> c.withNotNull(true)));
-        indexes.addFirst(key(key.name(), key.columns(), Index.Role.PRIMARY).withSpace(space));
+        if (series == null) {
+          indexes.addFirst(key(key.name(), key.columns(), Index.Role.PRIMARY).withSpace(space));
+        } else {
+          indexes.add(key(key.name(), key.columns(), Index.Role.UNIQUE));
+        }
       }
       case Ddl.Unique key -> indexes.add(key(key.name(), key.columns(), Index.Role.UNIQUE));
       case Ddl.Check check -> {
@@ -307,6 +317,13 @@ final class TableDraft {
 
   private void addForeignKey(Ddl.ForeignKey spec) {
     Table parent = spec.parent().text().equals(name) ? build() : ddl.lock(spec.parent());
+    if (parent.series() != null) {
+      throw error(
+          SqlState.INVALID_FOREIGN_KEY,
+          "table",
+          spec.parent(),
+          "is a time series, to which no foreign key can refer");
+    }
     Index primary = parent.primaryKey();
     List<Integer> own = positions(spec.columns());
     List<Integer> targets =

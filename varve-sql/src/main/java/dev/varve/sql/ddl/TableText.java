@@ -44,6 +44,7 @@ public final class TableText {
         + " (\n  "
         + String.join(",\n  ", parts)
         + "\n)"
+        + SeriesOptions.text(table)
         + options(Map.of("engine", table.space().engine().name().toLowerCase(Locale.ROOT)))
         + ";"
         + indexes;

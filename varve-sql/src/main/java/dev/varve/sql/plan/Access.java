@@ -22,18 +22,32 @@ public sealed interface Access {
   ///
   /// @param prefix the allowed values of each leading column; an empty list means `IS NULL`
   /// @param optional whether a full scan may replace a range that turns out to be large
+  /// @param zones bounds by which a scan of a time series skips segments
   record Range(
       Index index,
       List<List<Scalar>> prefix,
       @Nullable Bound low,
       @Nullable Bound high,
       boolean reverse,
-      boolean optional)
+      boolean optional,
+      List<Zone> zones)
       implements Access {
+    /// Creates a range without zone bounds.
+    public Range(
+        Index index,
+        List<List<Scalar>> prefix,
+        @Nullable Bound low,
+        @Nullable Bound high,
+        boolean reverse,
+        boolean optional) {
+      this(index, prefix, low, high, reverse, optional, List.of());
+    }
+
     @Override
     public List<Scalar> operands() {
       List<Scalar> all = new ArrayList<>();
       prefix.forEach(all::addAll);
+      zones.forEach(zone -> all.add(zone.value()));
       if (low != null) {
         all.add(low.value());
       }
@@ -72,6 +86,9 @@ public sealed interface Access {
       Scalar offset,
       boolean keepsTies,
       Scalar condition) {}
+
+  /// An inclusive bound on a column that has a zone map.
+  record Zone(Var column, boolean upper, Scalar value) {}
 
   /// An end of a range on the column after the prefix.
   record Bound(Scalar value, boolean inclusive) {}

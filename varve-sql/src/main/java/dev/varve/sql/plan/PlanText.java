@@ -137,6 +137,10 @@ public final class PlanText {
   private static String bounds(Access.Range range) {
     StringJoiner text = new StringJoiner(", ", " [", "]").setEmptyValue("");
     range.prefix().forEach(values -> text.add(values.isEmpty() ? "NULL" : list(values, " or ")));
+    range.zones().stream()
+        .map(zone -> "zone map of " + zone.column())
+        .distinct()
+        .forEach(text::add);
     if (range.low() != null) {
       text.add((range.low().inclusive() ? ">= " : "> ") + of(range.low().value()));
     }

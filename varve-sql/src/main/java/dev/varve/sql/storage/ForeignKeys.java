@@ -222,12 +222,7 @@ final class ForeignKeys {
 
   private void scanLatest(WriteSet set, KeyRange range, Consumer<Entries> action) {
     try (Entries entries =
-        new MergedEntries(
-            new Entries.Stored(set.space.keyspace.cursor(range), false),
-            set,
-            range,
-            false,
-            Integer.MAX_VALUE)) {
+        new MergedEntries(set.space.committed(range), set, range, false, Integer.MAX_VALUE)) {
       while (entries.next()) {
         context.checkCancelled();
         action.accept(entries);

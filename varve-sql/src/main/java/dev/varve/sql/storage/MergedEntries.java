@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Committed entries, overlaid with what the transaction wrote before a given statement.
 final class MergedEntries implements Entries {
-  private final Stored stored;
+  private final Entries stored;
   private final KeyRange range;
   private final boolean reverse;
   private final int statement;
@@ -18,7 +18,7 @@ final class MergedEntries implements Entries {
   private boolean storedValid;
   private boolean storedUsed = true;
 
-  MergedEntries(Stored stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
+  MergedEntries(Entries stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
     this.stored = stored;
     this.range = range;
     this.reverse = reverse;
@@ -44,9 +44,7 @@ final class MergedEntries implements Entries {
       int order =
           node == null
               ? -1
-              : storedValid
-                  ? stored.cursor.borrowKey().compareTo(node.key) * (reverse ? -1 : 1)
-                  : 1;
+              : storedValid ? stored.borrowKey().compareTo(node.key) * (reverse ? -1 : 1) : 1;
       if (node == null || order < 0) {
         current = null;
         storedUsed = true;

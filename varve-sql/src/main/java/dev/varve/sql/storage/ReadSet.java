@@ -1,8 +1,6 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.KeyspaceView;
 import dev.varve.sql.catalog.Space;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,23 +36,24 @@ final class ReadSet {
       }
       if (state.lastCommit > view.commit
           && (whole.contains(state.space)
-              || !entry.getValue().stream()
-                  .allMatch(range -> same(view.of(state.space), state.keyspace, range)))) {
+              || !entry.getValue().stream().allMatch(range -> same(view, state, range)))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean same(KeyspaceView then, KeyspaceView now, KeyRange range) {
-    try (Cursor a = then.cursor(range);
-        Cursor b = now.cursor(range)) {
-      for (a.seekToFirst(), b.seekToFirst(); a.isValid() && b.isValid(); a.next(), b.next()) {
-        if (a.borrowKey().compareTo(b.key()) != 0 || a.borrowValue().compareTo(b.value()) != 0) {
+  private static boolean same(ReadView view, SpaceState state, KeyRange range) {
+    try (Entries then = view.entries(state.space, range, false);
+        Entries now = state.committed(range)) {
+      while (then.next()) {
+        if (!now.next()
+            || then.borrowKey().compareTo(now.key()) != 0
+            || then.value().compareTo(now.value().toArray()) != 0) {
           return false;
         }
       }
-      return a.isValid() == b.isValid();
+      return !now.next();
     }
   }
 }

@@ -11,7 +11,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot and the schema that describes it, shared by a transaction and its open results.
@@ -24,6 +26,7 @@ final class ReadView {
   private final SqlStore store;
   private final Snapshot snapshot;
   private int users = 1;
+  private @Nullable Map<Space, SeriesView> series;
   private @Nullable EngineKind lastEngine;
   private @Nullable KeyspaceView lastView;
 
@@ -40,6 +43,23 @@ final class ReadView {
       lastEngine = space.engine();
     }
     return lastView;
+  }
+
+  SeriesView series(Space space) {
+    if (series == null) {
+      series = new HashMap<>();
+    }
+    return series.computeIfAbsent(space, _ -> new SeriesView(space, of(space), true));
+  }
+
+  byte @Nullable [] get(Space space, byte[] key) {
+    return space.columnar() ? series(space).get(key) : of(space).get(key);
+  }
+
+  Entries entries(Space space, KeyRange range, boolean reverse) {
+    return space.columnar()
+        ? new SeriesEntries(series(space), range, reverse)
+        : new Entries.Stored(of(space).cursor(range), reverse);
   }
 
   private KeyspaceView atSnapshot(Keyspace keyspace) {

@@ -32,8 +32,7 @@ final class RowCodec {
   private int size;
 
   byte[] encode(Table table, @Nullable Object[] row) {
-    buffer[0] = VERSION;
-    size = 1;
+    start();
     int slot = 0;
     for (int i = 0; i < row.length; i++) {
       Column column = table.columns().get(i);
@@ -48,11 +47,41 @@ final class RowCodec {
         putBits(Double.doubleToLongBits(d), Long.BYTES);
       } else if (column.type().layout() == SqlType.Layout.LONG) {
         long number = column.type().toLong(value);
-        putBits(number, (72 - Long.numberOfLeadingZeros(number ^ (number >> 63))) >> 3);
+        putBits(number, length(number));
       } else {
         putBytes(ValueCodec.toBytes(value), column);
       }
     }
+    return finish();
+  }
+
+  private static int length(long number) {
+    return (72 - Long.numberOfLeadingZeros(number ^ (number >> 63))) >> 3;
+  }
+
+  /// Starts a row that is built field by field.
+  void start() {
+    buffer[0] = VERSION;
+    size = 1;
+  }
+
+  void appendNull() {
+    reserve(1);
+    buffer[size++] = 0;
+  }
+
+  void appendNumber(long bits, boolean isFloat) {
+    reserve(1 + Long.BYTES);
+    putBits(bits, isFloat ? Long.BYTES : length(bits));
+  }
+
+  void appendField(byte[] bytes, int from, int to) {
+    reserve(to - from);
+    System.arraycopy(bytes, from, buffer, size, to - from);
+    size += to - from;
+  }
+
+  byte[] finish() {
     return Arrays.copyOf(buffer, size);
   }
 

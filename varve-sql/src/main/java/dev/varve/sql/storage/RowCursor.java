@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ColumnVector;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads chosen columns of a table, row by row or in batches.
@@ -23,6 +24,14 @@ public final class RowCursor implements AutoCloseable {
     this.columns = columns;
     for (int column : columns) {
       wantsKey |= column == Table.ROW_KEY;
+    }
+    narrow(List.of());
+  }
+
+  /// Lets a scan of a time series skip segments. The caller must still filter the rows.
+  public void narrow(List<ZoneBound> bounds) {
+    if (rows instanceof SeriesEntries series) {
+      series.select(table, columns, bounds);
     }
   }
 

@@ -35,7 +35,12 @@ public final class SchemaEditor {
 
   /// Allocates an empty space. Its id is also unique among table and index ids.
   public Space newSpace(EngineKind engine) {
-    return transaction.store.open(new Space(transaction.store.nextId(), engine)).space;
+    return newSpace(engine, false);
+  }
+
+  /// Allocates an empty space, optionally for the rows of a time series.
+  public Space newSpace(EngineKind engine, boolean columnar) {
+    return transaction.store.open(new Space(transaction.store.nextId(), engine, columnar)).space;
   }
 
   /// Excludes other writers from a table, and ensures that the snapshot has all its rows.

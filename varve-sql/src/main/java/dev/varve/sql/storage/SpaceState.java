@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.Space;
 import java.util.ArrayList;
@@ -34,14 +35,26 @@ final class SpaceState {
 
   private final List<WriteSet> writers = new ArrayList<>();
   private @Nullable SqlTransaction exclusive;
+  private final @Nullable SeriesView series;
 
   SpaceState(Space space, Keyspace keyspace) {
     this.space = space;
     this.keyspace = keyspace;
+    series = space.columnar() ? new SeriesView(space, keyspace, false) : null;
   }
 
   byte @Nullable [] committed(byte[] key) {
+    if (series != null) {
+      return series.get(key);
+    }
     return Arrays.compareUnsigned(key, ceiling) > 0 ? null : keyspace.get(key);
+  }
+
+  /// Scans the latest committed entries.
+  Entries committed(KeyRange range) {
+    return series == null
+        ? new Entries.Stored(keyspace.cursor(range), false)
+        : new SeriesEntries(new SeriesView(space, keyspace, false), range, false);
   }
 
   void raiseCeiling(byte[] key) {

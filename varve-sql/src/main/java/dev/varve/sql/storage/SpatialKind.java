@@ -126,7 +126,8 @@ public enum SpatialKind {
             index,
             point(constants, constants.length),
             function.equals(SPHERE_DISTANCE))
-        : new SpatialMatches(context, table, index, region(function, constants), columns);
+        : new SpatialMatches(context, table, index, region(function, constants), columns)
+            .inBestOrder();
   }
 
   private static Region region(String function, @Nullable Object[] a) {

@@ -38,6 +38,12 @@ final class SpatialMatches implements Entries {
     }
   }
 
+  Entries inBestOrder() {
+    return covered || table.series() == null
+        ? this
+        : new SortedFetch(this, key -> context.indexedRow(table, key));
+  }
+
   private boolean isIntegerKey(int column) {
     Index primary = table.primaryKey();
     return primary != null

@@ -45,6 +45,7 @@ public final class SqlStore {
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
+  private final Retention retention = new Retention(this);
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile Schema schema = new Schema(List.of(), List.of());
   private volatile boolean changingSchema;
@@ -103,7 +104,13 @@ public final class SqlStore {
 
   /// Stops the background work of indexes. The store stays open.
   public void close() {
+    retention.close();
     derivedIndexes.close(true);
+  }
+
+  /// Deletes the rows of time series that exceed a limit, now and until [#close].
+  public void enforceRetention() {
+    retention.enforce();
   }
 
   /// Applies a write to a derived index's own data.
@@ -219,6 +226,7 @@ public final class SqlStore {
       List<WriteSet.Node> lastWrites,
       @Nullable Schema changed) {
     transaction.validateReads();
+    transaction.writeSeries(batch, changed == null ? schema : changed);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
     long number = commits + 1;
     for (WriteSet.Node last : lastWrites) {

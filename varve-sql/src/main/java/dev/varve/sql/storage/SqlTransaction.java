@@ -73,6 +73,7 @@ public final class SqlTransaction implements AutoCloseable {
   private int statement;
   private boolean holdsCatalog;
   private boolean ended;
+  private boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
     this.store = store;
@@ -388,6 +389,9 @@ public final class SqlTransaction implements AutoCloseable {
     if (recordedChanges) {
       tables.values().forEach(TableRows::reportChanges);
     }
+    if (retentionDue || changedSchema != null) {
+      store.enforceRetention();
+    }
   }
 
   private CompletableFuture<Void> apply() {
@@ -396,7 +400,9 @@ public final class SqlTransaction implements AutoCloseable {
     for (WriteSet writes : sets.values()) {
       WriteSet.Node last = null;
       for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
-        if (node.version != null) {
+        if (node.version != null && writes.space.space.columnar()) {
+          last = node;
+        } else if (node.version != null) {
           byte[] value = node.version.value();
           if (value == null) {
             batch.delete(writes.space.keyspace, node.key);
@@ -418,6 +424,17 @@ public final class SqlTransaction implements AutoCloseable {
       releaseView();
     }
     return store.commit(this, batch, lastWrites, changedSchema);
+  }
+
+  /// Adds the writes to time series. Their stored form depends on the latest committed segments.
+  void writeSeries(WriteBatch batch, Schema schema) {
+    for (TableRows rows : tables.values()) {
+      Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
+      WriteSet writes = table == null ? null : sets.get(table.space());
+      if (table != null && writes != null) {
+        retentionDue |= new SeriesCommit(table, writes, batch).write();
+      }
+    }
   }
 
   private void releaseView() {

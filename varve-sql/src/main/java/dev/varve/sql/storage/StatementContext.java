@@ -146,7 +146,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     Entries entries = entries(index.space(), keys, reverse);
     return cursor(
         table,
-        index.primary() ? entries : new Entries.Indexed(entries, key -> indexedRow(table, key)),
+        index.holdsRows() ? entries : new Entries.Indexed(entries, key -> indexedRow(table, key)),
         columns);
   }
 
@@ -252,7 +252,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (transaction.reads != null) {
       transaction.reads.add(space, KeyRange.closed(key, key));
     }
-    return view.of(space).get(key);
+    return view.get(space, key);
   }
 
   Entries entries(Space space, KeyRange range, boolean reverse) {
@@ -263,7 +263,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   }
 
   Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
-    Entries.Stored stored = new Entries.Stored(view.of(space).cursor(range), reverse);
+    Entries stored = view.entries(space, range, reverse);
     WriteSet own = transaction.findWrites(space);
     return own == null || own.first() == null
         ? stored

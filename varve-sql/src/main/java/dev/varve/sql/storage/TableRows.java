@@ -1,8 +1,11 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -19,12 +22,14 @@ final class TableRows {
   final Index[] secondary;
 
   private final SqlTransaction transaction;
+  private final byte @Nullable [] seriesPrefix;
   private final RowCodec codec = new RowCodec();
 
   TableRows(Table table, WriteSet writes) {
     this.table = table;
     this.writes = writes;
     transaction = writes.owner;
+    seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
     rules = RowRules.of(table, writes);
     secondary =
         table
@@ -43,6 +48,12 @@ final class TableRows {
     Index primary = table.primaryKey();
     if (primary != null) {
       return Keys.of(table, primary, row, primary.columns());
+    }
+    if (seriesPrefix != null) {
+      long id =
+          oldKey == null ? writes.space.lastRowId.incrementAndGet() : SeriesKey.of(oldKey).id();
+      return new SeriesKey(DateTimes.micros(requireNonNull(row[table.timeColumn()])), id)
+          .bytes(seriesPrefix);
     }
     return oldKey != null
         ? oldKey
@@ -65,7 +76,7 @@ final class TableRows {
     SpaceState state = node.set.space;
     return node.version == null
         && state.lastCommit > context.view.commit
-        && !Arrays.equals(state.committed(node.key), context.view.of(state.space).get(node.key));
+        && !Arrays.equals(state.committed(node.key), context.view.get(state.space, node.key));
   }
 
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
@@ -79,7 +90,11 @@ final class TableRows {
   }
 
   void add(StatementContext context, byte[] key, @Nullable Object[] row) {
-    Node node = lock(context, writes, key);
+    // No other transaction can have changed a key that contains this row's id.
+    Node node =
+        seriesPrefix == null
+            ? lock(context, writes, key)
+            : writes.space.lock(writes, key, WriteSet.WRITE);
     Index primary = table.primaryKey();
     if (primary != null && writes.latest(node) != null) {
       throw duplicate(primary, row);

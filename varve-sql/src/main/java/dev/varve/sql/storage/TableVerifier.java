@@ -70,6 +70,13 @@ public final class TableVerifier {
   }
 
   private void check(Table table) {
+    if (table.series() != null) {
+      report(
+          table,
+          "timeseries",
+          "errors in row order, zone maps or size",
+          SeriesVerifier.faults(context, table));
+    }
     List<Index> indexes = table.readableIndexes().stream().filter(this::isCheckable).toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];

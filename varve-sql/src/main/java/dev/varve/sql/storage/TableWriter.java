@@ -131,7 +131,8 @@ public final class TableWriter {
 
   void change(Node node, Object[] old, @Nullable Object[] row) {
     rows.rules.complete(context, rows.writes, row, false);
-    boolean moves = false;
+    boolean moves =
+        table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
     for (Index index : table.indexes()) {
       moves |= index.unique() && TableRows.differ(old, row, index.columns());
     }

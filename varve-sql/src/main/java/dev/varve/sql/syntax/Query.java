@@ -89,6 +89,8 @@ public record Query(
     INNER,
     LEFT,
     RIGHT,
-    FULL
+    FULL,
+    ASOF,
+    ASOF_LEFT
   }
 }

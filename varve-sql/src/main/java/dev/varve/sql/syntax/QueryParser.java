@@ -225,15 +225,24 @@ final class QueryParser {
     return from;
   }
 
+  private Query.From asofJoin(Query.From left, int at) {
+    JoinKind kind = in.accept("left") ? JoinKind.ASOF_LEFT : JoinKind.ASOF;
+    in.accept(kind == JoinKind.ASOF ? "inner" : "outer");
+    in.expect("join");
+    Query.From right = table();
+    in.expect("on");
+    return new Query.Join(kind, left, right, exprs.expression(), List.of(), false, at);
+  }
+
   private Query.From join(Query.From left) {
     int at = in.position();
     if (in.accept("cross", "join")) {
       return new Query.Join(JoinKind.INNER, left, table(), null, List.of(), false, at);
     }
-    boolean natural = in.accept("natural");
-    if (in.at("asof")) {
-      throw in.unsupported("ASOF JOIN");
+    if (in.accept("asof")) {
+      return asofJoin(left, at);
     }
+    boolean natural = in.accept("natural");
     JoinKind kind =
         in.accept("left")
             ? JoinKind.LEFT

@@ -58,11 +58,28 @@ class CrashTest {
           "CREATE VIEW v AS SELECT a FROM copy",
           "DROP TABLE copy CASCADE");
 
+  private static final List<String> SERIES =
+      List.of(
+          "INSERT INTO s (ts, n, at) SELECT timestamp_secs(g * #), g % 20, point(g % 9, #) FROM"
+              + " generate_series(1, 15 * #) g",
+          "INSERT INTO s (ts, n, at) VALUES (timestamp_secs(# * 50), #, point(-#, #))",
+          "UPDATE s SET at = point(#, -#), ts = date_add(ts, #) WHERE n = #",
+          "DELETE FROM s WHERE st_radius_3d(at, 4, #, 0, 2)",
+          "CREATE SPATIAL INDEX IF NOT EXISTS place ON s (at)",
+          "CREATE INDEX IF NOT EXISTS earth ON s USING geographic (at)");
+
   private record Image(MemoryFileSystem files, int earliest, int latest, String label) {}
 
   private final List<Image> images = new CopyOnWriteArrayList<>();
   private final List<String> states = new ArrayList<>();
   private volatile int acknowledged;
+  private boolean series;
+
+  @Test
+  void power_cuts_keep_time_series_and_spatial_indexes_whole() {
+    series = true;
+    crash(2, 30, 4);
+  }
 
   @Test
   void power_cuts_keep_whole_transactions() {
@@ -73,7 +90,9 @@ class CrashTest {
   @Tag("soak")
   void power_cuts_at_every_file_operation() {
     for (int seed = 0; seed < Integer.getInteger("seeds", 20); seed++) {
-      new CrashTest().crash(seed, 120, 1);
+      CrashTest test = new CrashTest();
+      test.series = seed % 4 == 1;
+      test.crash(seed, test.series ? 40 : 120, 1);
     }
   }
 
@@ -113,10 +132,12 @@ class CrashTest {
     }
   }
 
-  private static void transaction(Session session, int step, Random random) {
-    if (step == 0) {
+  private void transaction(Session session, int step, Random random) {
+    if (step == 0 && series) {
+      run(session, "CREATE TABLE s (ts TIMESTAMP, n INT, at POINT) TIMESERIES(ts)");
+    } else if (step == 0) {
       run(session, "CREATE TABLE p (id SERIAL PRIMARY KEY, a INT, s TEXT)");
-    } else if (step == 1) {
+    } else if (step == 1 && !series) {
       run(
           session,
           "CREATE TABLE c (p INT REFERENCES p ON DELETE CASCADE, n INT) WITH (engine = lsm)");
@@ -127,8 +148,8 @@ class CrashTest {
     }
   }
 
-  private static void statement(Session session, Random random) {
-    List<String> pool = random.nextInt(3) == 0 ? DDL : DML;
+  private void statement(Session session, Random random) {
+    List<String> pool = series ? SERIES : random.nextInt(3) == 0 ? DDL : DML;
     String result =
         outcome(
             session,
@@ -157,6 +178,13 @@ class CrashTest {
             image.label());
         if (session.schema().findTable("p") != null) {
           run(session, "INSERT INTO p (a) VALUES (-1)");
+        }
+        if (session.schema().findTable("s") != null) {
+          run(session, "INSERT INTO s VALUES (timestamp_secs(0), 0, point(4, 9))");
+          assertEquals(
+              run(session, "SELECT sum(n) FROM s WHERE st_distance(at, 4, 9) <= 6"),
+              run(session, "SELECT sum(n) FROM s WHERE st_radius_3d(at, 4, 9, 0, 6)"),
+              image.label());
         }
         assertEquals(List.of(), database.verify().problems(), image.label());
       }

@@ -65,6 +65,13 @@ public final class Compiler {
           case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
           case Scalar.Apply s ->
               s.op() == Op.IN ? in(s) : apply(s.op(), s.type(), compileAll(s.args()));
+          case Scalar.Call s
+              when s.name().equals("time_bucket")
+                  && s.args().size() == 2
+                  && s.type().isDateTime() -> {
+            Evaluator[] args = compileAll(s.args());
+            yield new TimeBucket(call(s.function(), args), args[0], args[1]);
+          }
           case Scalar.Call s -> call(s.function(), compileAll(s.args()));
           case Subquery s -> {
             outerParts++;

@@ -11,6 +11,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.IndexRange;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.ZoneBound;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,7 @@ final class TableScan extends Operator {
   private boolean pending;
   private boolean abandonedIndex;
   private int wanted;
+  private List<ZoneBound> zones = List.of();
 
   TableScan(Environment environment, Rel.Scan scan, List<Var> layout, Evaluator[] operands) {
     super(layout.stream().map(Var::type).toList());
@@ -84,7 +86,10 @@ final class TableScan extends Operator {
                   columns);
       case Access.Search search ->
           cursor = statement.search(table, search.index(), search.function(), arguments, columns);
-      case Access.Range range -> openRanges(range, ranges(range, arguments), expectedRows);
+      case Access.Range range -> {
+        zones = range.zones().isEmpty() ? List.of() : zones(range, arguments);
+        openRanges(range, ranges(range, arguments), expectedRows);
+      }
     }
     pending = out.size > 0;
   }
@@ -113,6 +118,18 @@ final class TableScan extends Operator {
       cursor = statement.scan(table, columns);
       abandonedIndex = true;
     }
+  }
+
+  private static List<ZoneBound> zones(Access.Range range, @Nullable Object[] arguments) {
+    List<ZoneBound> bounds = new ArrayList<>();
+    int at = range.prefix().stream().mapToInt(List::size).sum();
+    for (Access.Zone zone : range.zones()) {
+      Object value = arguments[at++];
+      if (value != null) {
+        bounds.add(new ZoneBound(zone.column().ordinal(), zone.upper(), value));
+      }
+    }
+    return bounds;
   }
 
   /// Returns the ranges in scan order. A null bound matches nothing.
@@ -180,6 +197,9 @@ final class TableScan extends Operator {
                 .statement()
                 .scan(table, range.index(), ranges.next(), range.reverse(), columns)
             : null;
+    if (cursor != null) {
+      cursor.narrow(zones);
+    }
   }
 
   private void fill() {

@@ -157,19 +157,21 @@ final class FromBinder {
     if (keepsRight) {
       left.fields.forEach(field -> field.column().markNullable());
     }
-    if (join.kind() == JoinKind.LEFT || join.kind() == JoinKind.FULL) {
+    if (join.kind() == JoinKind.LEFT
+        || join.kind() == JoinKind.ASOF_LEFT
+        || join.kind() == JoinKind.FULL) {
       right.fields.forEach(field -> field.column().markNullable());
     }
     if (join.natural() || !join.using().isEmpty()) {
       return using(join, left, right);
     }
     List<Field> fields = Rels.concat(left.fields, right.fields);
+    List<Scalar> on = new ExprBinder(binder, new Scope(outer, fields)).conditions(join.on());
+    boolean asof = join.kind() == JoinKind.ASOF || join.kind() == JoinKind.ASOF_LEFT;
     return new Source(
-        plan(
-            join.kind(),
-            left.plan,
-            right.plan,
-            new ExprBinder(binder, new Scope(outer, fields)).conditions(join.on())),
+        asof
+            ? AsofJoin.plan(join, left.plan, right.plan, on)
+            : plan(join.kind(), left.plan, right.plan, on),
         fields);
   }
 

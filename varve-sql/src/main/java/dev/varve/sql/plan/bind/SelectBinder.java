@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// Binds one `SELECT` block together with its `ORDER BY`.
@@ -120,7 +121,9 @@ final class SelectBinder {
         scope.fields.stream()
             .map(Scope.Field::column)
             .filter(c -> c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE)
-            .findFirst()
+            .min(
+                Comparator.comparing(
+                    c -> c.table() == null || c.table().timeColumn() != c.ordinal()))
             .orElseThrow(
                 () ->
                     new SqlException(

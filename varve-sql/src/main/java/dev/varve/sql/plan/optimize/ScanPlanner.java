@@ -14,6 +14,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,7 @@ final class ScanPlanner {
   private static final double BOUND_SELECTIVITY = 0.04;
 
   private static final double SEARCH_SELECTIVITY = 0.01;
+  private static final double ZONE_SELECTIVITY = 0.5;
   private static final int MAX_OR_BRANCHES = 8;
   private static final int MAX_COMBINED_RANGES = 10_000;
 
@@ -112,13 +114,13 @@ final class ScanPlanner {
   /// counts only if it is the best.
   private List<Access> filters(Access best) {
     List<Access> filters = new ArrayList<>();
-    for (Index index : scan.table().readableIndexes()) {
+    for (Index index : scan.table().accessPaths()) {
       Candidate candidate = index.isOrdered() ? range(index) : search(index);
       Access access = candidate == null ? null : access(candidate);
       if (access instanceof Access.Search) {
         filters.add(access);
       } else if (access instanceof Access.Range r
-          && !r.operands().isEmpty()
+          && r.operands().size() > r.zones().size()
           && (!index.primary() || r.equals(best))) {
         filters.add(new Access.Range(index, r.prefix(), r.low(), r.high(), false, false));
       }
@@ -147,7 +149,7 @@ final class ScanPlanner {
 
   private Candidate bestSingleIndex() {
     Candidate best = finish(new Access.Full(), tableRows, SEEK_COST + tableRows, false, conditions);
-    for (Index index : scan.table().readableIndexes()) {
+    for (Index index : scan.table().accessPaths()) {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
     return best;
@@ -242,11 +244,12 @@ final class ScanPlanner {
     Access.Bound low = bound(index, prefix.size(), Op.GT, Op.GE, used);
     Access.Bound high = bound(index, prefix.size(), Op.LT, Op.LE, used);
     int direction = direction(index);
-    if (used.isEmpty() && direction == 0) {
+    List<Access.Zone> zones = index.space().columnar() ? zones(column(index, 0)) : List.of();
+    if (used.isEmpty() && direction == 0 && zones.isEmpty()) {
       return null;
     }
-    double rows = unique ? seeks : scannedRows(used);
-    boolean covering = index.primary();
+    double rows = unique ? seeks : scannedRows(used) * (zones.isEmpty() ? 1 : ZONE_SELECTIVITY);
+    boolean covering = index.holdsRows();
     boolean optional =
         !covering
             && !unique
@@ -254,11 +257,29 @@ final class ScanPlanner {
             && used.stream().allMatch(r -> Scalars.columns(r.values()).isEmpty());
     double cost = seeks * SEEK_COST + rows * (covering ? 1 : 1 + GET_COST);
     return finish(
-        new Access.Range(index, prefix, low, high, direction < 0, optional),
+        new Access.Range(index, prefix, low, high, direction < 0, optional, zones),
         rows,
         cost,
         direction != 0,
         optional ? conditions : without(used));
+  }
+
+  private List<Access.Zone> zones(Var time) {
+    List<Access.Zone> zones = new ArrayList<>();
+    for (Restriction r : restrictions) {
+      if (r.column() != time
+          && r.values().size() == 1
+          && r.column().type().layout() != SqlType.Layout.OBJECT
+          && Scalars.columns(r.values()).isEmpty()) {
+        if (r.op() != Op.GT && r.op() != Op.GE) {
+          zones.add(new Access.Zone(r.column(), true, r.values().getFirst()));
+        }
+        if (r.op() != Op.LT && r.op() != Op.LE) {
+          zones.add(new Access.Zone(r.column(), false, r.values().getFirst()));
+        }
+      }
+    }
+    return zones;
   }
 
   private List<Restriction> equalities(Index index) {

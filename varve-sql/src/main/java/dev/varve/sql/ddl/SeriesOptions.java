@@ -1,0 +1,121 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Parses and checks the table options `timeseries`, `ttl` and `max_size`.
+final class SeriesOptions {
+  private static final long TTL_SECONDS_MAX = 36_525L * 86_400;
+  private static final long SIZE_MIN = 1 << 20;
+
+  private SeriesOptions() {}
+
+  /// Returns the settings of a new table, whose time column becomes `NOT NULL`.
+  static @Nullable TimeSeries create(TableDraft draft, Map<String, String> options) {
+    String column = options.get("timeseries");
+    if (column == null) {
+      return limits(draft, null, options);
+    }
+    Name name = new Name(column, -1);
+    draft.change(name, c -> c.withNotNull(true));
+    return limits(
+        draft, new TimeSeries(draft.columns.get(draft.position(name)).slot(), 0, 0), options);
+  }
+
+  static @Nullable TimeSeries alter(TableDraft draft, Map<String, String> options) {
+    if (options.containsKey("timeseries")) {
+      throw draft.invalid("cannot change TIMESERIES; create another table and copy the rows");
+    }
+    return limits(draft, draft.series, options);
+  }
+
+  private static @Nullable TimeSeries limits(
+      TableDraft draft, @Nullable TimeSeries old, Map<String, String> options) {
+    String ttl = options.get("ttl");
+    String size = options.get("max_size");
+    if (ttl == null && size == null) {
+      return old;
+    }
+    if (old == null) {
+      throw draft.invalid("needs TIMESERIES(column) for TTL or max_size");
+    }
+    return new TimeSeries(
+        old.slot(),
+        ttl == null ? old.ttlSeconds() : seconds(ttl),
+        size == null ? old.maxBytes() : bytes(size));
+  }
+
+  private static long seconds(String text) {
+    if (text.equalsIgnoreCase("none")) {
+      return 0;
+    }
+    Interval age = Interval.parse(text.matches("\\d+") ? text + " seconds" : text);
+    long seconds = age.days() * 86_400L + Math.ceilDiv(age.micros(), 1_000_000);
+    if (age.months() != 0 || seconds < 1 || seconds > TTL_SECONDS_MAX) {
+      throw invalid("ttl must be from 1 second to 36525 days, in days or smaller units", text);
+    }
+    return seconds;
+  }
+
+  private static long bytes(String text) {
+    if (text.equalsIgnoreCase("none")) {
+      return 0;
+    }
+    long bytes;
+    try {
+      bytes = ByteSize.parse(text).bytes();
+    } catch (UsageException _) {
+      bytes = 0;
+    }
+    if (bytes < SIZE_MIN) {
+      throw invalid("max_size must be a size of at least '1MiB'", text);
+    }
+    return bytes;
+  }
+
+  private static SqlException invalid(String rule, String text) {
+    return new SqlException(
+        SqlState.INVALID_PARAMETER_VALUE, rule + ", or none; found " + Values.describe(text));
+  }
+
+  static void validate(TableDraft draft) {
+    TimeSeries series = draft.series;
+    if (series != null
+        && draft.columns.stream()
+            .noneMatch(
+                c ->
+                    c.slot() == series.slot()
+                        && c.notNull()
+                        && c.type().isDateTime()
+                        && c.type().kind() != SqlType.Kind.DATE)) {
+      throw draft.invalid("needs its TIMESERIES column, which must be a timestamp without nulls");
+    }
+  }
+
+  /// Returns the clauses that recreate the settings.
+  static String text(Table table) {
+    TimeSeries series = table.series();
+    return series == null
+        ? ""
+        : " TIMESERIES("
+            + Parser.quote(table.columns().get(table.timeColumn()).name())
+            + ")"
+            + (series.ttlSeconds() == 0
+                ? ""
+                : " WITH (ttl = '" + series.ttlSeconds() + " seconds')")
+            + (series.maxBytes() == 0
+                ? ""
+                : " WITH (max_size = '" + new ByteSize(series.maxBytes()) + "')");
+  }
+}

@@ -1,0 +1,185 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlType;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.zip.Deflater;
+
+/// Encodes consecutive rows of a time series as a [Segment].
+final class SegmentWriter {
+  /// A row in the form of [RowCodec].
+  record Row(SeriesKey key, byte[] bytes) {}
+
+  /// Bounds what a field adds to its own size, including a discarded encoding.
+  private static final int FIELD_OVERHEAD = 32;
+
+  private final byte[][] rows;
+
+  /// The offset of the current slot's field in each row.
+  private final int[] fields;
+
+  private ByteBuffer out = ByteBuffer.allocate(0);
+
+  private SegmentWriter(List<Row> source) {
+    rows = source.stream().map(Row::bytes).toArray(byte[][]::new);
+    fields = new int[rows.length];
+    Arrays.fill(fields, 1);
+  }
+
+  static byte[] encode(Table table, List<Row> rows) {
+    return new SegmentWriter(rows).write(table, rows);
+  }
+
+  private byte[] write(Table table, List<Row> source) {
+    int slots = table.columns().getLast().slot() + 1;
+    reserve(Segment.directory(slots));
+    out.put(Segment.VERSION).putInt(rows.length).putInt(slots).position(Segment.directory(slots));
+    long[] keys = new long[rows.length];
+    Arrays.setAll(keys, i -> source.get(i).key.time());
+    PackedLongs.write(out, keys);
+    out.putInt(Segment.directory(Segment.ROW_IDS), out.position());
+    Arrays.setAll(keys, i -> source.get(i).key.id());
+    PackedLongs.write(out, keys);
+    int slot = 0;
+    for (Column column : table.columns()) {
+      for (; slot < column.slot(); slot++) {
+        advance(table);
+      }
+      reserve(0);
+      out.putInt(Segment.directory(slot), out.position());
+      if (slot == requireNonNull(table.series()).slot()) {
+        out.put(Segment.TIME);
+      } else {
+        writeColumn(column.type());
+      }
+    }
+    byte[] segment = new byte[out.putLong(0).position()];
+    out.get(0, segment);
+    return segment;
+  }
+
+  private void reserve(int bytes) {
+    int needed = bytes + FIELD_OVERHEAD * (rows.length + 16);
+    if (out.remaining() < needed) {
+      out =
+          ByteBuffer.allocate(2 * out.position() + needed + 16_384)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .put(out.flip());
+    }
+  }
+
+  /// Moves to the next slot. A row that is older than that slot gains the fields it lacks.
+  private void advance(Table table) {
+    for (int i = 0; i < rows.length; i++) {
+      fields[i] = RowCodec.skip(rows[i], fields[i]);
+      if (fields[i] == rows[i].length) {
+        rows[i] = extended(table, rows[i]);
+      }
+    }
+  }
+
+  private static byte[] extended(Table table, byte[] row) {
+    byte[] full = new RowCodec().encode(table, RowCodec.decode(table, row));
+    int rest = 1;
+    for (int at = 1; at < row.length; at = RowCodec.skip(row, at)) {
+      rest = RowCodec.skip(full, rest);
+    }
+    return Keys.concat(row, Arrays.copyOfRange(full, rest, full.length));
+  }
+
+  private boolean isNull(int row) {
+    return rows[row][fields[row]] == 0;
+  }
+
+  private void writeColumn(SqlType type) {
+    int present = 0;
+    for (int i = 0; i < rows.length; i++) {
+      present += isNull(i) ? 0 : 1;
+    }
+    if (present == 0) {
+      out.put(Segment.NULLS);
+    } else if (type.layout() == SqlType.Layout.OBJECT) {
+      writeDictionary(
+          present, type.kind() == SqlType.Kind.TEXT || type.kind() == SqlType.Kind.JSON);
+    } else {
+      writeNumbers(present, type.layout() == SqlType.Layout.DOUBLE);
+    }
+  }
+
+  private void writeNulls(int present) {
+    PackedLongs.writeNumber(out, present);
+    if (present < rows.length) {
+      PackedLongs.write(
+          out, IntStream.range(0, rows.length).mapToLong(i -> isNull(i) ? 1 : 0).toArray());
+    }
+  }
+
+  private void writeNumbers(int present, boolean floats) {
+    long[] values = new long[present];
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
+    for (int i = 0, at = 0; i < rows.length; i++) {
+      if (!isNull(i)) {
+        long bits = RowCodec.bits(rows[i], fields[i] + 1, rows[i][fields[i]] - 1);
+        values[at++] = bits;
+        min = Math.min(min, ordered(bits, floats));
+        max = Math.max(max, ordered(bits, floats));
+      }
+    }
+    out.put(floats ? Segment.DOUBLES : Segment.LONGS)
+        .putLong(ordered(min, floats))
+        .putLong(ordered(max, floats));
+    writeNulls(present);
+    if (floats) {
+      PackedDoubles.write(out, values);
+    } else {
+      PackedLongs.write(out, values);
+    }
+  }
+
+  /// Converts between a double's bits and a long that sorts like the double.
+  private static long ordered(long bits, boolean floats) {
+    return floats ? bits ^ ((bits >> 63) >>> 1) : bits;
+  }
+
+  private void writeDictionary(int present, boolean deflate) {
+    Map<ByteBuffer, Integer> words = new LinkedHashMap<>();
+    long[] codes = new long[present];
+    for (int i = 0, at = 0; i < rows.length; i++) {
+      if (!isNull(i)) {
+        ByteBuffer field =
+            ByteBuffer.wrap(rows[i], fields[i], RowCodec.skip(rows[i], fields[i]) - fields[i]);
+        codes[at++] = words.computeIfAbsent(field, _ -> words.size());
+      }
+    }
+    ByteBuffer joined =
+        ByteBuffer.allocate(words.keySet().stream().mapToInt(ByteBuffer::remaining).sum());
+    words.keySet().forEach(joined::put);
+    byte[] stored = deflate && joined.capacity() > 256 ? deflated(joined.array()) : joined.array();
+    reserve(stored.length);
+    out.put(Segment.DICTIONARY);
+    writeNulls(present);
+    PackedLongs.write(out, codes);
+    out.putInt(words.size()).putInt(joined.capacity()).putInt(stored.length).put(stored);
+  }
+
+  /// Returns the input if it does not shrink.
+  private static byte[] deflated(byte[] bytes) {
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+      deflater.setInput(bytes);
+      deflater.finish();
+      byte[] packed = new byte[bytes.length - 1];
+      int size = deflater.deflate(packed);
+      return deflater.finished() ? Arrays.copyOf(packed, size) : bytes;
+    }
+  }
+}

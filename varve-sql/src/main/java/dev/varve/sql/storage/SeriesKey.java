@@ -1,0 +1,51 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.ByteSlice;
+import dev.varve.sql.catalog.Space;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/// The place of a row in a time series: its time, then its row id.
+record SeriesKey(long time, long id) {
+  /// Marks a row outside any segment. It equals an ordered index's marker of a value, so
+  /// [Keys#range] also encodes time ranges.
+  static final int ROW = 1;
+
+  static final int SEGMENT = 3;
+  static final int SIZE = 4;
+  private static final int BYTES = 2 * Long.BYTES;
+
+  static byte[] prefix(Space space, int marker) {
+    return Keys.start(space).writeByte(marker).toByteArray();
+  }
+
+  /// Decodes the key of a row or segment.
+  static SeriesKey of(ByteSlice key) {
+    return new SeriesKey(
+        key.getLong(key.length() - BYTES) ^ Long.MIN_VALUE,
+        key.getLong(key.length() - Long.BYTES) ^ Long.MIN_VALUE);
+  }
+
+  static SeriesKey of(byte[] key) {
+    return of(new ByteSlice().wrap(key));
+  }
+
+  /// Returns the first place at or after an end of a range of row keys.
+  static SeriesKey ceiling(byte[] rowPrefix, byte[] bound) {
+    if (bound[rowPrefix.length - 1] != ROW) {
+      return new SeriesKey(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+    SeriesKey padded = of(Arrays.copyOf(bound, rowPrefix.length + BYTES));
+    return bound.length > rowPrefix.length + BYTES
+        ? new SeriesKey(padded.time, padded.id + 1)
+        : padded;
+  }
+
+  byte[] bytes(byte[] prefix) {
+    byte[] key = Arrays.copyOf(prefix, prefix.length + BYTES);
+    ByteBuffer.wrap(key)
+        .putLong(prefix.length, time ^ Long.MIN_VALUE)
+        .putLong(prefix.length + Long.BYTES, id ^ Long.MIN_VALUE);
+    return key;
+  }
+}

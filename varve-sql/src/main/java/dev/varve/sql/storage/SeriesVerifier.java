@@ -1,0 +1,43 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+
+/// Checks what a time series stores besides its values: the row order, zone maps and size.
+final class SeriesVerifier {
+  private SeriesVerifier() {}
+
+  /// Returns the number of faults found.
+  static long faults(StatementContext context, Table table) {
+    SeriesView view = context.view.series(table.space());
+    long faults = view.size() == view.measure(KeyRange.of(view.rowPrefix, view.sizeKey)) ? 0 : 1;
+    SeriesKey previous = new SeriesKey(Long.MIN_VALUE, 0);
+    try (Cursor segments = view.segments()) {
+      for (segments.seekToFirst(); segments.isValid(); segments.next()) {
+        context.checkCancelled();
+        Segment segment = view.segment(segments);
+        for (int row = 0; row < segment.rows; row++) {
+          faults += segment.compare(row, previous) > 0 && isInZones(table, segment, row) ? 0 : 1;
+          previous = segment.key(row);
+        }
+        faults += previous.equals(segment.last) ? 0 : 1;
+      }
+    }
+    return faults;
+  }
+
+  private static boolean isInZones(Table table, Segment segment, int row) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      Column column = table.columns().get(i);
+      Object value = segment.get(column, row);
+      if (value != null
+          && (segment.excludes(column, new ZoneBound(i, true, value))
+              || segment.excludes(column, new ZoneBound(i, false, value)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
