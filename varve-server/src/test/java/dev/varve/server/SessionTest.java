@@ -242,6 +242,7 @@ final class SessionTest {
     a.expect("COMMAND GETKEYS MSET a 1 b 2", "[a, b]");
     a.expectPart("CONFIG SET slowlog-max-len 5 port 1", "immutable");
     a.expect("CONFIG GET slowlog-max*", "[slowlog-max-len, 2]");
+    a.expectPart("SCRIPT FLUSH x", "SCRIPT FLUSH only support SYNC|ASYNC option");
     a.expectPart("EVAL x 0", "does not support scripting");
   }
 
