@@ -127,6 +127,7 @@ final class EngineSwitchCrashTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("soak")
   void a_cut_at_any_operation_leaves_one_engine_with_every_commit(EngineKind from, EngineKind to)
       throws IOException {
     MemoryFileSystem memory = new MemoryFileSystem();

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Damaged stores of the LSM engine, and what a salvage makes of them, beside a model.
@@ -249,6 +250,7 @@ final class LsmSalvageTest {
   }
 
   @Test
+  @Tag("soak")
   void a_missing_or_unreadable_sstable_is_named_and_the_log_goes_over_the_others()
       throws IOException {
     makeStore();
@@ -515,7 +517,7 @@ final class LsmSalvageTest {
       Saved without = salvage("users");
       assertEquals(1, without.report.losses().size(), without.report.toString());
       loss = without.report.losses().getFirst();
-      assertTrue(loss.startsWith(name) && loss.contains("2000 entries"), loss);
+      assertTrue(loss.startsWith(name) && loss.contains("2000 bulk-loaded entries"), loss);
       // Older ones and those put later are there.
       assertEquals(1000, without.entries.size());
       assertArrayEquals(b("new750"), without.entries.get(key(750)));

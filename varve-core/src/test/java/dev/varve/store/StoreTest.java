@@ -177,7 +177,7 @@ final class StoreTest {
     try (Store store = open();
         Snapshot snapshot = store.snapshot()) {
       Keyspace young = store.keyspace("young");
-      Expect.failure(UsageException.class, () -> young.at(snapshot), "younger");
+      Expect.failure(UsageException.class, () -> young.at(snapshot), "created after the snapshot");
     }
   }
 

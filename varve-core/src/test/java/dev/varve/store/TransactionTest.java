@@ -449,7 +449,7 @@ final class TransactionTest {
         System.gc();
         Thread.sleep(10);
       }
-      assertTrue(said.getFirst().startsWith("a transaction was forgotten"), said::toString);
+      assertTrue(said.getFirst().startsWith("a transaction was never closed"), said::toString);
       for (int i = 0; i < 500 && store.stats().snapshots() > 0; i++) {
         Thread.sleep(10);
       }

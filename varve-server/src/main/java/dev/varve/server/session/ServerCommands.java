@@ -135,7 +135,10 @@ final class ServerCommands {
           (_, args) -> {
             if (args.size() > 3
                 || (args.size() == 3 && !args.is(2, "sync") && !args.is(2, "async"))) {
- throw CommandException.error(name.equals("script") ? "SCRIPT FLUSH only support SYNC|ASYNC option" : "FUNCTION FLUSH only supports SYNC|ASYNC option");
+              throw CommandException.error(
+                  name.equals("script")
+                      ? "SCRIPT FLUSH only support SYNC|ASYNC option"
+                      : "FUNCTION FLUSH only supports SYNC|ASYNC option");
             }
             return Reply.OK;
           });

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns SQL text into syntax trees. Every failure is an [SqlException].
+/// Turns SQL text into syntax trees. Every failure is an `SqlException`.
 public final class Parser {
   /// The most characters in one statement.
   public static final int MAX_LENGTH = 16 << 20;

@@ -17,6 +17,7 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every operation on a file fails once, in every way: what was refused left nothing and works when
@@ -179,6 +180,7 @@ final class HeapFaultTest {
   }
 
   @Test
+  @Tag("soak")
   void an_error_at_any_one_operation_loses_nothing_that_was_committed() throws IOException {
     MemoryFileSystem memory = new MemoryFileSystem();
     FaultFileSystem counting = new FaultFileSystem(memory);
