@@ -41,6 +41,8 @@
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
+    <!-- The last Error Prone flag for main code; the launcher uses it to skip the checks. -->
+    <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
     <!-- Outside test data, read by acceptance tests only. -->
@@ -245,7 +247,7 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- Texts are put together by plain code: the JVM would make a class for each at its first use. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF ${varve.checks}</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
