@@ -14,10 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the type and notation of one input column from all of its values.
 final class ColumnProfile {
+  private static final int SAMPLE_SIZE = 100;
+
   private static final class Candidate {
     final Notation notation;
     SqlType type = SqlType.NULL;
@@ -34,6 +37,8 @@ final class ColumnProfile {
   private @Nullable String ambiguous;
   private @Nullable String outlier;
   private long values;
+  private int sampled;
+  private int sampledTyped;
   private boolean nested;
 
   /// `declared` is the column's type if the table exists.
@@ -52,7 +57,11 @@ final class ColumnProfile {
 
   void observe(String text, InputRecord.Kind kind, boolean json, long line) {
     nested |= kind == InputRecord.Kind.NESTED;
-    if (candidates.isEmpty() || (!json && text.isBlank())) {
+    if (!json && text.isBlank()) {
+      return;
+    }
+    if (candidates.isEmpty()) {
+      sample(text, kind, json);
       return;
     }
     values++;
@@ -78,12 +87,19 @@ final class ColumnProfile {
         first = value;
       }
     }
-    if (declared == null
-        && candidates.removeIf(c -> c.matches < values)
-        && candidates.isEmpty()
-        && values > 1) {
+    if (declared == null && candidates.removeIf(c -> c.matches < values) && candidates.isEmpty()) {
       outlier =
           "column " + name + " stays text because of " + Values.describe(text) + " in line " + line;
+    }
+  }
+
+  /// Checks whether a first value that is text is typical of its column.
+  private void sample(String text, InputRecord.Kind kind, boolean json) {
+    if (values == 1 && sampled < SAMPLE_SIZE) {
+      sampled++;
+      if (Stream.of(Notation.values()).anyMatch(n -> parse(n, text, kind, json) != null)) {
+        sampledTyped++;
+      }
     }
   }
 
@@ -114,7 +130,7 @@ final class ColumnProfile {
 
   /// Rejects an ambiguous column. `1.234` is a fraction unless the file also has decimal commas.
   void check(boolean fileHasCommas, Consumer<String> notes) {
-    if (outlier != null && !nested) {
+    if (outlier != null && !nested && (values > 1 || 2 * sampledTyped > sampled)) {
       notes.accept(outlier);
     }
     if (candidates.size() > 1 && ambiguous != null) {

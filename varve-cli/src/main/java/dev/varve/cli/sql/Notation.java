@@ -4,6 +4,9 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
+import java.time.Month;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -28,6 +31,11 @@ public enum Notation {
           + " ?(?:(?<half>[AP]M)|(?<zone>Z|UTC|[+-]\\d\\d(?::?\\d\\d)?))?)?";
   private static final int LENGTH_MAX = 200;
 
+  private static final List<Pattern> NAMED_MONTHS =
+      List.of(
+          Pattern.compile("(?<d>\\d\\d?)[ -](?<m>[A-Za-z]{3,9})[ -](?<y>\\d{4})\\b"),
+          Pattern.compile("(?<m>[A-Za-z]{3,9})\\.? (?<d>\\d\\d?),? (?<y>\\d{4})\\b"));
+
   private final Pattern pattern;
 
   Notation(String pattern) {
@@ -43,9 +51,13 @@ public enum Notation {
   }
 
   /// Returns the value, or null if the text is not in this notation.
-  @Nullable Object parse(String text) {
+  @Nullable Object parse(String typed) {
+    if (typed.length() > LENGTH_MAX) {
+      return null;
+    }
+    String text = this == YMD ? numberMonth(typed) : isNumber() ? toAscii(typed) : typed;
     Matcher match = pattern.matcher(text);
-    if (text.length() > LENGTH_MAX || !match.matches()) {
+    if (!match.matches()) {
       return null;
     }
     try {
@@ -58,6 +70,33 @@ public enum Notation {
     } catch (SqlException _) {
       return null;
     }
+  }
+
+  /// Replaces the Unicode minus sign, and full-width digits and separators.
+  private static String toAscii(String text) {
+    String ascii = text.replace('−', '-');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c >= '，' && c <= '９') {
+        ascii = ascii.replace(c, (char) (c - '０' + '0'));
+      }
+    }
+    return ascii;
+  }
+
+  /// Rewrites a leading `31 Jan 2026` or `January 31, 2026` as `2026-1-31`.
+  private static String numberMonth(String text) {
+    for (Pattern form : NAMED_MONTHS) {
+      Matcher date = form.matcher(text);
+      if (date.lookingAt()) {
+        for (Month month : Month.values()) {
+          if (month.name().startsWith(date.group("m").toUpperCase(Locale.ROOT))) {
+            return date.replaceFirst("${y}-" + month.getValue() + "-${d}");
+          }
+        }
+      }
+    }
+    return text;
   }
 
   private static Object number(String text, char separator) {
