@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
     header = "Run a short demo: load, read, crash, recover, verify.",
     description =
         "Load sample data from the JDK or your CSV file, read it, kill a writer, recover and"
-            + " verify. Uses a temporary store unless -d is given. Exits with 3 if a check fails.")
+            + " verify. Then kill a simulated robot and search its memory. Uses a temporary store"
+            + " unless -d is given. Exits with 3 if a check fails.")
 final class QuickstartCommand implements Callable<Integer> {
   private final VarveCommand root;
 

@@ -1,9 +1,11 @@
 package dev.varve.cli;
 
 import dev.varve.cli.quickstart.DurableWriter;
+import dev.varve.cli.quickstart.SimulatedRobot;
 import dev.varve.kv.UsageException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// The process that the quick start kills: it writes until it is.
 @Command(name = WriterCommand.NAME, hidden = true, description = "Write until killed.")
@@ -11,6 +13,9 @@ final class WriterCommand implements Callable<Integer> {
   static final String NAME = "quickstart-writer";
 
   private final VarveCommand root;
+
+  @Option(names = "--robot", description = "Record a simulated robot.")
+  private boolean robot;
 
   WriterCommand(VarveCommand root) {
     this.root = root;
@@ -22,7 +27,11 @@ final class WriterCommand implements Callable<Integer> {
       throw new UsageException("no store specified. Give its directory with -d DIR");
     }
     try (StoreAccess.Lease lease = root.access().existing()) {
-      new DurableWriter(lease.store(), root.console()).run();
+      if (robot) {
+        SimulatedRobot.run(lease.store(), root.console());
+      } else {
+        new DurableWriter(lease.store(), root.console()).run();
+      }
     }
     return ExitCode.DONE;
   }

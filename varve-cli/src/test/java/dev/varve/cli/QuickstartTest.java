@@ -18,7 +18,7 @@ final class QuickstartTest {
   private static void assertHolds(Ran ran) {
     assertEquals(0, ran.code(), ran.toString());
     assertTrue(ran.text().contains("lost 0"), ran.toString());
-    assertTrue(ran.text().contains("11 of 11 checks passed"), ran.toString());
+    assertTrue(ran.text().contains("14 of 14 checks passed"), ran.toString());
     for (String line : ran.lines()) {
       assertTrue(line.length() <= 80 || line.startsWith("store in "), line);
       assertTrue(line.chars().noneMatch(c -> c == 27), line);
@@ -86,6 +86,22 @@ final class QuickstartTest {
     assertEquals(0, ran.code(), ran.toString());
     ran.lines().forEach(Json::check);
     assertTrue(ran.lines().stream().allMatch(line -> line.contains("\"holds\":true")), ran.text());
+  }
+
+  @Test
+  void a_users_table_is_left_alone() {
+    String store = temporary.resolve("tables").toString();
+    Ran.varve("-d", store, "sql", "CREATE TABLE seen AS SELECT 7 AS a");
+    assertEquals(2, Ran.varve("-d", store, "quickstart").code());
+    assertEquals(
+        List.of("a", "7"), Ran.varve("-d", store, "sql", "--csv", "SELECT a FROM seen").lines());
+  }
+
+  @Test
+  void the_example_in_the_robot_guide_finds_the_mug() throws IOException {
+    String script = Files.readString(Path.of("../docs/robots.md")).split("```(sql)?", -1)[1];
+    Ran ran = Ran.varve("-d", temporary.resolve("guide").toString(), "sql", "--csv", script);
+    assertEquals(List.of("id,note", "1,red mug on the desk"), ran.lines(), ran.toString());
   }
 
   @Test

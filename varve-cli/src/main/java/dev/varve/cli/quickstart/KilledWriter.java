@@ -29,10 +29,11 @@ record KilledWriter(
   }
 
   /** Runs the writer on a store, which must be closed, and kills it. */
-  static KilledWriter run(Path directory, String command, Interruption interruption)
+  static KilledWriter run(Path directory, Interruption interruption, String... options)
       throws IOException {
     List<String> line = new ArrayList<>(java());
-    line.addAll(List.of("-q", "-d", directory.toString(), command));
+    line.addAll(List.of("-q", "-d", directory.toString(), "quickstart-writer"));
+    line.addAll(List.of(options));
     Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
     List<Long> acknowledged = new ArrayList<>(DurableWriter.THREADS.stream().map(_ -> 0L).toList());
     List<String> complaints = new ArrayList<>();
@@ -76,6 +77,7 @@ record KilledWriter(
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto"));
+    line.add("--enable-native-access=ALL-UNNAMED");
     String modules = System.getProperty("jdk.module.path");
     if (modules != null && KilledWriter.class.getModule().isNamed()) {
       line.addAll(List.of("--module-path", modules, "--module", MAIN));

@@ -72,6 +72,7 @@ public final class Quickstart {
       counts = counts(store);
     }
     recover(counts);
+    RobotMemory.run(narrator, console, directory);
     finish(Duration.ofNanos(System.nanoTime() - begun), file != null);
     return narrator.broken() == 0;
   }
@@ -98,6 +99,7 @@ public final class Quickstart {
     }
     Keyspace mark = store.keyspace(MARK, KeyspaceOptions.of(EngineKind.ARRAY));
     mark.put(MARK_KEY, MARK_VALUE);
+    RobotMemory.prepare(store, mark);
     if (file != null) {
       mark.put(USER_KEY, MARK_VALUE);
       drop(store, USER_TABLE);
@@ -180,7 +182,7 @@ public final class Quickstart {
 
   private void recover(Map<String, Long> counts) throws IOException {
     narrator.chapter("Kill a writer with SIGKILL and recover");
-    KilledWriter killed = KilledWriter.run(directory, "quickstart-writer", console.interruption());
+    KilledWriter killed = KilledWriter.run(directory, console.interruption());
     console.interruption().check();
     killed.complaints().forEach(narrator::tell);
     narrator.tell("a second process wrote from three threads (sync, group, group) until killed");
