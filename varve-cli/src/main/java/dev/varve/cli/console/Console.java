@@ -126,6 +126,11 @@ public final class Console {
     return new Meter(this, interruption, meterKind());
   }
 
+  /// Like [#meter], but prints nothing unless standard error is a terminal.
+  public Meter terminalMeter() {
+    return new Meter(this, interruption, streams.errIsTerminal() ? meterKind() : Meter.Kind.NONE);
+  }
+
   private Meter.Kind meterKind() {
     if (json || quiet) {
       return Meter.Kind.NONE;

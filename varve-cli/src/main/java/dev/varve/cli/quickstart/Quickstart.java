@@ -166,7 +166,7 @@ public final class Quickstart {
 
   private LoadReport load(Store store, Keyspace keyspace, LoadSource source) throws IOException {
     try (source;
-        Meter meter = console.meter()) {
+        Meter meter = console.terminalMeter()) {
       LoadJob.Listener listener = new LoadJob.Listener(meter, (_, _) -> {}, this::rejected);
       return new LoadJob(
               store, keyspace, new LoadJob.Settings(BATCH_ROWS, false, Durability.GROUP), listener)
@@ -242,7 +242,7 @@ public final class Quickstart {
 
   private void verify(Store store) {
     narrator.chapter("Verify all files");
-    try (Meter meter = console.meter()) {
+    try (Meter meter = console.terminalMeter()) {
       store.flush(meter);
       VerifyReport report = store.verify(true, meter);
       meter.wipe();
