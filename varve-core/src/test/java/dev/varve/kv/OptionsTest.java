@@ -75,7 +75,7 @@ final class OptionsTest {
   @Test
   void a_value_out_of_range_is_an_error_that_names_the_range() {
     StoreOptions d = StoreOptions.defaults();
-    Expect.failure(UsageException.class, () -> d.withLanes(0), "'lanes' is 1 to 16, not 0");
+    Expect.failure(UsageException.class, () -> d.withLanes(0), "'lanes' must be 1 to 16, not 0");
     Expect.failure(UsageException.class, () -> d.with("lanes", "many"), "whole number");
     Expect.failure(UsageException.class, () -> d.with("memory", "lots"), "64MiB");
     Expect.failure(UsageException.class, () -> d.with("memory", "1KiB"), "1MiB or more");
@@ -153,7 +153,7 @@ final class OptionsTest {
     Expect.failure(
         UsageException.class,
         () -> KeyspaceOptions.parse("engine=lsm\nblob-threshold=large"),
-        "'large' is no size");
+        "'large' is not a size");
     Expect.failure(
         UsageException.class,
         () -> KeyspaceOptions.parse("engine=lsm\nblob-treshold=1MiB"),
@@ -178,11 +178,11 @@ final class OptionsTest {
         UsageException.class,
         () -> KeyspaceOptions.parse("engine=btree\nfilter-bits=4"),
         "filter-bits",
-        "of the engine LSM and have no effect on BTREE");
+        "belong to the engine LSM and have no effect on BTREE");
     Expect.failure(
         UsageException.class,
         () -> KeyspaceOptions.parse("engine=lsm\norder=16"),
-        "of the engine BTREE and have no effect on LSM");
+        "belong to the engine BTREE and have no effect on LSM");
     for (String wrong : List.of("order=2", "order=1001", "fill=49", "fill=101", "order=many")) {
       Expect.failure(
           UsageException.class, () -> KeyspaceOptions.parse("engine=btree\n" + wrong), "'");

@@ -112,8 +112,8 @@ final class FileGuardsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LSM,1,0,where the manifest",
-    "BTREE,1,0,where the map",
+    "LSM,1,0,location of keyspace 1's manifest",
+    "BTREE,1,0,location of keyspace 1's map",
     "HASH,1,0,state of 20 bytes",
     "HASH,20,7,commit and length",
     "HASH,20,16,checksum"
