@@ -97,7 +97,7 @@ public final class McapImport {
 
   /// Imports a file. Run one import at a time on a database.
   ///
-  /// @throws CancellationException if the listener returns false; committed batches stay
+  /// @throws java.util.concurrent.CancellationException if the listener returns false
   public static Report run(Database database, Path file, ProgressListener listener)
       throws IOException {
     List<String> found = new ArrayList<>();
