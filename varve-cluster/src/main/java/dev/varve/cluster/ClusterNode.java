@@ -179,6 +179,7 @@ public final class ClusterNode implements AutoCloseable {
       rememberPeers();
       peers.exchange(settings.peers());
       membership.tick();
+      service.checkCorruption();
       replica.tick(replica.leads() && peers.recent().stream().anyMatch(report -> !report.fresh()));
     } catch (RuntimeException | Error e) {
       halt(e);

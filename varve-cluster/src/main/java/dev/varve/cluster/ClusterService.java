@@ -8,6 +8,7 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Change;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
@@ -40,6 +41,7 @@ final class ClusterService implements Cluster {
   private final Network network;
   private final Peers peers;
   private final Membership membership;
+  private volatile @Nullable CorruptionException corruption;
   private volatile Consumer<List<byte[]>> receiver = _ -> {};
 
   ClusterService(
@@ -96,6 +98,19 @@ final class ClusterService implements Cluster {
 
   void deliver(List<byte[]> messages) {
     receiver.accept(messages);
+  }
+
+  @Override
+  public void reportCorruption(CorruptionException cause) {
+    corruption = cause;
+  }
+
+  /// Throws a reported corruption, unless the cluster needs this node for its majority.
+  void checkCorruption() {
+    CorruptionException found = corruption;
+    if (found != null && membership.survivesWithout(replica.self())) {
+      throw found;
+    }
   }
 
   @Override
@@ -174,7 +189,16 @@ final class ClusterService implements Cluster {
   private String checksum(long index) {
     Waits.until(PATIENCE, () -> replica.checksumAt(index) != null);
     CompletableFuture<String> sum = replica.checksumAt(index);
-    return sum == null ? "" : sum.exceptionally(_ -> "").join();
+    return sum == null
+        ? ""
+        : sum.exceptionally(
+                error -> {
+                  if (error.getCause() instanceof CorruptionException cause) {
+                    reportCorruption(cause);
+                  }
+                  return "";
+                })
+            .join();
   }
 
   private long replicate(Change change) {

@@ -113,7 +113,7 @@ final class Membership {
   }
 
   /// Returns whether a majority of the other voters is reachable.
-  private boolean survivesWithout(Member leaving) {
+  boolean survivesWithout(Member leaving) {
     Configuration rest = replica.configuration();
     rest.removePeer(leaving.peerId());
     return peers.members().stream()

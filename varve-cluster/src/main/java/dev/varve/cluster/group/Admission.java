@@ -4,6 +4,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.io.IOException;
 
@@ -12,26 +13,22 @@ import java.io.IOException;
 ///
 /// @threads safe
 final class Admission {
-  static final int MERGED_BYTES_MAX = 512 << 10;
 
   private static final long BATCH_BYTES_MAX = 32 << 20;
   private static final long FREE_BYTES_MIN = 256 << 20;
 
   private final long memoryBytes;
   private volatile boolean diskLow;
-  private volatile boolean memoryLow;
 
   Admission(long memoryBytes) {
     this.memoryBytes = memoryBytes;
   }
 
-  /// Records the free disk space and the size of the in-memory keyspaces.
-  void update(long freeBytes, long residentBytes) {
-    diskLow = freeBytes < FREE_BYTES_MIN;
-    memoryLow = residentBytes > memoryBytes / 4;
+  void recordFreeSpace(long bytes) {
+    diskLow = bytes < FREE_BYTES_MIN;
   }
 
-  void check(WriteBatch batch) {
+  void check(WriteBatch batch, Store store) {
     long limit = Math.min(BATCH_BYTES_MAX, memoryBytes / 16);
     if (batch.byteSize() > limit) {
       throw new LimitException(
@@ -42,16 +39,23 @@ final class Admission {
       throw new DiskFullException(
           "the leader has less than 256 MiB of free disk space", new IOException("low disk space"));
     }
-    if (memoryLow
-        && !batch.isOnlyDeletes()
-        && batch.keyspaces().stream().anyMatch(Admission::isPlainResident)) {
+    if (!batch.isOnlyDeletes()
+        && batch.keyspaces().stream().anyMatch(Admission::isPlainResident)
+        && residentBytes(store) > memoryBytes / 4) {
       throw new LimitException(
           "in-memory keyspaces may use a quarter of a node's memory budget; delete entries or use"
               + " LSM");
     }
   }
 
-  static boolean isPlainResident(Keyspace keyspace) {
+  private static long residentBytes(Store store) {
+    return store.keyspaces().stream()
+        .filter(Admission::isPlainResident)
+        .mapToLong(each -> each.stats().memoryBytes())
+        .sum();
+  }
+
+  private static boolean isPlainResident(Keyspace keyspace) {
     return keyspace.options().engine().isResident() && !keyspace.name().startsWith("varve:");
   }
 }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class Proposer implements Committer {
+  private static final int MERGED_BYTES_MAX = 512 << 10;
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
   /// The group's Raft node. Neither method may call back before it returns.
@@ -54,7 +55,7 @@ final class Proposer implements Committer {
   }
 
   private final Consensus consensus;
-  private final Admission admission;
+  private final Consumer<WriteBatch> admission;
   private final ReentrantLock evaluation = new ReentrantLock(true);
   private final Deque<Round> waiting = new ArrayDeque<>();
   private final AtomicLong epoch = new AtomicLong();
@@ -65,7 +66,7 @@ final class Proposer implements Committer {
 
   private boolean closed;
 
-  Proposer(Consensus consensus, Admission admission) {
+  Proposer(Consensus consensus, Consumer<WriteBatch> admission) {
     this.consensus = consensus;
     this.admission = admission;
   }
@@ -81,7 +82,7 @@ final class Proposer implements Committer {
 
   @Override
   public CompletableFuture<?> commit(long term, WriteBatch batch) {
-    admission.check(batch);
+    admission.accept(batch);
     return propose(term, batch.changes(), batch.byteSize());
   }
 
@@ -96,7 +97,7 @@ final class Proposer implements Committer {
     if (!leads(term)) {
       return CompletableFuture.failedFuture(notLeader());
     }
-    if (waiting.isEmpty() || waiting.getLast().bytes + bytes > Admission.MERGED_BYTES_MAX) {
+    if (waiting.isEmpty() || waiting.getLast().bytes + bytes > MERGED_BYTES_MAX) {
       waiting.add(new Round());
     }
     Round round = waiting.getLast();

@@ -75,7 +75,7 @@ public final class Replica implements AutoCloseable {
     votes = new Votes(raft, shard);
     snapshots = new Snapshots(disk, directory);
     admission = new Admission(disk.resources().memory().bytes());
-    proposer = new Proposer(new Raft(), admission);
+    proposer = new Proposer(new Raft(), batch -> admission.check(batch, data().store()));
     node = new NodeImpl("shard-" + shard, self.peerId());
     machine =
         new ShardMachine(
@@ -123,9 +123,22 @@ public final class Replica implements AutoCloseable {
         new ReadIndexClosure(2 * tuning.electionTimeout().toMillis()) {
           @Override
           public void run(Status status, long index, byte[] context) {
-            result.accept(status.isOk());
+            result.accept(status.isOk() && !isLeaderLeaving());
           }
         });
+  }
+
+  /// JRaft counts a leader toward its read quorum even when the configuration no longer includes
+  /// it.
+  private boolean isLeaderLeaving() {
+    PeerId leader = leader();
+    int id = leader == null ? self.id() : leader.getIdx();
+    for (Member member : data().members()) {
+      if (member.id() == id) {
+        return member.isRemoved();
+      }
+    }
+    return true;
   }
 
   /// Does the periodic work, on one thread. Truncating the log while a peer is catching up could
@@ -133,9 +146,9 @@ public final class Replica implements AutoCloseable {
   public void tick(boolean peerIsCatchingUp) {
     proposer.advance();
     probeFreshness();
-    if (leads()) {
-      measureCapacity();
-    }
+    Disk.access(
+        snapshots.directory(),
+        () -> admission.recordFreeSpace(disk.fileSystem().usableSpace(snapshots.directory())));
     long limit = Math.max(tuning.snapshotAfter().bytes(), machine.snapshotCost);
     if (machine.bytesSinceSnapshot.get() / (peerIsCatchingUp ? CATCH_UP_FACTOR : 1) > limit) {
       node.snapshot(_ -> {});
@@ -158,17 +171,6 @@ public final class Replica implements AutoCloseable {
             probing.set(false);
           });
     }
-  }
-
-  private void measureCapacity() {
-    long resident =
-        machine.data.store().keyspaces().stream()
-            .filter(Admission::isPlainResident)
-            .mapToLong(each -> each.stats().memoryBytes())
-            .sum();
-    Disk.access(
-        snapshots.directory(),
-        () -> admission.update(disk.fileSystem().usableSpace(snapshots.directory()), resident));
   }
 
   /// Finishes the admitted commands, asks `successor` to lead, and returns whether another node

@@ -11,14 +11,19 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// A request, or the response with the same id.
 record Frame(int id, Message message) {
+  /// A first handshake can take many seconds on a slow or busy device.
+  static final Duration HANDSHAKE_TIME = Duration.ofSeconds(20);
+
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 10;
   private static final int BYTES_MAX = 80 << 20;
@@ -71,10 +76,12 @@ record Frame(int id, Message message) {
   /// Sets up a connection to pass on its frames, and to close after any error.
   static void receive(
       Channel channel, SslContext tls, Consumer<Frame> receiver, Consumer<Throwable> onError) {
+    SslHandler handler = tls.newHandler(channel.alloc());
+    handler.setHandshakeTimeoutMillis(HANDSHAKE_TIME.toMillis());
     channel
         .pipeline()
         .addLast(
-            tls.newHandler(channel.alloc()),
+            handler,
             new LengthFieldBasedFrameDecoder(BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES),
             new SimpleChannelInboundHandler<ByteBuf>() {
               @Override

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads the event loop only, except [#isUp]
 final class Link {
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int UNSENT_BYTES_MAX = 32 << 20;
 
@@ -38,6 +39,7 @@ final class Link {
   private @Nullable Channel channel;
   private @Nullable Throwable failure;
   private long heardAt = System.nanoTime();
+  private long silenceNanosMax = SILENCE_NANOS;
   private volatile boolean up;
 
   void connect(EventLoop loop, SslContext tls, InetSocketAddress address) {
@@ -71,6 +73,7 @@ final class Link {
       fail(result.cause());
       return;
     }
+    silenceNanosMax = Frame.HANDSHAKE_TIME.toNanos();
     var _ =
         result
             .channel()
@@ -102,6 +105,7 @@ final class Link {
 
   private void receive(Frame frame) {
     heardAt = System.nanoTime();
+    silenceNanosMax = SILENCE_NANOS;
     up = true;
     Pending request = pending.remove(frame.id());
     if (request != null) {
@@ -124,7 +128,7 @@ final class Link {
       pending.values().removeIf(each -> now - each.deadline > 0);
       Exception timeout = new InvokeTimeoutException("no response in time");
       overdue.forEach(each -> each.response.completeExceptionally(timeout));
-      if (now - heardAt > SILENCE_NANOS) {
+      if (now - heardAt > silenceNanosMax) {
         fail(timeout); // After a partition, TCP may wait minutes before it retransmits.
       }
     }

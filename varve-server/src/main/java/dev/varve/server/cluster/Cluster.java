@@ -1,5 +1,6 @@
 package dev.varve.server.cluster;
 
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.server.shard.Committer;
 import java.util.List;
@@ -31,6 +32,10 @@ public interface Cluster {
 
   /// Sets the receiver of the values that other nodes put into [#MESSAGES].
   void onMessages(Consumer<List<byte[]>> receiver);
+
+  /// Reports that a read found a corrupt file. The node stops to be rebuilt, if the others can
+  /// continue.
+  void reportCorruption(CorruptionException cause);
 
   /// Creates a plain keyspace on all replicas, unless it exists.
   void createKeyspace(String name, KeyspaceOptions options);

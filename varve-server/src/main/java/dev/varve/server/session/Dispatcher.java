@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.kv.CorruptionException;
 import dev.varve.server.auth.Denial;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
@@ -183,6 +184,9 @@ final class Dispatcher {
   }
 
   private Reply undo(Throwable failure) {
+    if (service.routing != null && failure instanceof CorruptionException corruption) {
+      service.routing.cluster.reportCorruption(corruption);
+    }
     service.shard.view().rollback(0);
     return Errors.reply(failure);
   }

@@ -182,6 +182,7 @@ public final class Shard implements Executor, AutoCloseable {
   private void refreshView() {
     long current = committer.term();
     if (current != term || inFlight.hasFailed(generation)) {
+      lastRejection = current == term ? lastRejection : null;
       term = current;
       generation++;
       unapplied.clear();

@@ -1,0 +1,136 @@
+package dev.varve.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.net.Address;
+import dev.varve.server.client.RespClient;
+import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.reply.Reply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Helpers for tests that talk to nodes on the loopback interface.
+final class Nodes {
+  static final String HOST = "127.0.0.1";
+  static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  private static final AtomicInteger NEXT_PORT =
+      new AtomicInteger(new Random().nextInt(20_000, 30_000));
+
+  private Nodes() {}
+
+  /// Returns a port below the ephemeral range, so that no client takes it while its node is down.
+  static int freePort() {
+    try (ServerSocket socket =
+        new ServerSocket(NEXT_PORT.incrementAndGet(), 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      return freePort();
+    }
+  }
+
+  /// Creates the first node if `member` is null, and otherwise one that joins it.
+  static NodeFile create(Path path, @Nullable Path member, boolean learner) {
+    NodeDirectory directory = new NodeDirectory(path);
+    Address address = new Address(HOST, freePort());
+    if (member == null) {
+      directory.init(address, freePort());
+    } else {
+      NodeDirectory seed = new NodeDirectory(member);
+      directory.join(
+          new NodeFile(address, freePort(), learner, List.of(seed.settings().peerAddress())),
+          seed.keyFile());
+    }
+    return directory.settings();
+  }
+
+  static RespClient connect(int port) {
+    return RespClient.connect(HOST, port).timeout(PATIENCE);
+  }
+
+  /// Renders a reply; an error starts with a minus sign.
+  static String text(Reply reply) {
+    return switch (reply) {
+      case Reply.Simple(String text) -> text;
+      case Reply.Failure(String text) -> "-" + text;
+      case Reply.Int(long value) -> Long.toString(value);
+      case Reply.Bulk bulk -> new String(bulk.bytes(), UTF_8);
+      case Reply.Array array -> array.items().stream().map(Nodes::text).toList().toString();
+      default -> "nil";
+    };
+  }
+
+  static boolean hadNoEffect(String reply) {
+    return reply.matches("-(MOVED|TRYAGAIN|CLUSTERDOWN) .*");
+  }
+
+  static int movedTo(String reply, int otherwise) {
+    return reply.startsWith("-MOVED")
+        ? Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1))
+        : otherwise;
+  }
+
+  /// Runs an idempotent command on the leader, through redirections and elections.
+  static String call(int port, String... command) {
+    AtomicReference<String> reply = new AtomicReference<>("");
+    await(
+        () -> List.of(command) + " returns " + reply,
+        () -> {
+          try (RespClient client = connect(movedTo(reply.getAndSet(""), port))) {
+            reply.set(text(client.call(command)));
+            return !hadNoEffect(reply.get()) && !reply.get().startsWith("-UNCERTAIN");
+          } catch (UncheckedIOException e) {
+            return false;
+          }
+        });
+    return reply.get();
+  }
+
+  /// Returns whether all members are online, one leads, and this many vote.
+  static boolean isHealthy(List<ReplicaStatus> view, int voters) {
+    return view.stream().allMatch(ReplicaStatus::isOnline)
+        && view.stream().anyMatch(ReplicaStatus::isLeader)
+        && view.stream().filter(each -> !each.role().equals("learner")).count() == voters;
+  }
+
+  /// Returns the number of different checksums, once every replica answers.
+  static int distinctChecksums(int port) {
+    AtomicReference<String> sums = new AtomicReference<>("");
+    await(
+        sums::get,
+        () ->
+            sums.updateAndGet(_ -> call(port, "CLUSTER", "CHECKSUMS"))
+                .matches("\\[\\d+, \\[(\\S+, \\w{16}(, )?)+]]"));
+    return (int)
+        Pattern.compile("\\w{16}")
+            .matcher(sums.get())
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .count();
+  }
+
+  static void await(Supplier<String> state, BooleanSupplier condition) {
+    assertTrue(Waits.until(PATIENCE, () -> condition.getAsBoolean() || backOff()), state);
+  }
+
+  private static boolean backOff() {
+    Waits.pause(Duration.ofMillis(60));
+    return false;
+  }
+}

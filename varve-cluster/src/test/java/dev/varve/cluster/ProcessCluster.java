@@ -1,0 +1,180 @@
+package dev.varve.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.storage.Disk;
+import dev.varve.kv.StoreIoException;
+import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.cluster.ReplicaStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Up to five nodes as processes in 256 MiB heaps. The first three start as voters.
+final class ProcessCluster implements AutoCloseable {
+  static final int CAPACITY = 5;
+
+  /// Starts faster and uses less CPU time than the default JVM.
+  static final String LIGHT =
+      System.getProperty("varve.cluster.jvm", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+
+  final List<Integer> members = new CopyOnWriteArrayList<>(List.of(0, 1, 2));
+
+  private final Path root;
+  private final String jvmFlags;
+  private final @Nullable Bug bug;
+  private final List<NodeFile> settings = new ArrayList<>();
+  private final List<LinkProxy> links = new ArrayList<>();
+  private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+
+  /// @param bug null for nodes on default settings, without proxies or simulated disks
+  ProcessCluster(Path root, String jvmFlags, @Nullable Bug bug) throws IOException {
+    this.root = root;
+    this.jvmFlags = jvmFlags;
+    this.bug = bug;
+    NodeMain.configureLogs();
+    for (int node = 0; node < CAPACITY; node++) {
+      settings.add(Nodes.create(path(node), node == 0 ? null : path(0), false));
+    }
+    for (int link = 0; bug != null && link < CAPACITY * CAPACITY; link++) {
+      links.add(new LinkProxy(settings.get(link % CAPACITY).peerPort()));
+    }
+    members.forEach(this::start);
+  }
+
+  Path path(int node) {
+    return root.resolve("node-" + node);
+  }
+
+  int port(int node) {
+    return settings.get(node).address().port();
+  }
+
+  String address(int node) {
+    return settings.get(node).address().toString();
+  }
+
+  LinkProxy link(int from, int to) {
+    return links.get(from * CAPACITY + to);
+  }
+
+  void heal() {
+    links.forEach(LinkProxy::heal);
+  }
+
+  void start(int node) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Djava.util.logging.SimpleFormatter.format=%1$tT.%1$tL %4$s %5$s%6$s%n"));
+    command.addAll(List.of(jvmFlags.split(" ", -1)));
+    for (int peer = 0; bug != null && peer < CAPACITY; peer++) {
+      command.add("-Droute." + settings.get(peer).peerPort() + "=" + link(node, peer).port());
+    }
+    command.addAll(
+        List.of(
+            "-cp",
+            System.getProperty("java.class.path"),
+            NodeMain.class.getName(),
+            path(node).toString()));
+    if (bug != null) {
+      command.add(bug.name());
+    }
+    processes.put(node, spawn(command, log(node)));
+  }
+
+  Path log(int node) {
+    return root.resolve("node-" + node + ".log");
+  }
+
+  static Process spawn(List<String> command, Path log) {
+    try {
+      return new ProcessBuilder(command)
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+          .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Starts an empty node that joins the current members.
+  void add(int node) {
+    NodeDirectory directory = new NodeDirectory(path(node));
+    Disk.delete(directory.state());
+    directory.save(
+        new NodeFile(
+            settings.get(node).address(),
+            settings.get(node).peerPort(),
+            false,
+            members.stream().map(each -> settings.get(each).peerAddress()).toList()));
+    members.add(node);
+    start(node);
+  }
+
+  void signal(int node, String name) {
+    spawn(List.of("sh", "-c", "kill -" + name + " " + processes.get(node).pid()), log(node))
+        .onExit()
+        .join();
+  }
+
+  void kill(List<Integer> nodes) {
+    nodes.forEach(node -> processes.get(node).destroyForcibly());
+    nodes.forEach(this::awaitExit);
+  }
+
+  void terminate(int node) {
+    signal(node, "TERM");
+    awaitExit(node);
+  }
+
+  void awaitExit(int node) {
+    Nodes.await(() -> "node " + node + " does not exit", () -> !processes.get(node).isAlive());
+  }
+
+  List<ReplicaStatus> view(int node) {
+    assertTrue(processes.get(node).isAlive(), () -> "a node exited; see " + log(node));
+    try (RemoteCluster remote = new RemoteCluster(Nodes.connect(port(node)), null, "")) {
+      return remote.replicas();
+    } catch (UncheckedIOException | StoreIoException e) {
+      return List.of();
+    }
+  }
+
+  /// Waits until the leader sees every member online and voting, and returns the leader.
+  int awaitHealthy() {
+    AtomicInteger leader = new AtomicInteger();
+    Nodes.await(
+        () -> "not healthy: " + members.stream().map(this::view).toList(),
+        () ->
+            members.stream()
+                    .anyMatch(
+                        node -> {
+                          leader.set(node);
+                          List<ReplicaStatus> view = view(node);
+                          return Nodes.isHealthy(view, members.size())
+                              && view.stream().anyMatch(each -> each.self() && each.isLeader());
+                        })
+                && members.stream().allMatch(node -> Nodes.isHealthy(view(node), members.size())));
+    return leader.get();
+  }
+
+  @Override
+  public void close() throws IOException {
+    kill(List.copyOf(processes.keySet()));
+    for (LinkProxy link : links) {
+      link.close();
+    }
+  }
+}

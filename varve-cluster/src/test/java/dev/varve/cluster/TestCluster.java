@@ -1,0 +1,95 @@
+package dev.varve.cluster;
+
+import dev.varve.cluster.group.Tuning;
+import dev.varve.kv.ByteSize;
+import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.config.ServerConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/// Nodes in the test's own process.
+final class TestCluster implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("dev.varve");
+
+  private final Path root;
+  private final Tuning tuning;
+  private final Map<Integer, ClusterNode> running = new TreeMap<>();
+
+  TestCluster(Path root) {
+    this.root = root;
+    tuning = new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10));
+    NodeMain.configureLogs();
+    LOG.setLevel(Level.parse(System.getProperty("varve.raft.log", "SEVERE")));
+  }
+
+  Path path(int node) {
+    return root.resolve("node-" + node);
+  }
+
+  NodeDirectory directory(int node) {
+    return new NodeDirectory(path(node));
+  }
+
+  int port(int node) {
+    return directory(node).settings().address().port();
+  }
+
+  String address(int node) {
+    return directory(node).settings().address().toString();
+  }
+
+  ClusterNode node(int node) {
+    return running.get(node);
+  }
+
+  ReplicaStatus self(int node) {
+    return node(node).replicas().stream().filter(ReplicaStatus::self).findFirst().orElseThrow();
+  }
+
+  /// Creates and starts a node; node 0 founds the cluster.
+  void add(int node, boolean learner) {
+    Nodes.create(path(node), node == 0 ? null : path(0), learner);
+    start(node);
+  }
+
+  void start(int node) {
+    ServerConfig config =
+        ServerConfig.defaults()
+            .with("http-port", "0")
+            .with("password-iterations", "1")
+            .with("store.memory", "16MiB")
+            .with("store.segment", "1MiB")
+            .with("backup-dir", root.resolve("backups-" + node).toString());
+    running.put(node, ClusterNode.start(directory(node), config, tuning));
+  }
+
+  void stop(int node) {
+    running.remove(node).close();
+  }
+
+  void awaitHealthy(int voters) {
+    Nodes.await(
+        () ->
+            running.values().stream()
+                .map(node -> node.failure() + " " + node.replicas())
+                .toList()
+                .toString(),
+        () ->
+            running.values().stream()
+                .map(ClusterNode::replicas)
+                .allMatch(view -> view.size() == running.size() && Nodes.isHealthy(view, voters)));
+  }
+
+  String call(int node, String command) {
+    return Nodes.call(port(node), command.split(" ", -1));
+  }
+
+  @Override
+  public void close() {
+    running.values().parallelStream().forEach(ClusterNode::close);
+  }
+}
