@@ -83,7 +83,7 @@ final class SegmentWriter {
 
   void publish(List<DerivedView.Change> applied) throws IOException {
     requireHealthy();
-    if (!applied.isEmpty() || writer.hasUncommittedChanges()) {
+    if (!applied.isEmpty() || writer.hasUncommittedChanges() || directory.hasObsoleteFiles()) {
       writer.commit();
       directory.publish(applied);
     }

@@ -56,6 +56,11 @@ final class WriterDirectory extends BlockDirectory {
     edit.commit();
   }
 
+  /// A merge can release its inputs after the commit that replaced them.
+  boolean hasObsoleteFiles() {
+    return !obsolete.isEmpty();
+  }
+
   /// Atomically makes Lucene's latest commit visible and removes the changes that it contains.
   void publish(List<DerivedView.Change> applied) throws IOException {
     SegmentInfos commit = SegmentInfos.readLatestCommit(this);

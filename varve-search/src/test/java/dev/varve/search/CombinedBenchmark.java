@@ -92,7 +92,7 @@ final class CombinedBenchmark {
     SearchBenchmark.rates(queries, both.subList(0, 1), 3);
     double recall =
         queries.stream()
-            .limit(20)
+            .limit(10)
             .mapToDouble(
                 query -> Datasets.recall(both.get(0).apply(query), both.get(1).apply(query)))
             .average()

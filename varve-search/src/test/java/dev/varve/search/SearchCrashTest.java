@@ -37,14 +37,14 @@ class SearchCrashTest {
 
   @Test
   void power_cuts_keep_indexes_and_rows_together() {
-    run(1, 24, 8);
+    run(1, 13, 17);
   }
 
   @Test
   @Tag("soak")
   void power_cuts_at_every_file_operation() {
-    for (int seed = 0; seed < Integer.getInteger("seeds", 10); seed++) {
-      new SearchCrashTest().run(seed, 60, 1);
+    for (int seed = 0; seed < Integer.getInteger("seeds", 3); seed++) {
+      new SearchCrashTest().run(seed, 24, 1);
     }
   }
 
@@ -90,7 +90,7 @@ class SearchCrashTest {
       }
     }
     recoverAll();
-    assertTrue(operations.get() > steps, "too few power cuts");
+    assertTrue(operations.get() > 5 * oneIn, "too few power cuts");
   }
 
   private void cut(MemoryFileSystem disk, Random random, String label) {

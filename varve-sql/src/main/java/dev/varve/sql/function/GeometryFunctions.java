@@ -84,23 +84,33 @@ final class GeometryFunctions {
     return inside;
   }
 
+  /// Here and below, two sums let the processor overlap the additions.
   private static double dot(float[] a, float[] b) {
     Arithmetic.requireSameDimensions(a, b);
-    double sum = 0;
-    for (int i = 0; i < a.length; i++) {
-      sum += (double) a[i] * b[i];
+    int first = a.length % 2;
+    double even = first == 0 ? 0 : (double) a[0] * b[0];
+    double odd = 0;
+    for (int i = first; i < a.length - 1; i += 2) {
+      odd += (double) a[i] * b[i];
+      even += (double) a[i + 1] * b[i + 1];
     }
-    return sum;
+    return even + odd;
   }
 
   private static double euclidean(float[] a, float[] b) {
     Arithmetic.requireSameDimensions(a, b);
-    double sum = 0;
-    for (int i = 0; i < a.length; i++) {
-      double difference = (double) a[i] - b[i];
-      sum += difference * difference;
+    int first = a.length % 2;
+    double even = first == 0 ? 0 : squaredDifference(a[0], b[0]);
+    double odd = 0;
+    for (int i = first; i < a.length - 1; i += 2) {
+      odd += squaredDifference(a[i], b[i]);
+      even += squaredDifference(a[i + 1], b[i + 1]);
     }
-    return Math.sqrt(sum);
+    return Math.sqrt(even + odd);
+  }
+
+  private static double squaredDifference(double a, double b) {
+    return (a - b) * (a - b);
   }
 
   private static double cosine(float[] a, float[] b) {
