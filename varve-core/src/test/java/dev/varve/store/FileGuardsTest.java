@@ -91,8 +91,8 @@ final class FileGuardsTest {
     "BTREE, 0101808002 02010302 0400, slabs of 32768",
     "BTREE, 0101808004 02010302 0400 07010000 0161 054000000000, a first leaf",
     "BTREE, 0101808004 02010302 0400 07020000 0161 054000000000, a large value",
-    "BTREE, 0101808004 020103020400 0701000000054000000000;020203020400 0701000000054100000000, two"
-        + " with one"
+    "BTREE, 0101808004 020103020400 0701000000054000000000;020203020400 0701000000054100000000, a"
+        + " duplicate name"
   })
   void impossible_edits_are_corruption(EngineKind engine, String hex, String text)
       throws IOException {
