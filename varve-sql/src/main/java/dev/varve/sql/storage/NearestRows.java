@@ -104,7 +104,7 @@ final class NearestRows implements Entries {
         double distance = distance(cursor.point());
         if (distance <= radius
             && distance >= current.distance
-            && offer(new Hit(distance, cursor.rowKey().toArray()), best)) {
+            && offer(distance, cursor.rowKey(), best)) {
           radius = best.element().distance;
           cursor.restrict(boxes());
         }
@@ -113,16 +113,23 @@ final class NearestRows implements Entries {
   }
 
   /// Returns whether the page has changed and is full.
-  private boolean offer(Hit hit, PriorityQueue<Hit> best) {
+  private boolean offer(double distance, ByteSlice key, PriorityQueue<Hit> best) {
     boolean full = best.size() == pageSize;
-    if (ORDER.compare(hit, current) <= 0 || (full && ORDER.compare(hit, best.element()) > 0)) {
+    if (compare(distance, key, current) <= 0
+        || (full && compare(distance, key, best.element()) > 0)) {
       return false;
     }
     if (full) {
       best.remove();
     }
-    best.add(hit);
+    best.add(new Hit(distance, key.toArray()));
     return best.size() == pageSize;
+  }
+
+  private static int compare(double distance, ByteSlice key, Hit other) {
+    return distance == other.distance
+        ? key.compareTo(other.key)
+        : Double.compare(distance, other.distance);
   }
 
   private List<SpatialBox> boxes() {

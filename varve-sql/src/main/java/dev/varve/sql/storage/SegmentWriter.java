@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
@@ -152,24 +153,24 @@ final class SegmentWriter {
   }
 
   private void writeDictionary(int present, boolean deflate) {
-    Map<ByteBuffer, Integer> words = new LinkedHashMap<>();
+    // Latin-1 strings hold any bytes, and hash and compare faster than buffers.
+    Map<String, Integer> words = new LinkedHashMap<>();
     long[] codes = new long[present];
     for (int i = 0, at = 0; i < rows.length; i++) {
       if (!isNull(i)) {
-        ByteBuffer field =
-            ByteBuffer.wrap(rows[i], fields[i], RowCodec.skip(rows[i], fields[i]) - fields[i]);
+        String field =
+            new String(
+                rows[i], fields[i], RowCodec.skip(rows[i], fields[i]) - fields[i], ISO_8859_1);
         codes[at++] = words.computeIfAbsent(field, _ -> words.size());
       }
     }
-    ByteBuffer joined =
-        ByteBuffer.allocate(words.keySet().stream().mapToInt(ByteBuffer::remaining).sum());
-    words.keySet().forEach(joined::put);
-    byte[] stored = deflate && joined.capacity() > 256 ? deflated(joined.array()) : joined.array();
+    byte[] joined = String.join("", words.keySet()).getBytes(ISO_8859_1);
+    byte[] stored = deflate && joined.length > 256 ? deflated(joined) : joined;
     reserve(stored.length);
     out.put(Segment.DICTIONARY);
     writeNulls(present);
     PackedLongs.write(out, codes);
-    out.putInt(words.size()).putInt(joined.capacity()).putInt(stored.length).put(stored);
+    out.putInt(words.size()).putInt(joined.length).putInt(stored.length).put(stored);
   }
 
   /// Returns the input if it does not shrink.

@@ -2,7 +2,9 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Space;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// The place of a row in a time series: its time, then its row id.
@@ -14,6 +16,9 @@ record SeriesKey(long time, long id) {
   static final int SEGMENT = 3;
   static final int SIZE = 4;
   private static final int BYTES = 2 * Long.BYTES;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   static byte[] prefix(Space space, int marker) {
     return Keys.start(space).writeByte(marker).toByteArray();
@@ -43,9 +48,8 @@ record SeriesKey(long time, long id) {
 
   byte[] bytes(byte[] prefix) {
     byte[] key = Arrays.copyOf(prefix, prefix.length + BYTES);
-    ByteBuffer.wrap(key)
-        .putLong(prefix.length, time ^ Long.MIN_VALUE)
-        .putLong(prefix.length + Long.BYTES, id ^ Long.MIN_VALUE);
+    LONG.set(key, prefix.length, time ^ Long.MIN_VALUE);
+    LONG.set(key, prefix.length + Long.BYTES, id ^ Long.MIN_VALUE);
     return key;
   }
 }

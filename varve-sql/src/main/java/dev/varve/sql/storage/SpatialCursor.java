@@ -27,6 +27,9 @@ final class SpatialCursor implements AutoCloseable {
   private OctreeCell start;
   private boolean ended;
   private int moves;
+  private double x;
+  private double y;
+  private double z;
 
   /// Reads the cells from `from` to before `to`. Only a forward scan can be restricted.
   SpatialCursor(
@@ -56,8 +59,11 @@ final class SpatialCursor implements AutoCloseable {
         context.checkCancelled();
       }
       key = requireNonNull(entries).borrowKey();
+      x = coordinate(0);
+      y = coordinate(1);
+      z = coordinate(2);
       for (SpatialBox box : boxes) {
-        if (box.contains(coordinate(0), coordinate(1), coordinate(2))) {
+        if (box.contains(x, y, z)) {
           return true;
         }
       }
@@ -101,7 +107,12 @@ final class SpatialCursor implements AutoCloseable {
   }
 
   Point point() {
-    return new Point(coordinate(0), coordinate(1), coordinate(2));
+    return new Point(x, y, z);
+  }
+
+  /// Returns the integer at the end of the row's key, which also ends the entry's key.
+  long lastKeyField() {
+    return key.getLong(key.length() - Long.BYTES) ^ Long.MIN_VALUE;
   }
 
   /// Returns the row's key, which is valid until the next move.

@@ -72,13 +72,10 @@ final class SpatialMatches implements Entries {
     return new ByteSlice().wrap(context.indexedRow(table, key()));
   }
 
-  private long id() {
-    ByteSlice key = cursor.rowKey();
-    return key.getLong(key.length() - Long.BYTES) ^ Long.MIN_VALUE;
-  }
-
   private Object field(int column) {
-    return column == pointColumn ? cursor.point() : column == Table.ROW_KEY ? key() : id();
+    return column == pointColumn
+        ? cursor.point()
+        : column == Table.ROW_KEY ? key() : cursor.lastKeyField();
   }
 
   @Override
@@ -98,7 +95,7 @@ final class SpatialMatches implements Entries {
     for (; count < max && next(); count++) {
       for (int i = 0; i < columns.length; i++) {
         if (into[i].layout == SqlType.Layout.LONG) {
-          into[i].longs[count] = id();
+          into[i].longs[count] = cursor.lastKeyField();
         } else {
           into[i].objects[count] = field(columns[i]);
         }

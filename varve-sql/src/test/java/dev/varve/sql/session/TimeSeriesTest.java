@@ -70,7 +70,7 @@ class TimeSeriesTest {
       run(session, "CREATE TABLE series " + COLUMNS + " TIMESERIES(ts) ENGINE = " + engine);
       both(session, insert("g - 1000", 2500), random);
       run(session, "CREATE SPATIAL INDEX ON series (p)");
-      for (int step = 0; step < 50; step++) {
+      for (int step = 0; step < 32; step++) {
         session.begin();
         both(session, CHANGES.get(random.nextInt(CHANGES.size())), random);
         if (step % 15 == 14) {

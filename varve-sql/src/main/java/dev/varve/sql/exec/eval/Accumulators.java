@@ -158,6 +158,26 @@ final class Accumulators {
       best = larger;
     }
 
+    /// Rejects most floats with one comparison, which NaN never passes. Rejected values are not
+    /// counted, because only whether a group is empty matters here.
+    @Override
+    public void addAll(Batch batch, int[] groups) {
+      ColumnVector column = batch.columns[args[0]];
+      if (column.layout != SqlType.Layout.DOUBLE || column.hasNulls) {
+        super.addAll(batch, groups);
+        return;
+      }
+      double direction = sign;
+      for (int row = 0; row < batch.size; row++) {
+        int group = groups[row];
+        if (group >= 0
+            && !(counts[group] > 0
+                && direction * column.doubles[row] <= direction * best.doubles[group])) {
+          add(batch, row, group);
+        }
+      }
+    }
+
     @Override
     void accept(Batch batch, int row, int group) {
       offer(batch.columns[args[0]], row, group);
