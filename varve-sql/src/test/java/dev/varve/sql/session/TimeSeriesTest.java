@@ -1,10 +1,15 @@
 package dev.varve.sql.session;
 
 import static dev.varve.sql.session.Scripts.run;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.storage.Storage;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Compares a time series with an ordinary table, and checks its retention.
 class TimeSeriesTest {
@@ -198,6 +204,31 @@ class TimeSeriesTest {
       run(session, "DROP TABLE t");
       run(session, definition.substring(definition.indexOf("CREATE")));
       assertEquals(new TimeSeries(0, 604_800, 1_234_567), session.schema().table("t").series());
+    }
+  }
+
+  @Test
+  void a_checkpoint_needs_no_rebuild_and_verify_finds_a_lost_segment(@TempDir Path directory) {
+    try (Database database = Database.open(directory.resolve("db"));
+        Session session = database.session()) {
+      run(session, "CREATE TABLE t (ts TIMESTAMP, p POINT) TIMESERIES(ts) TTL 1d");
+      run(session, "CREATE SPATIAL INDEX place ON t (p)");
+      run(session, "INSERT INTO t SELECT now(), point(g, 0) FROM generate_series(1, 300) g");
+      database.store().checkpoint(directory.resolve("copy"));
+    }
+    try (Database copy = Database.open(directory.resolve("copy"))) {
+      Scripts.check(
+          copy,
+          """
+          INSERT INTO t VALUES ('2001-01-01', point(5, 0))
+          SELECT count(ts) FROM t WHERE st_within(p, 1, 0, 10, 0) => 10
+          """);
+      Keyspace stored = copy.store().findLayerKeyspace(Storage.LAYER, "btree").orElseThrow();
+      byte[] segmentsOfFirstTable = {1, 3};
+      stored.delete(requireNonNull(stored.first(KeyRange.prefix(segmentsOfFirstTable))).key());
+      String problems = copy.verify().problems().toString();
+      assertTrue(
+          problems.contains("timeseries") && problems.contains("match no row: 300"), problems);
     }
   }
 }
