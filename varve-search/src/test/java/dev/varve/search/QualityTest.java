@@ -7,16 +7,21 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recall on SIFT descriptors and ranking quality on SciFact. `-Dreport=true` prints the results.
 @Tag("acceptance")
 class QualityTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"none", "int8"})
-  void recall_with_filters_and_after_replacing_half_the_rows(String quantization)
-      throws IOException {
+  @Test
+  void recall_with_floats() throws IOException {
+    buildAndReplaceHalf("none");
+  }
+
+  @Test
+  void recall_with_bytes() throws IOException {
+    buildAndReplaceHalf("int8");
+  }
+
+  private static void buildAndReplaceHalf(String quantization) throws IOException {
     List<float[]> base = Datasets.vectors(Datasets.shared("sift10k/base.bvecs"), 0, 4, 128);
     try (Sql sql = new Sql()) {
       sql.run("CREATE TABLE t (id INT PRIMARY KEY, tag INT, v VECTOR(128))");
