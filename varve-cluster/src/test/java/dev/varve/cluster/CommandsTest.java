@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.net.Network;
@@ -45,7 +46,8 @@ final class CommandsTest {
 
   @BeforeAll
   static void start(@TempDir Path root) {
-    cluster = new TestCluster(root);
+    cluster =
+        new TestCluster(root, Tuning.DEFAULTS); // Installing a snapshot would close connections.
     try (Store store = Varve.open(cluster.path(0))) {
       store.keyspace("old").put(new byte[] {'k'}, new byte[] {'v'});
     }

@@ -19,9 +19,15 @@ final class TestCluster implements AutoCloseable {
   private final Tuning tuning;
   private final Map<Integer, ClusterNode> running = new TreeMap<>();
 
+  /// Creates a cluster that takes snapshots often.
   TestCluster(Path root) {
+    this(
+        root, new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10)));
+  }
+
+  TestCluster(Path root, Tuning tuning) {
     this.root = root;
-    tuning = new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofBytes(64 << 10));
+    this.tuning = tuning;
     NodeMain.configureLogs();
     LOG.setLevel(Level.parse(System.getProperty("varve.raft.log", "SEVERE")));
   }
