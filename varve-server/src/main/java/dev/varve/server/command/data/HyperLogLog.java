@@ -10,9 +10,8 @@ import java.util.Arrays;
 ///
 /// The 16-byte header is `HYLL`, the encoding and a cached count, which is always marked stale
 /// here. The dense encoding packs 16,384 registers of 6 bits. The sparse encoding lists runs:
-/// `00nnnnnn` and `01nnnnnn nnnnnnnn` are n + 1 zeros, and `1vvvvvnn` is n + 1 registers of value v
-/// +
-///   1.
+/// `00nnnnnn` and `01nnnnnn nnnnnnnn` are n + 1 zeros, and `1vvvvvnn` is n + 1 registers of value
+/// `v+1`.
 final class HyperLogLog {
   private static final int INDEX_BITS = 14;
   private static final int REGISTERS = 1 << INDEX_BITS;
