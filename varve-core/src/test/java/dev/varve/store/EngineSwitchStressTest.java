@@ -152,9 +152,11 @@ final class EngineSwitchStressTest {
       threads.add(start(10, random -> transfer(store, keyspace, random)));
       threads.add(start(11, _ -> read(store, keyspace)));
       try {
-        for (EngineKind to : way().subList(1, way().size())) {
-          store.switchEngine(keyspace, to);
-        }
+        do {
+          for (EngineKind to : way().subList(1, way().size())) {
+            store.switchEngine(keyspace, to);
+          }
+        } while ((transfers.get() <= 20 || reads.get() <= 20) && failure.get() == null);
       } finally {
         stop = true;
         for (Thread thread : threads) {
@@ -199,6 +201,10 @@ final class EngineSwitchStressTest {
               });
       try {
         store.switchEngine(keyspace, to);
+        while (written.get() <= 100 && writer.isAlive()) {
+          store.switchEngine(keyspace, from);
+          store.switchEngine(keyspace, to);
+        }
       } finally {
         stop = true;
         writer.join();

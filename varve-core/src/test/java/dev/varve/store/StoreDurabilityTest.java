@@ -178,11 +178,14 @@ final class StoreDurabilityTest {
       long begin = System.nanoTime();
       keyspace.put(b("alone"), b("v"));
       assertTrue(System.nanoTime() - begin >= 190_000_000L);
-      begin = System.nanoTime();
+    }
+    try (Store store = open(small().withGroupWait(Duration.ofSeconds(1)).withGroupBatchMax(2))) {
+      Keyspace keyspace = store.keyspace("k");
+      long begin = System.nanoTime();
       Thread other = Thread.ofPlatform().start(() -> keyspace.put(b("other"), b("v")));
       keyspace.put(b("with company"), b("v"));
       other.join();
-      assertTrue(System.nanoTime() - begin < 190_000_000L);
+      assertTrue(System.nanoTime() - begin < 990_000_000L);
     }
   }
 

@@ -179,7 +179,7 @@ final class StoreLifeTest {
       Keyspace keyspace = store.keyspace("k");
       keyspace.put(b("a"), b("b"));
       forget(store, keyspace);
-      for (int i = 0; i < 200 && store.stats().snapshots() > 0; i++) {
+      for (int i = 0; i < 2_000 && (store.stats().snapshots() > 0 || leaks.size() < 2); i++) {
         System.gc();
         Thread.sleep(10);
       }

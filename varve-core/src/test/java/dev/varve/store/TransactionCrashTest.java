@@ -90,10 +90,15 @@ final class TransactionCrashTest {
                     }
                   });
       try {
+        long before = 0;
         for (int cut = 0; cut < CUTS; cut++) {
           CrashImage.Mode mode =
               List.of(CrashImage.Mode.values()).get(cut % CrashImage.Mode.values().length);
-          long before = acknowledged.get();
+          // Each cut follows a new commit, however the threads are scheduled.
+          while (acknowledged.get() <= before && writer.isAlive()) {
+            Thread.sleep(1);
+          }
+          before = acknowledged.get();
           requireWhole(fs.crash(new CrashImage(cut, mode)), options, before);
         }
       } finally {
@@ -104,7 +109,7 @@ final class TransactionCrashTest {
     if (failure.get() != null) {
       throw new AssertionError("the writer failed", failure.get());
     }
-    assertTrue(acknowledged.get() > 0);
+    assertTrue(acknowledged.get() >= CUTS);
   }
 
   private static void requireWhole(MemoryFileSystem cut, StoreOptions options, long before) {

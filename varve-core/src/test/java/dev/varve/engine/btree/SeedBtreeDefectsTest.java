@@ -165,7 +165,10 @@ final class SeedBtreeDefectsTest {
             () -> assertNotNull(f.engine.get(key(random.nextInt(ENTRIES)), Engine.LATEST))));
     SplittableRandom keys = new SplittableRandom(4);
     long end = System.nanoTime() + Duration.ofMillis(700).toNanos();
-    while (System.nanoTime() < end && !stop.get()) {
+    while ((System.nanoTime() < end
+            || figures(f).cache().evictions() <= 1000
+            || figures(f).cache().misses() <= 1000)
+        && !stop.get()) {
       f.put(key(keys.nextInt(ENTRIES)), value(1, 20)).commit();
       if (keys.nextInt(50) == 0) {
         flush(f);

@@ -162,7 +162,9 @@ final class HeapThreadsTest {
       SplittableRandom own = random.split();
       threads.add(start(() -> pinSome(heap, own)));
       threads.add(start(() -> check(heap)));
-      for (int version = 1; version <= BATCHES && !stopped.get(); version++) {
+      for (int version = 1;
+          (version <= BATCHES || reads.get() <= 500 || pinned.get() <= 5) && !stopped.get();
+          version++) {
         write(heap, random, version);
       }
       stopped.set(true);
