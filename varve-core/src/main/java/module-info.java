@@ -14,4 +14,5 @@ module dev.varve.core {
       dev.varve.zstd;
 
   uses dev.varve.codec.BlockCodec;
+  uses dev.varve.kv.KeyProviderFactory;
 }

@@ -10,6 +10,15 @@ public interface RandomSource {
   /// 64 random bits.
   long nextLong();
 
+  /// Returns `count` random bytes; `count` is a multiple of 8.
+  default byte[] nextBytes(int count) {
+    byte[] bytes = new byte[count];
+    for (int at = 0; at < count; at += Long.BYTES) {
+      Bytes.putLong(bytes, at, nextLong());
+    }
+    return bytes;
+  }
+
   /// Random bits that nobody outside can foretell.
   static RandomSource secure() {
     return SecureBits::next;
