@@ -194,8 +194,8 @@ final class Placement {
     while (group.staying() > replicas) {
       group.remove(group.voters.stream().filter(Host::stays).max(group.preference()).orElseThrow());
     }
-    for (Optional<Host> next; (next = nextToRemove(group)).isPresent(); ) {
-      group.remove(next.get());
+    for (int left = group.voters.size(); left > 0; left--) {
+      nextToRemove(group).ifPresent(group::remove);
     }
     if (group.staying() < replicas && group.staying() < group.voters.size()) {
       warnings.add("shard " + group.shard.id() + " needs another node to replace a voter");

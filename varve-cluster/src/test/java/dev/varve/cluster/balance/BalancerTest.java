@@ -60,7 +60,9 @@ final class BalancerTest {
       Random random = new Random(seed);
       SimulatedCluster cluster = random(random);
       for (int node : List.copyOf(cluster.nodes.keySet())) {
-        cluster.set(node, random.nextInt(3) == 0 ? State.values()[random.nextInt(4)] : State.UP);
+        cluster.set(
+            node,
+            random.nextInt(3) == 0 ? List.of(State.values()).get(random.nextInt(4)) : State.UP);
       }
       assertDoesNotThrow(cluster::balance, "seed " + seed);
     }
@@ -71,8 +73,10 @@ final class BalancerTest {
     for (int seed = 0; seed < 60; seed++) {
       SimulatedCluster cluster = random(new Random(seed));
       int count = 0;
-      for (List<Plan.Step> steps; !(steps = Balancer.plan(cluster.layout()).steps()).isEmpty(); ) {
+      List<Plan.Step> steps = Balancer.plan(cluster.layout()).steps();
+      while (!steps.isEmpty()) {
         cluster.apply(steps.getFirst());
+        steps = Balancer.plan(cluster.layout()).steps();
         assertTrue(count++ < 1000, "seed " + seed);
       }
       long zones = cluster.nodes.values().stream().map(Layout.Node::zone).distinct().count();
