@@ -74,7 +74,7 @@ final class SimulatedCluster {
       case Plan.RemoveVoter(int id, int node) -> {
         List<Integer> voters = new ArrayList<>(shards.get(id).voters());
         assertNotEquals(shards.get(id).leader(), node);
-        assertTrue(voters.remove((Integer) node));
+        assertTrue(voters.removeIf(voter -> voter == node));
         change(id, voters, shards.get(id).leader());
       }
       case Plan.TransferLeader(int id, int node) -> {
