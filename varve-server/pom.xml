@@ -10,7 +10,7 @@
   </parent>
   <artifactId>varve-server</artifactId>
   <name>Varve server</name>
-  <description>A network server for a Varve store: Redis protocol, users and monitoring.</description>
+  <description>A network server for a Varve store: Redis and PostgreSQL protocols, users and monitoring.</description>
 
   <dependencyManagement>
     <dependencies>
@@ -33,6 +33,10 @@
     <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-sql</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -62,6 +66,12 @@
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.15</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>

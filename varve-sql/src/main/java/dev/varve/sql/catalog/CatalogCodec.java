@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -70,6 +72,26 @@ public final class CatalogCodec {
         .list(view.sources(), out::text)
         .bytes
         .toByteArray();
+  }
+
+  /// Encodes the privileges on one object.
+  public static byte[] encode(String object, Map<String, Set<Privilege>> users) {
+    Out out = new Out().text(object);
+    out.list(
+        users.entrySet(),
+        user -> out.text(user.getKey()).list(user.getValue(), each -> out.text(each.name())));
+    return out.bytes.toByteArray();
+  }
+
+  /// Decodes an object's key and the privileges on it.
+  public static Map.Entry<String, Map<String, Set<Privilege>>> grants(byte[] bytes) {
+    In in = new In(ByteBuffer.wrap(bytes));
+    String object = in.text();
+    Map<String, Set<Privilege>> users = new TreeMap<>();
+    for (int left = in.number(); left > 0; left--) {
+      users.put(in.text(), new TreeSet<>(in.list(() -> Privilege.valueOf(in.text()))));
+    }
+    return Map.entry(object, users);
   }
 
   private static void write(Out out, Index index) {

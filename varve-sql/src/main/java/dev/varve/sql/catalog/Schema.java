@@ -25,8 +25,12 @@ public final class Schema {
   private final Map<String, View> views = new TreeMap<>();
   private final Map<Integer, List<Reference>> references = new HashMap<>();
 
+  private final Grants grants;
+  private volatile @Nullable PgObjects pgObjects;
+
   /// Creates a schema of these objects.
-  public Schema(Collection<Table> allTables, Collection<View> allViews) {
+  public Schema(Collection<Table> allTables, Collection<View> allViews, Grants grants) {
+    this.grants = grants;
     for (Table table : allTables) {
       tables.put(table.name(), table);
       byId.put(table.id(), table);
@@ -51,9 +55,37 @@ public final class Schema {
 
   /// Returns the table with this name, or null.
   public @Nullable Table findTable(String name) {
-    return name.startsWith(InformationSchema.PREFIX)
-        ? InformationSchema.find(name)
-        : tables.get(name);
+    if (name.startsWith(InformationSchema.PREFIX)) {
+      return InformationSchema.find(name);
+    }
+    Table table = tables.get(name);
+    return table == null && name.startsWith("pg_") ? PgCatalog.find(name) : table;
+  }
+
+  /// Returns the privileges.
+  public Grants grants() {
+    return grants;
+  }
+
+  /// Returns the key in [#grants] of the table or view with this name.
+  public String grantKey(String relation) {
+    View view = views.get(relation);
+    return view != null ? Grants.key(view) : Grants.key(table(relation));
+  }
+
+  /// Returns the objects as `pg_catalog` shows them.
+  public PgObjects pgObjects() {
+    PgObjects known = pgObjects;
+    if (known == null) {
+      known = new PgObjects(this);
+      pgObjects = known;
+    }
+    return known;
+  }
+
+  /// Replaces the privileges.
+  public Schema with(Grants changed) {
+    return new Schema(tables(), views(), changed);
   }
 
   /// Returns the table with this id, or null.
@@ -112,23 +144,25 @@ public final class Schema {
 
   /// Adds a table or replaces the one with its id.
   public Schema with(Table table) {
-    return new Schema(Stream.concat(others(table), Stream.of(table)).toList(), views());
+    return new Schema(Stream.concat(others(table), Stream.of(table)).toList(), views(), grants);
   }
 
   /// Adds a view or replaces the one with its name.
   public Schema with(View view) {
-    return new Schema(tables(), Stream.concat(views().stream(), Stream.of(view)).toList());
+    return new Schema(tables(), Stream.concat(views().stream(), Stream.of(view)).toList(), grants);
   }
 
   /// Removes a table.
   public Schema without(Table table) {
-    return new Schema(others(table).toList(), views());
+    return new Schema(others(table).toList(), views(), grants.replace(Grants.key(table), Map.of()));
   }
 
   /// Removes a view.
   public Schema without(View view) {
     return new Schema(
-        tables(), views().stream().filter(v -> !v.name().equals(view.name())).toList());
+        tables(),
+        views().stream().filter(v -> !v.name().equals(view.name())).toList(),
+        grants.replace(Grants.key(view), Map.of()));
   }
 
   private Stream<Table> others(Table table) {

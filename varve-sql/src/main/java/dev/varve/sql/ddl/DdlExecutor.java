@@ -38,6 +38,22 @@ public final class DdlExecutor {
 
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
+    Privileges.check(ddl.statement(), ddl.functions(), statement);
+    String created =
+        switch (statement) {
+          case Ddl.CreateTable create -> create.name().text();
+          case Ddl.CreateView create -> create.name().text();
+          default -> null;
+        };
+    boolean existed = created != null && ddl.exists(created);
+    long count = apply(statement);
+    if (created != null && !existed) {
+      new GrantChange(ddl).recordOwner(created);
+    }
+    return count;
+  }
+
+  private long apply(Ddl statement) {
     switch (statement) {
       case Ddl.CreateTable create -> {
         return create.ifNotExists() && ddl.exists(create.name().text()) ? 0 : createTable(create);
@@ -46,6 +62,7 @@ public final class DdlExecutor {
           addIndex(create, true)
               .ifPresent(table -> ddl.editor().fill(table, table.indexes().getLast()));
       case Ddl.CreateView create -> new Views(ddl).create(create);
+      case Ddl.Grant grant -> new GrantChange(ddl).apply(grant);
       case Ddl.Drop drop -> drop(drop);
       case Ddl.Alter alter -> alter(alter);
       case Ddl.Truncate truncate -> truncate(truncate.tables().stream().map(ddl::lock).toList());

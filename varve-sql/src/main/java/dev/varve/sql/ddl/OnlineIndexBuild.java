@@ -21,7 +21,11 @@ import java.util.function.Function;
 public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Interrupts interrupts) {
   /// Runs `CREATE INDEX` in transactions of its own. A failed build removes the index again.
   public void run(Ddl.CreateIndex create) {
-    transact(context -> new DdlExecutor(context, functions).addIndex(create, false))
+    transact(
+            context -> {
+              Privileges.check(context, functions, create);
+              return new DdlExecutor(context, functions).addIndex(create, false);
+            })
         .ifPresent(this::fill);
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
+import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.ResultColumn;
@@ -87,6 +88,12 @@ record Views(DdlContext ddl) {
                         view.sql(),
                         view.dependencies(),
                         view.sources())));
+    Grants grants = ddl.schema().grants();
+    ddl.editor()
+        .set(
+            ddl.schema()
+                .with(
+                    grants.replace(ddl.schema().grantKey(to.text()), grants.on(Grants.key(view)))));
     drop(view, false);
   }
 

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.storage.StatementContext;
@@ -43,6 +44,7 @@ public final class Prepared {
   private final Command command;
   private final Statement.@Nullable Explain explain;
   private final Set<String> dependencies;
+  private final List<Use> uses;
   private final List<SqlType> parameterTypes;
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
@@ -54,6 +56,7 @@ public final class Prepared {
     Optimizer optimizer = new Optimizer(context);
     command = optimizer.optimize(binder.bind(explain == null ? statement : explain.statement()));
     dependencies = binder.dependencies();
+    uses = binder.uses();
     parameterTypes = binder.parameterTypes();
     estimates = explain == null ? new IdentityHashMap<>(0) : optimizer.estimatedRows();
     if (explain != null
@@ -100,6 +103,11 @@ public final class Prepared {
   /// Returns the tables and views that the statement uses, also through views.
   public Set<String> dependencies() {
     return dependencies;
+  }
+
+  /// Returns the tables and views in all `FROM` clauses.
+  public List<Use> uses() {
+    return uses;
   }
 
   /// Returns the parameter types, with unknown ones inferred where the context allows.

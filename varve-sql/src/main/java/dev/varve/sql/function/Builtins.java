@@ -33,6 +33,7 @@ final class Builtins {
     TimeFunctions.addTo(this);
     GeometryFunctions.addTo(this);
     JsonFunctions.addTo(this);
+    CatalogFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",
@@ -47,7 +48,7 @@ final class Builtins {
     add("last_insert_id lastval() bigint", a -> a.context().lastInsertId(), STABLE);
     add("gen_random_uuid() uuid", _ -> UUID.randomUUID(), VOLATILE);
     add("current_schema() text", _ -> InformationSchema.SCHEMA);
-    add("current_database() text", _ -> InformationSchema.CATALOG);
+    add("current_database current_catalog() text", _ -> InformationSchema.CATALOG);
     return table;
   }
 

@@ -1,5 +1,7 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Schema;
 import java.time.Instant;
 
 /// The state of the running statement that a function may use.
@@ -12,4 +14,10 @@ public interface FunctionContext {
 
   /// Throws if the statement was cancelled or has timed out. Slow functions should call this.
   void checkCancelled();
+
+  /// Returns the schema that the statement sees.
+  Schema schema();
+
+  /// Returns the session's user and settings.
+  Caller caller();
 }

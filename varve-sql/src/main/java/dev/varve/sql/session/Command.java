@@ -1,5 +1,6 @@
 package dev.varve.sql.session;
 
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.StatementContext;
@@ -20,6 +21,9 @@ public final class Command {
   private final Class<?>[] plannedClasses;
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
+  private @Nullable Described described;
+
+  private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
   Command(String sql) {
     parsed = Parser.parse(sql);
@@ -30,6 +34,15 @@ public final class Command {
     }
     plannedClasses = new Class<?>[parsed.parameterCount()];
     plannedTypes = new SqlType[parsed.parameterCount()];
+  }
+
+  /// Parses one statement for the session that will run it.
+  public static Command parse(String sql) {
+    try {
+      return new Command(sql);
+    } catch (RuntimeException | StackOverflowError e) {
+      throw Failures.translate(e).in(sql);
+    }
   }
 
   /// Returns the text.
@@ -74,6 +87,27 @@ public final class Command {
     plan = null;
     plan = Prepared.prepare(statement(), context, functions, List.of(plannedTypes));
     return plan;
+  }
+
+  /// Returns the last description if it is still valid.
+  @Nullable Description described(Schema schema, List<SqlType> declared) {
+    return described != null && described.schema == schema && described.declared.equals(declared)
+        ? described.description
+        : null;
+  }
+
+  Description describe(
+      StatementContext context, FunctionRegistry functions, List<SqlType> declared) {
+    Prepared typed = Prepared.prepare(statement(), context, functions, declared);
+    List<SqlType> types =
+        typed.parameterTypes().stream()
+            .map(type -> type.equals(SqlType.NULL) ? SqlType.TEXT : SqlType.of(type.kind()))
+            .toList();
+    if (!types.equals(declared)) {
+      typed = Prepared.prepare(statement(), context, functions, types);
+    }
+    described = new Described(context.schema(), declared, new Description(types, typed.columns()));
+    return described.description;
   }
 
   private boolean fits(@Nullable Object[] parameters) {

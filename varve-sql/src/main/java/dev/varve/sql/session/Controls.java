@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Interval;
@@ -54,7 +55,11 @@ record Controls(Session session) {
               .ifPresentOrElse(session::rollbackTo, session::rollback);
       case Statement.Savepoint savepoint -> session.savepoint(savepoint.name().text());
       case Statement.Release release -> session.release(release.name().text());
+      case Statement.SetOption option when option.local() -> throw needsServer("SET LOCAL");
       case Statement.SetOption option -> set(option.name(), option.value());
+      case Statement.Copy _ -> throw needsServer("COPY");
+      case Statement.Deallocate _ -> throw needsServer("DEALLOCATE");
+      case Statement.Discard _ -> throw needsServer("DISCARD");
       case Statement.Show show -> {
         return show(show);
       }
@@ -66,7 +71,23 @@ record Controls(Session session) {
     return name == null ? null : Isolation.valueOf(name.toUpperCase(Locale.ROOT).replace(' ', '_'));
   }
 
-  private void set(Name name, String value) {
+  private static SqlException needsServer(String statement) {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED,
+        statement + " needs a connection through the PostgreSQL protocol");
+  }
+
+  private void set(Name name, @Nullable String given) {
+    if (given == null && name.text().equals("all")) {
+      SETTINGS.forEach(each -> set(new Name(each, name.position()), null));
+      return;
+    }
+    String value =
+        given != null
+            ? given
+            : name.text().equals("lock_timeout")
+                ? Long.toString(Interrupts.LOCK_TIMEOUT_MILLIS)
+                : "0";
     switch (name.text()) {
       case "statement_timeout" -> session.interrupts.statementTimeoutMillis(millis(value));
       case "lock_timeout" -> session.interrupts.lockTimeoutMillis(millis(value));

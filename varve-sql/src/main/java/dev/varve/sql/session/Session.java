@@ -1,9 +1,11 @@
 package dev.varve.sql.session;
 
 import dev.varve.kv.Isolation;
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
@@ -93,6 +95,45 @@ public final class Session implements AutoCloseable {
         : null;
   }
 
+  /// Returns the types of a statement's parameters and result without running it.
+  ///
+  /// @param declared a type for each parameter; [SqlType#NULL] lets its context decide
+  public synchronized Description describe(Command command, List<SqlType> declared) {
+    if (command.statement() instanceof Statement.Show) {
+      try (SqlResult result = execute(command, new Object[0], new Cancellation(0), null)) {
+        return new Description(List.of(), result.columns());
+      }
+    }
+    if (!command.isPlanned()) {
+      return new Description(List.of(), List.of());
+    }
+    Description known = command.described(schema(), declared);
+    return known != null
+        ? known
+        : guarded(command.sql(), new Cancellation(0), () -> plan(command, declared));
+  }
+
+  /// Leaves a transaction without statements untouched, so that it can still change its modes.
+  private Description plan(Command command, List<SqlType> declared) {
+    if (transaction != null && transaction.isStarted()) {
+      return run(context -> command.describe(context, functions, declared));
+    }
+    try (SqlTransaction own = store.begin(Isolation.READ_COMMITTED, true, interrupts)) {
+      return own.run(0, context -> command.describe(context, functions, declared));
+    }
+  }
+
+  /// Makes later statements run with a user's privileges, and enables [#awaitDurable].
+  public synchronized void caller(Caller caller) {
+    interrupts.caller(caller);
+  }
+
+  /// Waits until no crash can undo anything that the session's results and errors so far depend on.
+  /// A commit is visible shortly before it is durable, so a server calls this before it replies.
+  public synchronized void awaitDurable() {
+    store.awaitDurable(interrupts);
+  }
+
   /// Runs one statement with the application's objects as parameters.
   public SqlResult execute(String sql, @Nullable Object... parameters) {
     return execute(
@@ -159,6 +200,7 @@ public final class Session implements AutoCloseable {
     try {
       return action.get();
     } catch (RuntimeException | StackOverflowError e) {
+      store.observeAll(interrupts);
       throw Failures.translate(e).in(sql);
     } finally {
       interrupts.exit();
@@ -185,8 +227,9 @@ public final class Session implements AutoCloseable {
             written.subList(before, written.size()).clear();
             context.onRow((_, row) -> written.add(row.clone()));
           }
-          SqlResult result =
-              start(command.plan(context, functions, values), context, values, cancellation);
+          Prepared plan = command.plan(context, functions, values);
+          Privileges.check(context, command.statement(), plan);
+          SqlResult result = start(plan, context, values, cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -194,7 +237,11 @@ public final class Session implements AutoCloseable {
 
   private SqlResult runUnplanned(Statement statement) {
     if (statement instanceof Statement.Control control) {
-      return new Controls(this).execute(control);
+      SqlResult result = new Controls(this).execute(control);
+      if (control instanceof Statement.Show) {
+        store.observeAll(interrupts);
+      }
+      return result;
     }
     if (statement instanceof Ddl.CreateIndex create && current() == null && !readOnly) {
       new OnlineIndexBuild(store, functions, interrupts).run(create);
@@ -291,6 +338,7 @@ public final class Session implements AutoCloseable {
     try {
       ending.commit();
     } catch (RuntimeException e) {
+      store.observeAll(interrupts);
       closeResults(ending, null);
       throw Failures.translate(e);
     }

@@ -4,6 +4,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.CatalogCodec;
+import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -13,9 +14,12 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/// Reads and writes the catalog keyspace: a header, tables, views and each table's counters.
+/// Reads and writes the catalog keyspace: a header, tables, views, privileges and each table's
+/// counters.
 record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
   private static final int FORMAT = 1;
@@ -42,7 +46,12 @@ record CatalogRecords(Keyspace keyspace) {
   }
 
   Schema readSchema() {
-    return new Schema(read('t', CatalogCodec::table), read('v', CatalogCodec::view));
+    return new Schema(
+        read('t', CatalogCodec::table),
+        read('v', CatalogCodec::view),
+        new Grants(
+            read('g', CatalogCodec::grants).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
   }
 
   private <T> List<T> read(char kind, Function<byte[], T> decoder) {
@@ -98,6 +107,24 @@ record CatalogRecords(Keyspace keyspace) {
         batch.put(keyspace, key(view), CatalogCodec.encode(view));
       }
     }
+    putGrants(batch, before.grants(), after.grants());
+  }
+
+  private void putGrants(WriteBatch batch, Grants before, Grants after) {
+    for (String object : before.byObject().keySet()) {
+      if (after.on(object).isEmpty()) {
+        batch.delete(keyspace, ValueCodec.toBytes("g" + object));
+      }
+    }
+    after
+        .byObject()
+        .forEach(
+            (object, users) -> {
+              if (!users.equals(before.on(object))) {
+                batch.put(
+                    keyspace, ValueCodec.toBytes("g" + object), CatalogCodec.encode(object, users));
+              }
+            });
   }
 
   private static byte[] key(char kind, int id) {

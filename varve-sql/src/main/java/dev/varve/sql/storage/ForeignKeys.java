@@ -228,6 +228,7 @@ final class ForeignKeys {
         action.accept(entries);
       }
     }
+    context.transaction.observe(set.space.space);
   }
 
   private @Nullable Removal parentOf(Required required, Object[] row) {

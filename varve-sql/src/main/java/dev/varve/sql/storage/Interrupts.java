@@ -1,19 +1,30 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
 
-/// One session's timeouts and search effort, and the execution to which they currently apply.
+/// One session's user, timeouts and search effort, and the execution to which they currently apply.
 ///
 /// @threads [#cancel] from any thread, the rest from the session's
 public final class Interrupts {
+  /// The default of `lock_timeout`.
+  public static final long LOCK_TIMEOUT_MILLIS = 10_000;
+
   private volatile Cancellation current = new Cancellation(0);
   private long statementTimeoutMillis;
-  private long lockTimeoutMillis = 10_000;
+  private long lockTimeoutMillis = LOCK_TIMEOUT_MILLIS;
   private int efSearch;
   private long limit;
   private long start;
+
+  private Caller caller = Caller.EMBEDDED;
+
+  /// The last commit that the session's results may depend on, and the last known to be durable.
+  long observed;
+
+  long confirmed;
 
   /// Creates the state of an idle session.
   public Interrupts() {}
@@ -71,6 +82,24 @@ public final class Interrupts {
   /// Sets the number of candidates that a vector search keeps.
   public void efSearch(int candidates) {
     efSearch = candidates;
+  }
+
+  /// Returns the session's user.
+  public Caller caller() {
+    return caller;
+  }
+
+  /// Sets the session's user, and starts tracking which commits the session reads.
+  public void caller(Caller value) {
+    caller = value;
+  }
+
+  boolean tracksReads() {
+    return caller != Caller.EMBEDDED;
+  }
+
+  void observe(long commit) {
+    observed = Math.max(observed, commit);
   }
 
   /// Throws if the execution was cancelled or has timed out.

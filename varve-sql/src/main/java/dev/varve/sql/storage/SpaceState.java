@@ -107,6 +107,7 @@ final class SpaceState {
         own.owner.locked(node);
       }
       node.locks |= needed;
+      own.owner.observe(key);
     }
     return node;
   }

@@ -3,7 +3,9 @@ package dev.varve.sql.storage;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
@@ -34,6 +36,7 @@ public final class SqlStore {
   final Storage storage;
   final RowRules.Compiler compiler;
   final LockWaits lockWaits = new LockWaits();
+  final UnsyncedCommits unsynced = new UnsyncedCommits();
   final DerivedIndexes derivedIndexes = new DerivedIndexes(this);
 
   /// The number of open transactions that hold a lock.
@@ -47,7 +50,7 @@ public final class SqlStore {
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   private final Retention retention = new Retention(this);
   private final AtomicInteger lastId = new AtomicInteger();
-  private volatile Schema schema = new Schema(List.of(), List.of());
+  private volatile Schema schema = new Schema(List.of(), List.of(), Grants.NONE);
   private volatile boolean changingSchema;
   private volatile long commits;
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
@@ -82,6 +85,25 @@ public final class SqlStore {
   /// Starts a transaction. Its snapshot is taken by its first statement.
   public SqlTransaction begin(Isolation isolation, boolean readOnly, Interrupts interrupts) {
     return new SqlTransaction(this, isolation.effective(), readOnly, interrupts);
+  }
+
+  /// Makes the next [#awaitDurable] of a session wait for every visible commit.
+  public void observeAll(Interrupts session) {
+    session.observe(unsynced.last);
+  }
+
+  /// Waits until no crash can undo what a session with a [Caller] has read since the last call.
+  public void awaitDurable(Interrupts session) {
+    if (session.observed > session.confirmed) {
+      if (session.observed > commits) {
+        synchronized (this) {
+          // That commit held the lock until it was applied.
+          session.observed = Math.min(session.observed, commits);
+        }
+      }
+      unsynced.await(session.observed);
+      session.confirmed = session.observed;
+    }
   }
 
   /// Makes an index kind available.
@@ -157,21 +179,20 @@ public final class SqlStore {
     Keyspace known = keyspaces.get(engine);
     return known != null
         ? known
-        : keyspaces.computeIfAbsent(
-            engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT), engine));
+        : keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT)));
   }
 
-  private Keyspace keyspace(String name, EngineKind engine) {
+  private Keyspace keyspace(String name) {
     return storage
         .store()
         .findLayerKeyspace(Storage.LAYER, name)
-        .orElseGet(() -> storage.keyspace(name, engine));
+        .orElseGet(() -> storage.keyspace(name));
   }
 
   /// Returns the space whose exclusive lock permits schema changes.
   SpaceState catalog() {
     return spaces.computeIfAbsent(
-        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME, CATALOG.engine())));
+        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME)));
   }
 
   int nextId() {
@@ -244,11 +265,13 @@ public final class SqlStore {
         open(dropped).lastCommit = number;
       }
     }
+    unsynced.starting(number, transaction.written(), changed != null);
     changingSchema = changed != null;
     try {
       CompletableFuture<Void> durable =
           storage.commit(batch, changed == null && writers.get() == 1 && lastDurable.isDone());
       lastDurable = durable;
+      unsynced.applied(number, durable);
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }
@@ -256,6 +279,10 @@ public final class SqlStore {
         schema = changed;
       }
       return durable;
+    } catch (StoreFailedException e) {
+      // The batch may be visible although its sync failed.
+      unsynced.applied(number, CompletableFuture.failedFuture(e));
+      throw e;
     } finally {
       commits = number;
       changingSchema = false;

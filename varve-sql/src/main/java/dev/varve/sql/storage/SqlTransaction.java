@@ -124,6 +124,7 @@ public final class SqlTransaction implements AutoCloseable {
       StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
       try {
         T result = body.apply(context);
+        interrupts.observe(store.unsynced.lastBulk);
         context.finish();
         return result;
       } catch (RuntimeException | Error e) {
@@ -284,6 +285,7 @@ public final class SqlTransaction implements AutoCloseable {
     requireWritable();
     store.catalog().lockExclusive(this);
     holdsCatalog = true;
+    store.observeAll(interrupts);
     if (seen.schema != store.schema()) {
       throw conflict();
     }
@@ -315,6 +317,25 @@ public final class SqlTransaction implements AutoCloseable {
   void saveCounters(WriteSet rows) {
     if (!counted.contains(rows)) {
       counted.add(rows);
+    }
+  }
+
+  List<WriteSet.Node> written() {
+    return written;
+  }
+
+  /// Notes that a result depends on the value of a key.
+  void observe(byte[] key) {
+    if (interrupts.tracksReads()) {
+      interrupts.observe(store.unsynced.lastWriter(key));
+    }
+  }
+
+  /// Notes that a result depends on any keys of a space.
+  void observe(Space space) {
+    if (interrupts.tracksReads()) {
+      SpaceState state = store.find(space);
+      interrupts.observe(state == null ? store.unsynced.last : state.lastCommit);
     }
   }
 

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.catalog.PgCatalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -57,7 +59,12 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     schema = transaction.changedSchema != null ? transaction.changedSchema : view.schema;
   }
 
-  /// Returns the schema.
+  @Override
+  public Caller caller() {
+    return transaction.interrupts.caller();
+  }
+
+  @Override
   public Schema schema() {
     return schema;
   }
@@ -128,9 +135,10 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (table.isVirtual()) {
       RowCodec codec = new RowCodec();
       List<byte[]> rows =
-          InformationSchema.rows(schema, table).stream()
-              .map(row -> codec.encode(table, row))
-              .toList();
+          (table.name().startsWith(PgCatalog.PREFIX)
+                  ? PgCatalog.rows(schema, caller(), table)
+                  : InformationSchema.rows(schema, table))
+              .stream().map(row -> codec.encode(table, row)).toList();
       return cursor(table, new Entries.Listed(rows, row -> row), columns);
     }
     return cursor(table, entries(table.space(), Keys.all(table.space()), false), columns);
@@ -195,6 +203,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (transaction.reads != null) {
       transaction.reads.add(table.space(), Keys.all(table.space()));
     }
+    transaction.observe(table.space());
     if (readers == null) {
       readers = new HashMap<>();
     }
@@ -233,6 +242,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   }
 
   private RowCursor cursor(Table table, Entries entries, int[] columns) {
+    transaction.observe(table.space());
     RowCursor cursor = new RowCursor(this, table, entries, columns);
     cursors.add(cursor);
     return cursor;
@@ -252,6 +262,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (transaction.reads != null) {
       transaction.reads.add(space, KeyRange.closed(key, key));
     }
+    transaction.observe(key);
     return view.get(space, key);
   }
 

@@ -17,11 +17,18 @@ public interface Storage {
   Store store();
 
   /// Returns a keyspace of the SQL layer, creating it if necessary.
-  default Keyspace keyspace(String name, EngineKind engine) {
-    KeyspaceOptions options = KeyspaceOptions.of(engine);
-    // Rows and index entries are small, and each leaf costs memory even when it is not cached.
-    return store()
-        .layerKeyspace(LAYER, name, engine == EngineKind.BTREE ? options.withOrder(256) : options);
+  default Keyspace keyspace(String name) {
+    return store().layerKeyspace(LAYER, name, options(name));
+  }
+
+  /// Returns the options of the SQL layer's keyspace with this name.
+  static KeyspaceOptions options(String name) {
+    return switch (name) {
+      // Rows and index entries are small, and each leaf costs memory even when it is not cached.
+      case "btree" -> KeyspaceOptions.of(EngineKind.BTREE).withOrder(256);
+      case "lsm" -> KeyspaceOptions.of(EngineKind.LSM);
+      default -> KeyspaceOptions.of(EngineKind.RBTREE);
+    };
   }
 
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.

@@ -96,7 +96,20 @@ public sealed interface Ddl extends Statement {
   /// `TRUNCATE`.
   record Truncate(List<Name> tables) implements Ddl {}
 
-  /// `ANALYZE [table]`.
+  /// `GRANT` or `REVOKE`.
+  ///
+  /// @param privileges in lower case; empty for `ALL`
+  /// @param relations tables and views; empty for all of them
+  /// @param users the empty name stands for `PUBLIC`
+  record Grant(
+      boolean revoke,
+      List<Name> privileges,
+      boolean onSchema,
+      List<Name> relations,
+      List<Name> users)
+      implements Ddl {}
+
+  /// `ANALYZE [table]` or `VACUUM [table]`.
   record Analyze(@Nullable Name table) implements Ddl {}
 
   /// `ALTER`. Views and indexes take only [RenameTo].

@@ -62,7 +62,10 @@ final class DdlParser {
       in.accept("table");
       return new Ddl.Truncate(in.list(in::tableName));
     }
-    return in.accept("analyze") ? new Ddl.Analyze(in.atName() ? in.tableName() : null) : null;
+    boolean vacuum = in.accept("vacuum");
+    return in.accept("analyze") || vacuum
+        ? new Ddl.Analyze(in.atName() ? in.tableName() : null)
+        : null;
   }
 
   private Ddl.ObjectKind objectKind() {
@@ -158,6 +161,8 @@ final class DdlParser {
     while (true) {
       if (in.accept("with")) {
         options.putAll(optionList());
+        // PostgreSQL's tools set it. Varve has no pages to leave space in.
+        options.remove("fillfactor");
       } else if (in.at("engine") || in.at("auto_increment")) {
         option(options);
       } else if (in.accept("timeseries", "(")) {

@@ -32,6 +32,7 @@ final class ExprParser {
       Tokens.words(
           "date time timestamp timestamptz datetime uuid json jsonb vector bytea numeric decimal"
               + " boolean point text");
+  private static final Set<String> LOOKUP_TYPES = Tokens.words("regclass regtype regproc");
   private static final Set<String> UNITS =
       Tokens.words(
           "year years month months week weeks day days hour hours minute minutes second seconds");
@@ -99,7 +100,7 @@ final class ExprParser {
       case "+", "-" -> SUM;
       case "*", "/", "%" -> PRODUCT;
       case "^" -> POWER;
-      case "::" -> CAST;
+      case "::", "collate" -> CAST;
       default -> 0;
     };
   }
@@ -122,9 +123,26 @@ final class ExprParser {
               : not(operator.equals("notnull"), operation("is null", at, left));
       case COMPARISON -> comparison(left, operator, at);
       case PREDICATE -> not(negated, predicate(left, operator, at));
-      case CAST -> new Expr.Cast(left, type(), at);
+      case CAST -> operator.equals("collate") ? collate(left) : cast(left, type(), at);
       default -> operation(operator, at, left, expression(level + 1));
     };
+  }
+
+  /// Accepts the names of the only collation, which orders by code point.
+  private Expr collate(Expr text) {
+    in.accept("pg_catalog", ".");
+    if (!in.peek().text().matches("default|C|POSIX|ucs_basic")) {
+      throw in.unsupported("a collation other than \"C\"");
+    }
+    in.next();
+    return text;
+  }
+
+  /// A cast to one of PostgreSQL's object identifier types is a catalog lookup.
+  private static Expr cast(Expr operand, TypeName type, int at) {
+    return LOOKUP_TYPES.contains(type.name())
+        ? new Expr.Call(type.name(), List.of(operand), at)
+        : new Expr.Cast(operand, type, at);
   }
 
   private Expr is(Expr left, int at) {
@@ -268,6 +286,9 @@ final class ExprParser {
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
       return calls.call();
     }
+    if (in.acceptAny("current_user", "session_user", "current_catalog", "current_schema")) {
+      return new Expr.Call(word, List.of(), at);
+    }
     if (in.acceptAny("current_date", "current_timestamp", "localtimestamp")) {
       in.accept("(", ")");
       return new Expr.Call(word.equals("current_date") ? word : "now", List.of(), at);
@@ -330,6 +351,7 @@ final class ExprParser {
   }
 
   TypeName type() {
+    in.accept("pg_catalog", ".");
     if (!in.atName()) {
       throw in.expected("a type");
     }

@@ -2,6 +2,8 @@ package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Token.Kind;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Splits text into tokens. It never fails: the parser rejects tokens that it cannot use.
 final class Lexer {
@@ -9,6 +11,9 @@ final class Lexer {
     "<->", "<=>", "<#>", "->>", "!~*", "->", "<=", ">=", "<>", "!=", "||", "::", "<<", ">>", "!~",
     "~*", "@>", "<@"
   };
+
+  private static final Pattern QUALIFIED =
+      Pattern.compile(" ?\\(pg_catalog\\.([-+*/<>=~!|]{1,3})\\)");
 
   private final String sql;
   private int at;
@@ -51,7 +56,10 @@ final class Lexer {
       while (isLetter(peek(0)) || isDigit(peek(0)) || peek(0) == '$') {
         at++;
       }
-      return new Token(Kind.WORD, sql.substring(start, at).toLowerCase(Locale.ROOT), start, at);
+      String word = sql.substring(start, at).toLowerCase(Locale.ROOT);
+      return word.equals("operator")
+          ? qualifiedOperator(start)
+          : new Token(Kind.WORD, word, start, at);
     }
     if (c == '?' || (c == '$' && isDigit(peek(1)))) {
       at++;
@@ -59,6 +67,20 @@ final class Lexer {
       return new Token(Kind.PARAMETER, sql.substring(start + 1, at), start, at);
     }
     return c == '$' ? dollarQuoted(start) : symbol(start);
+  }
+
+  /// Reads `OPERATOR(pg_catalog.=)` as the plain operator.
+  private Token qualifiedOperator(int start) {
+    Matcher rest = QUALIFIED.matcher(sql).region(at, sql.length());
+    if (!rest.lookingAt()) {
+      return new Token(Kind.WORD, "operator", start, at);
+    }
+    at = rest.end();
+    return new Token(
+        Kind.SYMBOL,
+        rest.group(1).replace("!=", "<>").replace("~~*", "ilike").replace("~~", "like"),
+        start,
+        at);
   }
 
   private Token symbol(int start) {

@@ -118,6 +118,7 @@ public final class Parser {
     }
     Statement statement = new DdlParser(in, queries).statement();
     statement = statement == null ? control() : statement;
+    statement = statement == null ? new ServerParser(in, queries).statement() : statement;
     return statement == null ? queryOrDml() : statement;
   }
 
@@ -228,6 +229,9 @@ public final class Parser {
     if (in.accept("show")) {
       return show();
     }
+    if (in.accept("reset")) {
+      return new Statement.SetOption(setting(), null, false);
+    }
     return in.accept("set") ? set() : null;
   }
 
@@ -253,7 +257,7 @@ public final class Parser {
       in.expect("level");
       return new Statement.Show(new Name("transaction_isolation", at), null);
     }
-    return new Statement.Show(in.label(), in.acceptAny("from", "on", "in") ? in.tableName() : null);
+    return new Statement.Show(setting(), in.acceptAny("from", "on", "in") ? in.tableName() : null);
   }
 
   private Statement set() {
@@ -264,11 +268,23 @@ public final class Parser {
       in.expect("as", "transaction");
       return modes(true);
     }
-    Name name = in.name();
-    if (!in.accept("to")) {
+    boolean local = in.accept("local");
+    boolean zone = in.at("time");
+    Name name = setting();
+    if (!zone && !in.accept("to")) {
       in.expect("=");
     }
-    return new Statement.SetOption(name, String.join(", ", in.list(in::optionValue)));
+    return new Statement.SetOption(
+        name, in.accept("default") ? null : String.join(", ", in.list(in::optionValue)), local);
+  }
+
+  private Name setting() {
+    int at = in.position();
+    if (in.accept("time", "zone")) {
+      return new Name("timezone", at);
+    }
+    String name = in.label().text();
+    return new Name(in.accept(".") ? name + "." + in.label().text() : name, at);
   }
 
   private Statement.SetTransaction modes(boolean session) {
@@ -281,7 +297,7 @@ public final class Parser {
         readOnly = true;
       } else if (in.accept("read", "write")) {
         readOnly = false;
-      } else {
+      } else if (!in.accept("deferrable") && !in.accept("not", "deferrable")) {
         return new Statement.SetTransaction(isolation, readOnly, session);
       }
       in.accept(",");

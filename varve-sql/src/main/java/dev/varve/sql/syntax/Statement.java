@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed statement. The query engine runs [Query], [Dml] and [Explain]; the session runs the
@@ -85,8 +86,24 @@ public sealed interface Statement
   /// `RELEASE SAVEPOINT name`.
   record Release(Name name) implements Control {}
 
-  /// `SET name = value`.
-  record SetOption(Name name, String value) implements Control {}
+  /// `SET [LOCAL] name = value`. The value is null for `DEFAULT` and for `RESET name`, where the
+  /// name may be `all`.
+  record SetOption(Name name, @Nullable String value, boolean local) implements Control {}
+
+  /// `DEALLOCATE name`, or `DEALLOCATE ALL` without a name.
+  record Deallocate(@Nullable Name name) implements Control {}
+
+  /// `DISCARD ALL`.
+  record Discard() implements Control {}
+
+  /// `COPY table FROM STDIN`, or `COPY ... TO STDOUT` of a table or a query.
+  record Copy(
+      @Nullable Name table,
+      List<Name> columns,
+      Ddl.@Nullable Source query,
+      boolean in,
+      Map<String, String> options)
+      implements Control {}
 
   /// `SHOW subject [FROM table]`, such as `tables`, `indexes`, `create table` or an option.
   /// `DESCRIBE t` has the subject `columns`.

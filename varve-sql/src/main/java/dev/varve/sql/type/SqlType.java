@@ -94,7 +94,7 @@ public record SqlType(Kind kind, int precision, int scale) {
     alias(BOOLEAN, "bool");
     alias(SMALLINT, "int2", "tinyint");
     alias(INTEGER, "int", "int4");
-    alias(BIGINT, "int8");
+    alias(BIGINT, "int8", "oid");
     alias(DECIMAL, "decimal", "dec");
     alias(REAL, "float4");
     alias(DOUBLE, "double", "float", "float8");
@@ -106,6 +106,8 @@ public record SqlType(Kind kind, int precision, int scale) {
         "char",
         "character",
         "nvarchar",
+        "bpchar",
+        "name",
         "string",
         "clob");
     alias(BYTES, "bytes", "blob", "binary", "varbinary");

@@ -14,7 +14,8 @@ class ScriptTest {
   @TestFactory
   List<DynamicTest> scripts() throws IOException {
     List<DynamicTest> tests = new ArrayList<>();
-    for (String name : List.of("functions", "schema", "constraints", "transactions", "series")) {
+    for (String name :
+        List.of("functions", "schema", "constraints", "transactions", "series", "catalog")) {
       try (InputStream in = getClass().getResourceAsStream(name + ".txt")) {
         for (String section : new String(in.readAllBytes(), UTF_8).substring(2).split("\n# ", -1)) {
           String[] parts = section.split("\n", 2);

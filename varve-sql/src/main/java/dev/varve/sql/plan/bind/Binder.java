@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
@@ -39,6 +40,11 @@ public final class Binder {
   final FunctionRegistry functions;
   final Coercion types;
   final Set<String> dependencies = new LinkedHashSet<>();
+  final Set<Use> uses = new LinkedHashSet<>();
+
+  /// The innermost view that is being expanded.
+  @Nullable String view;
+
   private final @Nullable Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
@@ -97,6 +103,11 @@ public final class Binder {
   /// Returns the tables and views that the statement uses, also through views.
   public Set<String> dependencies() {
     return Collections.unmodifiableSet(dependencies);
+  }
+
+  /// Returns the tables and views in all `FROM` clauses.
+  public List<Use> uses() {
+    return List.copyOf(uses);
   }
 
   /// Returns the parameter types, with unknown ones inferred where the context allows.

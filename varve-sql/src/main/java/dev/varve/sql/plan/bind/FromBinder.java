@@ -9,6 +9,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Scope.Field;
 import dev.varve.sql.syntax.Expr;
@@ -76,6 +77,7 @@ final class FromBinder {
         return commonTable.get();
       }
     }
+    binder.uses.add(new Use(name, binder.view));
     View view = binder.schema().findView(name);
     return view == null ? table(from) : view(view, from.name().position());
   }
@@ -102,6 +104,8 @@ final class FromBinder {
 
   private Relation view(View view, int position) {
     binder.dependencies.add(view.name());
+    String enclosing = binder.view;
+    binder.view = view.name();
     try {
       Relation rows =
           binder.queries().bind((Query) Parser.parse(view.sql()).statement(), Scope.empty());
@@ -117,13 +121,17 @@ final class FromBinder {
     } catch (SqlException e) {
       // The error's own position is in the view's text.
       throw new SqlException(e.state(), e.reason()).at(position);
+    } finally {
+      binder.view = enclosing;
     }
   }
 
   private Relation series(Query.TableCall from, Scope scope) {
     Expr.Call call = from.call();
     List<Scalar> args = new ExprBinder(binder, scope).bindAll(call.arguments());
-    if (!call.name().equals("generate_series") || args.size() < 2 || args.size() > 3) {
+    if (!call.name().matches("(pg_catalog\\.)?generate_series")
+        || args.size() < 2
+        || args.size() > 3) {
       throw new SqlException(
               SqlState.UNDEFINED_FUNCTION,
               "the only function allowed in FROM is generate_series(start, stop [, step])")

@@ -1,0 +1,315 @@
+package dev.varve.sql.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The read-only tables of `pg_catalog` that PostgreSQL's clients query. Arrays in them are text.
+public final class PgCatalog {
+  /// The start of each table's name.
+  public static final String PREFIX = "pg_catalog.";
+
+  private static final long SYSTEM = 11;
+  private static final long PUBLIC = 2200;
+  private static final List<String> METHODS =
+      List.of("btree", "lsm", "rbtree", "text", "vector", "spatial", "geographic", "other");
+
+  /// @param constants the values of the last columns
+  private record Definition(
+      Table table, List<@Nullable Object> constants, Consumer<PgCatalog> fill) {}
+
+  private static final Map<String, Definition> DEFINITIONS = new HashMap<>();
+
+  static {
+    define(
+        "pg_namespace",
+        "#oid nspname #nspowner=10 nspacl=null",
+        rows -> {
+          rows.add(SYSTEM, "pg_catalog");
+          rows.add(SYSTEM + 1, "information_schema");
+          rows.add(PUBLIC, InformationSchema.SCHEMA);
+        });
+    define(
+        "pg_database",
+        "#oid datname #datdba=10 #encoding=6 datcollate=C datctype=C datlocprovider=c"
+            + " daticulocale=null datlocale=null daticurules=null datacl=null ?datallowconn=true"
+            + " ?datistemplate=false",
+        rows -> rows.add(1, InformationSchema.CATALOG));
+    define("pg_am", "#oid amname", rows -> METHODS.forEach(name -> rows.add(method(name), name)));
+    define(
+        "pg_type",
+        "#oid typname #typlen #typnamespace=11 #typowner=10 typtype=b typinput=scalar_in typdelim=,"
+            + " #typrelid=0 #typelem=0 #typarray=0 #typbasetype=0 #typtypmod=-1 #typcollation=0"
+            + " ?typnotnull=false typdefault=null",
+        rows ->
+            Stream.of(PgType.values())
+                .forEach(type -> rows.add(type.oid(), type.typeName(), type.length())));
+    define(
+        "pg_class",
+        "#oid relname relkind #relowner #relam #relnatts #relchecks ?relhasindex ?relhastriggers"
+            + " relacl #relnamespace=2200 relpersistence=p relreplident=d #reltablespace=0"
+            + " #reloftype=0 #reltoastrelid=0 #reltuples=-1 #relpages=0 ?relhasrules=false"
+            + " ?relrowsecurity=false ?relforcerowsecurity=false ?relispartition=false"
+            + " reloptions=null relpartbound=null",
+        rows -> rows.relations().forEach(rows::relation));
+    define(
+        "pg_attribute",
+        "#attrelid attname #attnum #atttypid #attlen #atttypmod ?attnotnull ?atthasdef attidentity"
+            + " attgenerated= ?attisdropped=false #attcollation=0 attstorage=p attcompression="
+            + " #attstattarget=-1 #attndims=0 attacl=null attoptions=null",
+        rows -> rows.relations().forEach(rows::attributes));
+    define("pg_attrdef", "#adrelid #adnum adbin", rows -> rows.relations().forEach(rows::defaults));
+    define(
+        "pg_index",
+        "#indexrelid #indrelid #indnatts #indnkeyatts ?indisunique ?indisprimary ?indisvalid indkey"
+            + " indoption ?indimmediate=true ?indisclustered=false ?indisreplident=false"
+            + " ?indnullsnotdistinct=false indexprs=null indpred=null",
+        rows -> rows.relations().forEach(rows::index));
+    define(
+        "pg_constraint",
+        "#oid conname contype #conrelid #conindid conkey #confrelid confkey confupdtype confdeltype"
+            + " #connamespace=2200 #conparentid=0 ?condeferrable=false ?condeferred=false"
+            + " ?convalidated=true",
+        rows -> rows.objects.constraints.forEach(rows::constraint));
+    define(
+        "pg_tables",
+        "tablename tableowner schemaname=public",
+        rows ->
+            rows.relations().stream()
+                .filter(each -> kind(each).equals("r"))
+                .forEach(
+                    each -> rows.add(each.name(), rows.objects.role(rows.objects.owner(each)))));
+    define(
+        "pg_views",
+        "viewname definition schemaname=public",
+        rows -> rows.objects.schema.views().forEach(view -> rows.add(view.name(), view.sql())));
+    define(
+        "pg_indexes",
+        "tablename indexname indexdef schemaname=public",
+        rows ->
+            rows.objects
+                .schema
+                .tables()
+                .forEach(
+                    table ->
+                        table
+                            .indexes()
+                            .forEach(
+                                index ->
+                                    rows.add(
+                                        table.name(),
+                                        index.name(),
+                                        rows.objects.indexDefinition(PgObjects.oid(index), 0)))));
+    define(
+        "pg_settings",
+        "name setting",
+        rows -> rows.caller.settings().forEach((name, value) -> rows.add(name, value)));
+    // Varve has no such objects, but tools join these tables.
+    define("pg_description", "#objoid #classoid #objsubid description", _ -> {});
+    define("pg_collation", "#oid collname", _ -> {});
+    define("pg_inherits", "#inhrelid #inhparent #inhseqno ?inhdetachpending", _ -> {});
+    define("pg_rewrite", "#oid rulename #ev_class ev_enabled", _ -> {});
+  }
+
+  private final PgObjects objects;
+  private final Caller caller;
+  private final List<@Nullable Object> constants;
+  private final List<Object[]> rows = new ArrayList<>();
+
+  private PgCatalog(PgObjects objects, Caller caller, List<@Nullable Object> constants) {
+    this.objects = objects;
+    this.caller = caller;
+    this.constants = constants;
+  }
+
+  /// Columns are text, integers if marked with `#` or booleans if marked with `?`. Those with
+  /// `=value` are constant, and come last.
+  private static void define(String name, String header, Consumer<PgCatalog> fill) {
+    List<Column> columns = new ArrayList<>();
+    List<@Nullable Object> constants = new ArrayList<>();
+    for (String column : header.split(" ", -1)) {
+      SqlType type =
+          column.startsWith("#")
+              ? SqlType.INTEGER
+              : column.startsWith("?") ? SqlType.BOOLEAN : SqlType.TEXT;
+      String[] parts = column.replaceFirst("^[#?]", "").split("=", 2);
+      columns.add(new Column(parts[0], type, columns.size()));
+      if (parts.length == 2) {
+        constants.add(parts[1].equals("null") ? null : Casts.convert(parts[1], type));
+      }
+    }
+    Table table =
+        new Table(
+            0,
+            PREFIX + name,
+            new Space(0, EngineKind.RBTREE),
+            columns,
+            columns.size(),
+            List.of(),
+            List.of(),
+            List.of());
+    DEFINITIONS.put(table.name(), new Definition(table, constants, fill));
+  }
+
+  /// Finds a table by its name, with or without the schema.
+  static @Nullable Table find(String name) {
+    Definition definition = DEFINITIONS.get(name.startsWith(PREFIX) ? name : PREFIX + name);
+    return definition == null ? null : definition.table();
+  }
+
+  /// Computes the rows of a table.
+  public static List<Object[]> rows(Schema schema, Caller caller, Table table) {
+    Definition definition = requireNonNull(DEFINITIONS.get(table.name()));
+    PgCatalog result = new PgCatalog(schema.pgObjects(), caller, definition.constants());
+    definition.fill().accept(result);
+    return result.rows;
+  }
+
+  private void add(@Nullable Object... values) {
+    rows.add(Stream.concat(Arrays.stream(values).map(Values::of), constants.stream()).toArray());
+  }
+
+  private Collection<PgObjects.Relation> relations() {
+    return objects.relations.values();
+  }
+
+  private static int method(String name) {
+    return METHODS.contains(name) ? METHODS.indexOf(name) + 1 : METHODS.size();
+  }
+
+  private static String kind(PgObjects.Relation relation) {
+    return relation.index() != null ? "i" : relation.view() != null ? "v" : "r";
+  }
+
+  private void relation(PgObjects.Relation relation) {
+    Index index = relation.index();
+    Table table = index == null ? relation.table() : null;
+    add(
+        relation.oid(),
+        relation.name(),
+        kind(relation),
+        objects.owner(relation),
+        index != null
+            ? method(index.kind())
+            : table != null ? method(table.space().engine().name().toLowerCase(Locale.ROOT)) : 0,
+        relation.columns().size(),
+        table == null ? 0 : table.checks().size(),
+        table != null && !table.indexes().isEmpty(),
+        // PostgreSQL enforces foreign keys with triggers, so psql looks for them only if this is
+        // set.
+        table != null
+            && !(table.foreignKeys().isEmpty() && objects.schema.referencesTo(table).isEmpty()),
+        index == null ? privileges(relation) : null);
+  }
+
+  private @Nullable String privileges(PgObjects.Relation relation) {
+    StringJoiner items = new StringJoiner(",", "{", "}").setEmptyValue("");
+    objects
+        .schema
+        .grants()
+        .on(relation.grantKey())
+        .forEach(
+            (user, held) -> {
+              StringBuilder item = new StringBuilder(user).append('=');
+              (held.contains(Privilege.OWNER)
+                      ? EnumSet.range(Privilege.INSERT, Privilege.REFERENCES)
+                      : held)
+                  .forEach(each -> item.append(each.letter));
+              items.add(item + "/" + objects.role(objects.owner(relation)));
+            });
+    return items.length() == 0 ? null : items.toString();
+  }
+
+  private void attributes(PgObjects.Relation relation) {
+    int number = 0;
+    for (Column column : relation.columns()) {
+      PgType type = PgType.of(column.type());
+      add(
+          relation.oid(),
+          column.name(),
+          ++number,
+          type.oid(),
+          type.length(),
+          PgType.modifier(column.type()),
+          column.notNull(),
+          column.defaultSql() != null,
+          column.autoIncrement() ? "d" : "");
+    }
+  }
+
+  private void defaults(PgObjects.Relation relation) {
+    for (int i = 0; relation.index() == null && i < relation.columns().size(); i++) {
+      if (relation.columns().get(i).defaultSql() != null) {
+        add(relation.oid(), i + 1, relation.columns().get(i).defaultSql());
+      }
+    }
+  }
+
+  private void index(PgObjects.Relation relation) {
+    Index index = relation.index();
+    if (index != null) {
+      add(
+          relation.oid(),
+          PgObjects.oid(requireNonNull(relation.table())),
+          index.columns().size(),
+          index.columns().size(),
+          index.unique(),
+          index.primary(),
+          index.ready(),
+          numbers(index.columns(), " "),
+          index.descending().stream()
+              .map(down -> down ? "3" : "0")
+              .collect(Collectors.joining(" ")));
+    }
+  }
+
+  private void constraint(PgObjects.Constraint constraint) {
+    ForeignKey key = constraint.key();
+    Table parent = key == null ? null : objects.schema.table(key.parentId());
+    add(
+        constraint.oid(),
+        constraint.name(),
+        constraint.type(),
+        PgObjects.oid(constraint.table()),
+        constraint.index(),
+        "{" + numbers(constraint.columns(), ",") + "}",
+        parent == null ? 0 : PgObjects.oid(parent),
+        key == null || parent == null
+            ? null
+            : "{" + numbers(parent.index(key.parentIndexId()).columns(), ",") + "}",
+        key == null ? " " : letter(key.onUpdate()),
+        key == null ? " " : letter(key.onDelete()));
+  }
+
+  private static String numbers(List<Integer> positions, String separator) {
+    return positions.stream()
+        .map(i -> Integer.toString(i + 1))
+        .collect(Collectors.joining(separator));
+  }
+
+  private static String letter(ForeignKey.Action action) {
+    return switch (action) {
+      case NO_ACTION -> "a";
+      case RESTRICT -> "r";
+      case CASCADE -> "c";
+      case SET_NULL -> "n";
+      case SET_DEFAULT -> "d";
+    };
+  }
+}

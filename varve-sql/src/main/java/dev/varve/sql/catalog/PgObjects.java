@@ -1,0 +1,225 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.syntax.Parser;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A schema's tables, views, indexes and constraints, with the object identifiers and definitions
+/// that PostgreSQL's tools expect.
+public final class PgObjects {
+  /// The role of objects without an owner.
+  static final long DEFAULT_ROLE = 10;
+
+  private static final long FIRST_RELATION = 16_384;
+  private static final long FIRST_CONSTRAINT = 1L << 29;
+  private static final long FIRST_VIEW = 1L << 30;
+
+  /// A row of `pg_class`. `table` is set for tables and indexes.
+  public record Relation(
+      long oid,
+      String name,
+      List<Column> columns,
+      String grantKey,
+      @Nullable Table table,
+      @Nullable Index index,
+      @Nullable View view) {}
+
+  /// A row of `pg_constraint`.
+  record Constraint(
+      long oid,
+      String name,
+      String type,
+      Table table,
+      List<Integer> columns,
+      long index,
+      @Nullable ForeignKey key,
+      String definition) {}
+
+  final Schema schema;
+  final Map<Long, Relation> relations = new TreeMap<>();
+  final List<Constraint> constraints = new ArrayList<>();
+  private final Map<String, Relation> byName = new HashMap<>();
+  private final List<String> roles = new ArrayList<>(List.of(Caller.EMBEDDED.user()));
+
+  PgObjects(Schema schema) {
+    this.schema = schema;
+    for (Table table : schema.tables()) {
+      add(
+          new Relation(
+              oid(table), table.name(), table.columns(), Grants.key(table), table, null, null));
+      for (Index index : table.indexes()) {
+        add(
+            new Relation(
+                oid(index),
+                index.name(),
+                index.columns().stream().map(table.columns()::get).toList(),
+                Grants.key(table),
+                table,
+                index,
+                null));
+      }
+      addConstraints(table);
+    }
+    for (View view : schema.views()) {
+      // A view has no id. Its name keeps the identifier the same across schema changes.
+      long oid = FIRST_VIEW + (view.name().hashCode() & (FIRST_CONSTRAINT - 1));
+      while (relations.containsKey(oid)) {
+        oid++;
+      }
+      add(new Relation(oid, view.name(), view.asColumns(), Grants.key(view), null, null, view));
+    }
+  }
+
+  private void add(Relation relation) {
+    relations.put(relation.oid, relation);
+    byName.put(relation.name, relation);
+    String owner = schema.grants().owner(relation.grantKey);
+    if (owner != null && !roles.contains(owner)) {
+      roles.add(owner);
+    }
+  }
+
+  private void addConstraints(Table table) {
+    for (Index index : table.readableIndexes()) {
+      if (index.unique()) {
+        add(
+            index.name(),
+            index.primary() ? "p" : "u",
+            table,
+            index.columns(),
+            oid(index),
+            null,
+            (index.primary() ? "PRIMARY KEY " : "UNIQUE ") + names(table, index.columns()));
+      }
+    }
+    table
+        .checks()
+        .forEach(
+            check ->
+                add(check.name(), "c", table, List.of(), 0, null, "CHECK (" + check.sql() + ")"));
+    for (ForeignKey key : table.foreignKeys()) {
+      Table parent = schema.table(key.parentId());
+      Index index = parent.index(key.parentIndexId());
+      add(
+          key.name(),
+          "f",
+          table,
+          key.columns(),
+          oid(index),
+          key,
+          "FOREIGN KEY "
+              + names(table, key.columns())
+              + " REFERENCES "
+              + Parser.quote(parent.name())
+              + names(parent, index.columns())
+              + action(" ON UPDATE ", key.onUpdate())
+              + action(" ON DELETE ", key.onDelete()));
+    }
+  }
+
+  private void add(
+      String name,
+      String type,
+      Table table,
+      List<Integer> columns,
+      long index,
+      @Nullable ForeignKey key,
+      String definition) {
+    constraints.add(
+        new Constraint(
+            FIRST_CONSTRAINT + constraints.size(),
+            name,
+            type,
+            table,
+            columns,
+            index,
+            key,
+            definition));
+  }
+
+  private static String action(String event, ForeignKey.Action action) {
+    return action == ForeignKey.Action.NO_ACTION ? "" : event + action.sql();
+  }
+
+  private static String names(Table table, List<Integer> columns) {
+    return table.columnNames(columns).stream()
+        .map(Parser::quote)
+        .collect(Collectors.joining(", ", "(", ")"));
+  }
+
+  static long oid(Table table) {
+    return FIRST_RELATION + 2L * table.id();
+  }
+
+  static long oid(Index index) {
+    return FIRST_RELATION + 2L * index.id() + 1;
+  }
+
+  long owner(Relation relation) {
+    String owner = schema.grants().owner(relation.grantKey);
+    return DEFAULT_ROLE + (owner == null ? 0 : roles.indexOf(owner));
+  }
+
+  /// Returns the name of an owner, or null.
+  public @Nullable String role(long oid) {
+    return oid >= DEFAULT_ROLE && oid - DEFAULT_ROLE < roles.size()
+        ? roles.get((int) (oid - DEFAULT_ROLE))
+        : null;
+  }
+
+  /// Returns the relation with this identifier, or null.
+  public @Nullable Relation find(long oid) {
+    return relations.get(oid);
+  }
+
+  /// Returns the relation with this name, or null.
+  public @Nullable Relation find(String name) {
+    return byName.get(name);
+  }
+
+  /// Returns a constraint as it is written in `CREATE TABLE`, or null.
+  public @Nullable String constraintDefinition(long oid) {
+    return oid >= FIRST_CONSTRAINT && oid - FIRST_CONSTRAINT < constraints.size()
+        ? constraints.get((int) (oid - FIRST_CONSTRAINT)).definition
+        : null;
+  }
+
+  /// Returns `CREATE INDEX` for column 0, otherwise the name of that column; null if there is none.
+  public @Nullable String indexDefinition(long oid, long column) {
+    Relation relation = find(oid);
+    if (relation == null
+        || relation.index == null
+        || relation.table == null
+        || column < 0
+        || column > relation.columns.size()) {
+      return null;
+    }
+    if (column > 0) {
+      return Parser.quote(relation.columns.get((int) column - 1).name());
+    }
+    Index index = relation.index;
+    StringJoiner columns = new StringJoiner(", ", " (", ")");
+    for (int i = 0; i < relation.columns.size(); i++) {
+      columns.add(
+          Parser.quote(relation.columns.get(i).name())
+              + (index.descending().get(i) ? " DESC" : ""));
+    }
+    StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
+    new TreeMap<>(index.options())
+        .forEach((name, value) -> options.add(name + "='" + value.replace("'", "''") + "'"));
+    return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+        + Parser.quote(index.name())
+        + " ON public."
+        + Parser.quote(relation.table.name())
+        + " USING "
+        + index.kind()
+        + columns
+        + options;
+  }
+}

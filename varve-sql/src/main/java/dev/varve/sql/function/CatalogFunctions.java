@@ -1,0 +1,149 @@
+package dev.varve.sql.function;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
+
+import dev.varve.sql.catalog.PgObjects;
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that describe the session and the objects of `pg_catalog`.
+final class CatalogFunctions {
+  private CatalogFunctions() {}
+
+  static void addTo(Builtins table) {
+    table.add("version() text", _ -> "PostgreSQL 15.0 (Varve)");
+    table.add("current_user session_user() text", a -> a.context().caller().user(), STABLE);
+    table.add("current_setting(text, boolean?) text", CatalogFunctions::setting, STABLE);
+    table.add("pg_is_in_recovery() boolean", _ -> false);
+    table.add("quote_ident(text) text", a -> Parser.quote(a.text(0)));
+    table.add(
+        "format_type(bigint, bigint) text",
+        a ->
+            a.values()[0] == null
+                ? null
+                : typeName(a.integer(0), a.values()[1] == null ? -1 : a.integer(1)),
+        ACCEPTS_NULL);
+    table.add("regtype(bigint) text", a -> typeName(a.integer(0), -1));
+    table.add(
+        "regtype(text) bigint", a -> (long) PgType.of(SqlType.named(a.text(0), List.of())).oid());
+    table.add("to_regtype(text) bigint", CatalogFunctions::findType);
+    table.add("regproc(text) text", a -> a.text(0));
+    table.add(
+        "regclass(bigint) text",
+        a -> relation(a).map(each -> Parser.quote(each.name())).orElse(Long.toString(a.integer(0))),
+        STABLE);
+    table.add("regclass(text) bigint", CatalogFunctions::requireOid, STABLE);
+    table.add("to_regclass(text) bigint", CatalogFunctions::findOid, STABLE);
+    table.add("pg_get_userbyid(bigint) text", a -> objects(a).role(a.integer(0)), STABLE);
+    table.add(
+        "pg_get_constraintdef(bigint, boolean?) text",
+        a -> objects(a).constraintDefinition(a.integer(0)),
+        STABLE);
+    table.add(
+        "pg_get_indexdef(bigint, bigint?, boolean?) text",
+        a -> objects(a).indexDefinition(a.integer(0), a.count() > 1 ? a.integer(1) : 0),
+        STABLE);
+    table.add(
+        "pg_get_viewdef(bigint, boolean?) text",
+        a -> relation(a).map(PgObjects.Relation::view).map(View::sql).orElse(null),
+        STABLE);
+    table.add("pg_get_expr(text, bigint, boolean?) text", a -> a.text(0));
+    table.add("pg_table_is_visible pg_type_is_visible(bigint) boolean", _ -> true);
+    table.add("pg_is_other_temp_schema(bigint) boolean", _ -> false);
+    table.add("pg_partition_ancestors(bigint) bigint", a -> a.get(0));
+    table.add("pg_encoding_to_char(bigint) text", _ -> "UTF8");
+    // Varve stores no comments, and tables share their files.
+    table.add("obj_description col_description shobj_description(bigint, any?) text", _ -> null);
+    table.add("pg_table_size(bigint) bigint", _ -> null);
+    table.add("pg_size_pretty(bigint) text", a -> a.integer(0) + " bytes");
+    table.add("array_to_string(text, text) text", a -> String.join(a.text(1), elements(a)));
+    table.add(
+        "pg_array_position(text, bigint) integer",
+        a -> {
+          long index = elements(a).indexOf(Long.toString(a.integer(1)));
+          return index < 0 ? null : index + 1;
+        });
+    table.add(
+        "pg_array_element(text, bigint) integer",
+        a -> {
+          // An array in braces counts from 1, and an int2vector from 0.
+          long index = a.integer(1) - (a.text(0).startsWith("{") ? 1 : 0);
+          List<String> elements = elements(a);
+          return index < 0 || index >= elements.size()
+              ? null
+              : Casts.convert(elements.get((int) index), SqlType.INTEGER);
+        });
+  }
+
+  private static PgObjects objects(Arguments a) {
+    return a.context().schema().pgObjects();
+  }
+
+  private static Optional<PgObjects.Relation> relation(Arguments a) {
+    return Optional.ofNullable(objects(a).find(a.integer(0)));
+  }
+
+  private static List<String> elements(Arguments a) {
+    return Stream.of(a.text(0).split("[{}, ]", -1)).filter(each -> !each.isEmpty()).toList();
+  }
+
+  private static String typeName(long oid, long modifier) {
+    PgType type = PgType.find(oid);
+    return type == null ? "???" : type.format(modifier);
+  }
+
+  private static @Nullable Object findType(Arguments a) {
+    try {
+      return (long) PgType.of(SqlType.named(a.text(0), List.of())).oid();
+    } catch (SqlException _) {
+      return null;
+    }
+  }
+
+  private static @Nullable Long findOid(Arguments a) {
+    String name = a.text(0).replaceFirst("^(public|\"public\")\\.", "");
+    if (name.matches("\\d{1,10}")) {
+      return Long.valueOf(name);
+    }
+    name =
+        name.matches("(?s)\".+\"")
+            ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+            : name.toLowerCase(Locale.ROOT);
+    PgObjects.Relation relation = objects(a).find(name);
+    if (relation != null) {
+      return relation.oid();
+    }
+    // The catalog does not list its own tables.
+    return a.context().schema().findTable(name) == null ? null : Long.valueOf(0);
+  }
+
+  private static Object requireOid(Arguments a) {
+    Long oid = findOid(a);
+    if (oid == null) {
+      throw new SqlException(
+          SqlState.UNDEFINED_TABLE, "relation " + Names.quote(a.text(0)) + " does not exist");
+    }
+    return oid;
+  }
+
+  private static @Nullable Object setting(Arguments a) {
+    String value = a.context().caller().settings().get(a.text(0));
+    if (value == null && !(a.count() > 1 && (Boolean) a.get(1))) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT, "unknown setting " + Names.quote(a.text(0)));
+    }
+    return value;
+  }
+}

@@ -1,0 +1,81 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// The commits that are visible but may not be durable yet, and the keys that they wrote.
+///
+/// A server must not reveal such a commit. Keys are hashed, so a reader waits only for the commits
+/// that it may have seen, and seldom for another.
+///
+/// @threads [#starting] and [#applied] under the commit lock; the rest is safe
+final class UnsyncedCommits {
+  private static final int SLOTS = 1 << 12;
+
+  /// A commit with more writes counts as having written every key.
+  private static final int KEYS_MAX = 256;
+
+  private record Commit(long number, CompletableFuture<Void> durable) {}
+
+  private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
+  private final AtomicLongArray lastByKey = new AtomicLongArray(SLOTS);
+
+  /// The last commit on which any statement may depend.
+  volatile long lastBulk;
+
+  /// The last commit that may be visible.
+  volatile long last;
+
+  private static int slot(byte[] key) {
+    return (Arrays.hashCode(key) * 0x9E3779B9) >>> 20;
+  }
+
+  /// Records a commit before it becomes visible.
+  void starting(long number, List<WriteSet.Node> written, boolean changesSchema) {
+    last = number;
+    if (changesSchema || written.size() > KEYS_MAX) {
+      lastBulk = number;
+      return;
+    }
+    for (int i = 0; i < written.size(); i++) {
+      lastByKey.set(slot(written.get(i).key), number);
+    }
+  }
+
+  void applied(long number, CompletableFuture<Void> durable) {
+    while (!commits.isEmpty() && commits.element().durable.state() == Future.State.SUCCESS) {
+      commits.remove();
+    }
+    if (durable.state() != Future.State.SUCCESS) {
+      commits.add(new Commit(number, durable));
+    }
+  }
+
+  /// Returns the last commit that may have written a key.
+  long lastWriter(byte[] key) {
+    return lastByKey.get(slot(key));
+  }
+
+  /// Waits until the applied commits up to this number are durable.
+  void await(long number) {
+    for (Commit commit : commits) {
+      if (commit.number > number) {
+        return;
+      }
+      try {
+        commit.durable.join();
+      } catch (CompletionException e) {
+        throw new SqlException(
+            SqlState.IO_ERROR, "the data that was read may not be durable: " + e.getMessage(), e);
+      }
+    }
+  }
+}

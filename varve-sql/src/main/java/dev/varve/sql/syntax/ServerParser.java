@@ -1,0 +1,96 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the statements that matter only to clients of a server: privileges, `COPY` and the reset
+/// of a connection.
+record ServerParser(Tokens in, QueryParser queries) {
+  /// Parses a statement, or returns null if the next one is of another kind.
+  @Nullable Statement statement() {
+    if (in.at("grant") || in.at("revoke")) {
+      return grant(in.next().is("revoke"));
+    }
+    if (in.accept("copy")) {
+      return copy();
+    }
+    if (in.accept("deallocate")) {
+      in.accept("prepare");
+      return new Statement.Deallocate(in.accept("all") ? null : in.name());
+    }
+    return in.accept("discard", "all") ? new Statement.Discard() : null;
+  }
+
+  private Ddl grant(boolean revoke) {
+    List<Name> privileges = in.accept("all") ? List.of() : in.list(in::label);
+    in.accept("privileges");
+    if (in.at("(")) {
+      throw in.unsupported("a privilege on columns (use a view)");
+    }
+    in.expect("on");
+    boolean onSchema = in.accept("schema", "public");
+    List<Name> relations = List.of();
+    if (!onSchema && in.accept("all", "tables")) {
+      in.expect("in", "schema", "public");
+    } else if (!onSchema) {
+      in.accept("table");
+      relations = in.list(in::tableName);
+    }
+    in.expect(revoke ? "from" : "to");
+    List<Name> users = in.list(() -> in.accept("public") ? new Name("", 0) : in.label());
+    if (in.at("with")) {
+      throw in.unsupported("WITH GRANT OPTION");
+    }
+    return new Ddl.Grant(revoke, privileges, onSchema, relations, users);
+  }
+
+  private Statement copy() {
+    Ddl.Source query = null;
+    Name table = null;
+    if (in.accept("(")) {
+      query = in.source(queries::query);
+      in.expect(")");
+    } else {
+      table = in.tableName();
+    }
+    List<Name> columns = table == null ? List.of() : in.optionalNames();
+    boolean from = table != null && in.accept("from");
+    if (!from) {
+      in.expect("to");
+    }
+    if (!in.accept(from ? "stdin" : "stdout")) {
+      throw in.error(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "COPY takes only FROM STDIN or TO STDOUT; in psql, use \\copy for a file");
+    }
+    in.accept("with");
+    return new Statement.Copy(table, columns, query, from, copyOptions());
+  }
+
+  /// Reads `(FORMAT csv, HEADER)` or the older `CSV HEADER`.
+  private Map<String, String> copyOptions() {
+    Map<String, String> options = new LinkedHashMap<>();
+    if (in.accept("(")) {
+      do {
+        options.put(in.label().text(), in.at(",") || in.at(")") ? "true" : in.optionValue());
+      } while (in.accept(","));
+      in.expect(")");
+      return options;
+    }
+    while (in.peek().kind() == Token.Kind.WORD) {
+      String word = in.next().text();
+      switch (word) {
+        case "csv", "binary" -> options.put("format", word);
+        case "header", "freeze" -> options.put(word, "true");
+        default -> {
+          in.accept("as");
+          options.put(word, in.optionValue());
+        }
+      }
+    }
+    return options;
+  }
+}

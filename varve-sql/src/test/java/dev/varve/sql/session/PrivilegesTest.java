@@ -1,0 +1,169 @@
+package dev.varve.sql.session;
+
+import static dev.varve.sql.session.Scripts.outcome;
+import static dev.varve.sql.session.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.sql.catalog.Caller;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PrivilegesTest {
+  @TempDir Path directory;
+
+  record Member(String user) implements Caller {
+    @Override
+    public boolean isAdministrator() {
+      return false;
+    }
+
+    @Override
+    public Map<String, String> settings() {
+      return Map.of();
+    }
+  }
+
+  static Session as(Database database, String user) {
+    Session session = database.session();
+    session.caller(new Member(user));
+    return session;
+  }
+
+  private static void denied(Session session, String... statements) {
+    for (String sql : statements) {
+      assertTrue(outcome(session, sql).startsWith("!42501"), sql);
+    }
+  }
+
+  @Test
+  void a_user_without_grants_can_reach_a_table_in_no_way() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      for (String sql :
+          List.of(
+              "CREATE TABLE t (id INT PRIMARY KEY, n INT)",
+              "CREATE INDEX i ON t (n)",
+              "CREATE VIEW v AS SELECT * FROM t")) {
+        run(admin, sql);
+      }
+      Session ann = as(database, "ann");
+      denied(ann, "CREATE TABLE own (id INT)");
+      run(admin, "GRANT CREATE ON SCHEMA public TO ann");
+      run(ann, "CREATE TABLE own (id INT)");
+      run(ann, "CREATE TABLE IF NOT EXISTS t (id INT)");
+      run(ann, "CREATE VIEW IF NOT EXISTS v AS SELECT 1");
+      denied(
+          ann,
+          "SELECT * FROM t",
+          "SELECT * FROM v",
+          "SELECT (SELECT max(n) FROM t)",
+          "EXPLAIN SELECT * FROM t",
+          "WITH t AS (SELECT * FROM t) SELECT * FROM t",
+          "INSERT INTO own SELECT id FROM t",
+          "INSERT INTO own VALUES ((SELECT 1 FROM t))",
+          "DELETE FROM own USING t",
+          "INSERT INTO t VALUES (1, 1)",
+          "UPDATE t SET n = 1",
+          "DELETE FROM t",
+          "EXPLAIN ANALYZE DELETE FROM t",
+          "TRUNCATE t",
+          "DROP TABLE own, t",
+          "DROP VIEW v",
+          "DROP INDEX i",
+          "ALTER INDEX i RENAME TO j",
+          "ALTER TABLE t ADD x INT",
+          "CREATE INDEX ON t (n)",
+          "CREATE TABLE copied AS SELECT * FROM t",
+          "CREATE VIEW w AS SELECT * FROM t",
+          "CREATE OR REPLACE VIEW v AS SELECT 1 id, 2 n",
+          "CREATE TABLE child (id INT REFERENCES t)",
+          "ALTER TABLE own ADD FOREIGN KEY (id) REFERENCES t",
+          "ALTER TABLE own ADD x INT REFERENCES t",
+          "GRANT SELECT ON t TO ann",
+          "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann",
+          "GRANT CREATE ON SCHEMA public TO bob");
+      assertEquals("2", run(ann, "SELECT count(*) FROM pg_tables"));
+    }
+  }
+
+  @Test
+  void each_privilege_allows_only_its_statements_and_a_revoke_reaches_cached_plans() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      Session ann = as(database, "ann");
+      run(admin, "CREATE TABLE t (id INT PRIMARY KEY, n INT)");
+      run(admin, "GRANT INSERT, UPDATE ON TABLE t TO ann");
+      run(ann, "INSERT INTO t VALUES (1, 1)");
+      run(ann, "UPDATE t SET n = 2");
+      denied(
+          ann,
+          "UPDATE t SET n = n + 1",
+          "UPDATE t SET n = 1 WHERE n = 2",
+          "INSERT INTO t VALUES (2, 2) RETURNING *",
+          "INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 5",
+          "DELETE FROM t");
+      run(admin, "GRANT SELECT ON t TO PUBLIC");
+      assertEquals("2", run(ann, "SELECT n FROM t FOR UPDATE"));
+      denied(as(database, "bob"), "SELECT n FROM t FOR UPDATE");
+      run(admin, "REVOKE ALL ON t FROM PUBLIC, ann");
+      denied(ann, "SELECT n FROM t FOR UPDATE", "INSERT INTO t VALUES (1, 1)");
+    }
+  }
+
+  @Test
+  void a_view_reads_with_the_privileges_of_its_owner() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      Session ann = as(database, "ann");
+      Session bob = as(database, "bob");
+      for (String sql :
+          List.of(
+              "CREATE TABLE t AS SELECT 1 id, 2 secret",
+              "GRANT SELECT ON t TO ann",
+              "GRANT CREATE ON SCHEMA public TO ann")) {
+        run(admin, sql);
+      }
+      run(ann, "CREATE VIEW v AS SELECT id FROM t");
+      run(ann, "GRANT SELECT ON v TO bob");
+      run(ann, "ALTER VIEW v RENAME TO w");
+      assertEquals("1", run(bob, "SELECT * FROM w"));
+      denied(bob, "SELECT * FROM w, t");
+      run(admin, "REVOKE SELECT ON t FROM ann");
+      denied(bob, "SELECT * FROM w");
+      denied(ann, "SELECT * FROM w");
+    }
+  }
+
+  @Test
+  void grants_are_transactional_and_stored_and_end_with_their_table() {
+    try (Database database = Database.open(directory)) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE kept (n INT)
+          CREATE TABLE dropped (n INT)
+          GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann
+          BEGIN
+          GRANT DELETE ON kept TO ann
+          ROLLBACK
+          ALTER TABLE kept RENAME TO renamed
+          TRUNCATE renamed
+          DROP TABLE dropped
+          CREATE TABLE dropped (n INT)
+          GRANT EXECUTE ON renamed TO ann => !42601
+          GRANT SELECT ON missing TO ann => !42P01
+          """);
+    }
+    try (Database database = Database.open(directory)) {
+      Session ann = as(database, "ann");
+      assertEquals("", run(ann, "SELECT * FROM renamed"));
+      denied(ann, "DELETE FROM renamed", "SELECT * FROM dropped");
+      assertEquals(
+          "{ann=r/default}", run(ann, "SELECT relacl FROM pg_class WHERE relacl IS NOT NULL"));
+    }
+  }
+}
