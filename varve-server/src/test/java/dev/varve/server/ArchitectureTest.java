@@ -20,7 +20,7 @@ final class ArchitectureTest {
   /// A package may use only those before it.
   private static final List<String> ORDER =
       Stream.of(
-              ".config .shard .cluster .reply .datatype .command .command.dump .command.data .wire .client .auth .maintenance .session .resp .http "
+              ".config .shard .cluster .reply .datatype .command .command.dump .command.data .wire .client .auth .maintenance .sql .session .resp .pg .http "
                   .split(" ", -1))
           .map(ROOT::concat)
           .toList();
@@ -39,6 +39,7 @@ final class ArchitectureTest {
       for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
         String target = dependency.getTargetClass().getPackageName();
         if (target.startsWith("dev.varve")
+            && !target.startsWith("dev.varve.sql.")
             && !lower.contains(target)
             && !CORE_API.contains(target)) {
           violations.add(dependency.getDescription());

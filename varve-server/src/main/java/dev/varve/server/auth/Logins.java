@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ public final class Logins {
   ///
   /// @param user null if there is no user called `name`
   public Outcome attempt(InetAddress from, String name, @Nullable User user, byte[] password) {
+    return attempt(from, name, () -> accepts(user, PasswordHash.digest(password)));
+  }
+
+  /// Runs another check of a user's credentials under the same limits.
+  public Outcome attempt(InetAddress from, String name, BooleanSupplier check) {
     long now = nanos.getAsLong();
     while (!failures.isEmpty()
         && (failures.size() > TRACKED_MAX
@@ -57,7 +63,7 @@ public final class Logins {
     if (count(account) >= attempts || count(address) >= attempts * USERS_PER_ADDRESS) {
       return Outcome.LIMITED;
     }
-    if (accepts(user, PasswordHash.digest(password))) {
+    if (check.getAsBoolean()) {
       return Outcome.ACCEPTED;
     }
     for (String key : List.of(address, account)) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 final class PasswordHash {
   private static final Pattern ENCODED =
-      Pattern.compile("pbkdf2-sha256:([1-9]\\d{0,6}):([0-9a-f]{32}):([0-9a-f]{64})");
+      Pattern.compile(
+          "pbkdf2-sha256:([1-9]\\d{0,6}):([0-9a-f]{32}):([0-9a-f]{64})(?::("
+              + ScramVerifier.PATTERN
+              + "))?");
   private static final int ITERATIONS_MAX = 9_999_999;
   private static final HexFormat HEX = HexFormat.of();
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -25,11 +28,15 @@ final class PasswordHash {
   private final byte[] salt;
   private final byte[] hash;
 
+  /// Null if the password was given only as a digest.
+  final @Nullable ScramVerifier scram;
+
   /// A fast hash of the password once it has been verified, so that reconnecting is cheap. It is
   /// kept in memory only.
   private volatile byte @Nullable [] verified;
 
-  private PasswordHash(int iterations, byte[] salt, byte[] hash) {
+  private PasswordHash(int iterations, byte[] salt, byte[] hash, @Nullable ScramVerifier scram) {
+    this.scram = scram;
     this.iterations = iterations;
     this.salt = salt;
     this.hash = hash;
@@ -39,7 +46,11 @@ final class PasswordHash {
     int iterations = Math.min(wantedIterations, ITERATIONS_MAX);
     byte[] salt = new byte[16];
     RANDOM.nextBytes(salt);
-    return new PasswordHash(iterations, salt, derive(digest, salt, iterations));
+    return new PasswordHash(iterations, salt, derive(digest, salt, iterations), null);
+  }
+
+  PasswordHash with(ScramVerifier verifier) {
+    return new PasswordHash(iterations, salt, hash, verifier);
   }
 
   /// Parses the result of [#encoded]; returns null for any other text.
@@ -49,7 +60,8 @@ final class PasswordHash {
         ? new PasswordHash(
             Integer.parseInt(parts.group(1)),
             HEX.parseHex(parts.group(2)),
-            HEX.parseHex(parts.group(3)))
+            HEX.parseHex(parts.group(3)),
+            parts.group(4) == null ? null : ScramVerifier.parse(parts.group(4)))
         : null;
   }
 
@@ -74,6 +86,11 @@ final class PasswordHash {
   }
 
   String encoded() {
+    return scram == null ? id() : id() + ":" + scram.encoded();
+  }
+
+  /// Identifies the password, whether or not it has a SCRAM verifier.
+  String id() {
     return "pbkdf2-sha256:" + iterations + ":" + HEX.formatHex(salt) + ":" + HEX.formatHex(hash);
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A user, defined by Redis ACL rules. Strings hold one byte per character.
@@ -55,17 +56,17 @@ public final class User {
   }
 
   /// Replaces passwords and plain digests in rules with salted hashes. This is slow.
-  List<String> hashPasswords(List<String> rules, int iterations) {
+  List<String> hashPasswords(List<String> rules, int iterations, int scramIterations) {
     List<String> hashed = new ArrayList<>();
     User current = this;
     for (String rule : rules) {
-      hashed.add(current.hashPassword(rule, iterations));
+      hashed.add(current.hashPassword(rule, iterations, scramIterations));
       current = current.with(List.of(hashed.getLast()), _ -> true);
     }
     return hashed;
   }
 
-  private String hashPassword(String rule, int iterations) {
+  private String hashPassword(String rule, int iterations, int scramIterations) {
     boolean clear = rule.startsWith(">") || rule.startsWith("<");
     if (!clear && !rule.matches("[#!][0-9a-f]{64}")) {
       return rule;
@@ -74,9 +75,25 @@ public final class User {
         clear ? PasswordHash.digest(rule.substring(1).getBytes(ISO_8859_1)) : rule.substring(1);
     PasswordHash known = findPassword(digest);
     if (rule.startsWith(">") || rule.startsWith("#")) {
-      return "#" + (known == null ? PasswordHash.create(digest, iterations) : known).encoded();
+      PasswordHash hash = known == null ? PasswordHash.create(digest, iterations) : known;
+      if (clear && hash.scram == null && scramIterations > 0) {
+        hash = hash.with(newVerifier(rule.substring(1).getBytes(ISO_8859_1), scramIterations));
+      }
+      return "#" + hash.encoded();
     }
     return known == null ? rule : "!" + known.encoded();
+  }
+
+  /// SCRAM sends one salt before it learns the password, so all passwords of a user share it.
+  private ScramVerifier newVerifier(byte[] password, int iterations) {
+    List<ScramVerifier> others = scramVerifiers();
+    return others.isEmpty()
+        ? ScramVerifier.create(password, Scram.random(ScramVerifier.SALT_BYTES), iterations)
+        : ScramVerifier.create(password, others.getFirst().salt(), others.getFirst().iterations());
+  }
+
+  List<ScramVerifier> scramVerifiers() {
+    return passwords.values().stream().flatMap(hash -> Stream.ofNullable(hash.scram)).toList();
   }
 
   @Nullable PasswordHash findPassword(String digest) {
@@ -109,7 +126,8 @@ public final class User {
     if (rule.startsWith("#")) {
       addPassword(rule.substring(1));
     } else if (rule.startsWith("!") || rule.startsWith("<")) {
-      if (passwords.remove(rule.substring(1)) == null) {
+      PasswordHash hash = PasswordHash.parse(rule.substring(1));
+      if (hash == null || passwords.remove(hash.id()) == null) {
         throw new IllegalArgumentException(
             "The password you are trying to remove from the user does not exist");
       }
@@ -133,7 +151,8 @@ public final class User {
           "The password hash must be exactly 64 characters and contain only lowercase hexadecimal"
               + " characters");
     }
-    passwords.putIfAbsent(encoded, hash);
+    passwords.merge(
+        hash.id(), hash, (old, added) -> old.scram == null && added.scram != null ? added : old);
     noPassword = false;
     if (passwords.size() > PASSWORDS_MAX) {
       throw new IllegalArgumentException("A user has at most " + PASSWORDS_MAX + " passwords");
@@ -184,7 +203,7 @@ public final class User {
   }
 
   public List<String> passwordHashes() {
-    return List.copyOf(passwords.keySet());
+    return passwords.values().stream().map(PasswordHash::encoded).toList();
   }
 
   /// Returns the root permissions, then the additional selectors.
@@ -195,7 +214,7 @@ public final class User {
   /// Returns rules that recreate this user.
   public List<String> rules() {
     List<String> rules = new ArrayList<>(flags());
-    passwords.keySet().forEach(hash -> rules.add("#" + hash));
+    passwordHashes().forEach(hash -> rules.add("#" + hash));
     rules.addAll(words(selectors.getFirst().rules()));
     selectors.stream().skip(1).forEach(selector -> rules.add("(" + selector.rules() + ")"));
     return rules;

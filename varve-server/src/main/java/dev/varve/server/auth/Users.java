@@ -14,17 +14,17 @@ import dev.varve.server.shard.PendingView;
 import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.Table;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The users, stored in a table of the shard and cached in memory.
 ///
-/// @threads the shard's thread only
+/// @threads the shard's thread only, except for [#cached]
 public final class Users {
   private static final String FORMAT = "1";
   private static final int NAME_BYTES_MAX = 256;
@@ -34,24 +34,27 @@ public final class Users {
   private final PendingView view;
   private final Table table;
   private final int iterations;
+  private final int scramIterations;
   private final boolean exposed;
 
   /// Rules that give the default user the configured password. They are never stored.
   private final List<String> configured;
 
-  private Map<String, User> users = new HashMap<>();
+  private volatile Map<String, User> users = new ConcurrentHashMap<>();
   private long loadedAt = -1;
 
   public Users(PendingView view, ServerConfig config) {
     this.view = view;
     this.table = view.table("users", KeyspaceOptions.of(EngineKind.RBTREE));
     this.iterations = (int) config.number(Setting.PASSWORD_ITERATIONS);
+    this.scramIterations = (int) config.number(Setting.SCRAM_ITERATIONS);
     this.exposed = !config.bindAddress().isLoopbackAddress();
     String password = new String(config.text(Setting.PASSWORD).getBytes(UTF_8), ISO_8859_1);
     this.configured =
         password.isEmpty()
             ? List.of()
-            : INITIAL.hashPasswords(List.of("resetpass", ">" + password), iterations);
+            : INITIAL.hashPasswords(
+                List.of("resetpass", ">" + password), iterations, scramIterations);
     if (config.number(Setting.RESET_DEFAULT_USER) == 1) {
       table.delete(User.DEFAULT.getBytes(ISO_8859_1));
     }
@@ -74,6 +77,11 @@ public final class Users {
     return current().get(name);
   }
 
+  /// Returns a user as the shard last saw it.
+  public @Nullable User cached(String name) {
+    return users.get(name);
+  }
+
   /// Returns all users, sorted by name.
   public List<User> all() {
     return List.copyOf(new TreeMap<>(current()).values());
@@ -94,7 +102,7 @@ public final class Users {
           "The password of 'default' is set in the server's configuration; change it there");
     }
     User base = stored(name);
-    return () -> base.hashPasswords(rules, iterations);
+    return () -> base.hashPasswords(rules, iterations, scramIterations);
   }
 
   /// Creates or changes a user.
@@ -156,7 +164,7 @@ public final class Users {
         names.add(new String(scan.key(), ISO_8859_1));
       }
     }
-    Map<String, User> loaded = new HashMap<>();
+    Map<String, User> loaded = new ConcurrentHashMap<>();
     for (String name : names) {
       User user = effective(stored(name));
       User old = users.get(name);

@@ -16,8 +16,10 @@ public enum Setting {
   PORT(Kind.PORT, "6379"),
   HTTP_PORT(Kind.OPTIONAL_PORT, "auto"),
   HTTP_HOSTS(Kind.TEXT, ""),
+  PG_PORT(Kind.PORT_OR_OFF, "off"),
   PASSWORD(Kind.TEXT, ""),
   PASSWORD_ITERATIONS(Kind.COUNT, "600000"),
+  SCRAM_ITERATIONS(Kind.ITERATIONS, "16384"),
   RESET_DEFAULT_USER(Kind.BOOLEAN, "false"),
   LOGIN_ATTEMPTS(Kind.COUNT, "10"),
   LOGIN_TIMEOUT(Kind.DURATION, "10s"),
@@ -27,6 +29,8 @@ public enum Setting {
   AUDIT_FILE_SIZE(Kind.BYTES, "16MiB"),
   AUDIT_FILES(Kind.COUNT, "5"),
   MAX_CLIENTS(Kind.COUNT, Long.toString(Math.min(20_000, Runtime.getRuntime().maxMemory() >> 14))),
+  MAX_SQL_CLIENTS(
+      Kind.COUNT, Long.toString(Math.clamp(Runtime.getRuntime().maxMemory() >> 20, 16, 1000))),
   MAX_REQUEST(Kind.BYTES, heapShare(32)),
   MAX_CLIENT_BUFFER(Kind.BYTES, heapShare(16)),
   MAX_TOTAL_BUFFER(Kind.BYTES, heapShare(4)),
@@ -46,6 +50,8 @@ public enum Setting {
     BOOLEAN("true or false", 0, 1),
     PORT("a port from 0 to 65535", 0, 65_535),
     OPTIONAL_PORT("auto, off or a port from 0 to 65535", 0, 65_535),
+    PORT_OR_OFF("off or a port from 0 to 65535", 0, 65_535),
+    ITERATIONS("an integer from 0 to 9999999", 0, 9_999_999),
     COUNT("a positive integer", 1, Integer.MAX_VALUE),
     LENGTH("an integer from 0 to 10000", 0, 10_000),
     INTEGER("an integer of at least -1", -1, Integer.MAX_VALUE),
@@ -118,7 +124,8 @@ public enum Setting {
     return switch (kind) {
       case TEXT -> 0;
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
-      case PORT, COUNT, LENGTH, INTEGER -> Long.parseLong(text);
+      case PORT, COUNT, LENGTH, INTEGER, ITERATIONS -> Long.parseLong(text);
+      case PORT_OR_OFF -> text.equals("off") ? 0 : Long.parseLong(text);
       case OPTIONAL_PORT -> text.matches("auto|off") ? 0 : Long.parseLong(text);
       case BYTES -> typed(text).getBytes(key());
       case DURATION ->

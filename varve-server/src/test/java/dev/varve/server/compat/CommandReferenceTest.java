@@ -53,7 +53,7 @@ class CommandReferenceTest {
   }
 
   private static String section(Command<?> command) {
-    if (command.name().matches("(kv|varve)\\b.*")) {
+    if (command.name().matches("(kv|sql|varve)\\b.*")) {
       return "Varve extensions";
     }
     return command.name().startsWith("sort")

@@ -92,7 +92,7 @@ public final class SqlStore {
     session.observe(unsynced.last);
   }
 
-  /// Waits until no crash can undo what a session with a [Caller] has read since the last call.
+  /// Waits until no crash can undo what a session with a caller has read since the last call.
   public void awaitDurable(Interrupts session) {
     if (session.observed > session.confirmed) {
       if (session.observed > commits) {

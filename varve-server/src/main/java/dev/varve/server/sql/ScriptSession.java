@@ -1,0 +1,173 @@
+package dev.varve.server.sql;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.server.reply.Reply;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Failures;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The SQL session of a Redis connection. A failed statement leaves the transaction open, as it
+/// does in an embedded session.
+///
+/// A reply is an array: the columns as pairs of name and type, up to 1,000 rows of text, the number
+/// of changed rows, whether more rows follow, and whether a transaction is open. An error is
+/// `SQLERR state position transaction message`.
+///
+/// @threads safe; [#run] and [#next] block
+public final class ScriptSession implements AutoCloseable {
+  private static final int PAGE_ROWS = 1000;
+  private static final int PAGE_BYTES = 128 << 10;
+
+  private final SqlService service;
+  private final Principal principal;
+  private volatile @Nullable SqlClient client;
+  private volatile boolean closed;
+  private @Nullable SqlResult result;
+  private int offset;
+
+  public ScriptSession(SqlService service, Principal principal) {
+    this.service = service;
+    this.principal = principal;
+  }
+
+  public String user() {
+    return principal.name();
+  }
+
+  /// Runs statements until one fails, and returns the first page of the last result.
+  public synchronized Reply run(byte[] script) {
+    return reply(
+        open -> {
+          closeResult();
+          String text = Utf8.decode(script, 0, script.length);
+          int end = 0;
+          for (String statement : Parser.split(text)) {
+            offset = text.indexOf(statement, end);
+            end = offset + statement.length();
+            closeResult();
+            Command command = open.prepare(statement);
+            open.start();
+            result = open.execute(command, new Object[0]);
+          }
+          return page(open);
+        });
+  }
+
+  /// Returns the next page.
+  public synchronized Reply next() {
+    return reply(this::page);
+  }
+
+  private Reply reply(Function<SqlClient, Reply> action) {
+    SqlClient open = client;
+    try {
+      if (open == null) {
+        open = service.connect(principal);
+        client = open;
+      }
+      if (closed) {
+        open.close();
+      }
+      try {
+        return action.apply(open);
+      } finally {
+        open.confirm();
+      }
+    } catch (RuntimeException | StackOverflowError e) {
+      closeResult();
+      SqlException error = Failures.translate(e);
+      // A broken session stays, so that the rest of its transaction fails too.
+      return Reply.error(
+          "SQLERR "
+              + error.state().code()
+              + " "
+              + (error.position() < 0 ? -1 : offset + error.position())
+              + " "
+              + (open != null && open.inTransaction() ? 1 : 0)
+              + " "
+              + new String(error.reason().getBytes(UTF_8), ISO_8859_1));
+    }
+  }
+
+  private Reply page(SqlClient open) {
+    SqlResult current = result == null ? SqlResult.of(List.of(), List.of()) : result;
+    List<ResultColumn> columns = current.columns();
+    List<Reply> rows = new ArrayList<>();
+    boolean more = true;
+    for (long bytes = 0; more && rows.size() < PAGE_ROWS && bytes < PAGE_BYTES; ) {
+      Object[] row = current.next();
+      more = row != null;
+      if (row != null) {
+        List<Reply> cells = new ArrayList<>();
+        for (int i = 0; i < row.length; i++) {
+          byte[] text =
+              row[i] == null ? null : Values.toText(row[i], columns.get(i).type()).getBytes(UTF_8);
+          bytes += 16 + (text == null ? 0 : text.length);
+          cells.add(Reply.bulk(text));
+        }
+        rows.add(Reply.array(cells));
+      }
+    }
+    return Reply.array(
+        Reply.array(
+            columns.stream()
+                .map(
+                    column ->
+                        Reply.array(
+                            Reply.bulk(column.name().getBytes(UTF_8)),
+                            Reply.bulk(column.type().kind().name())))
+                .toList()),
+        Reply.array(rows),
+        Reply.of(current.updateCount()),
+        Reply.of(more),
+        Reply.of(open.inTransaction()));
+  }
+
+  private void closeResult() {
+    if (result != null) {
+      result.close();
+      result = null;
+    }
+  }
+
+  /// Cancels the running statement.
+  public void cancel() {
+    SqlClient open = client;
+    if (open != null) {
+      open.cancel();
+    }
+  }
+
+  /// Cancels the running statement, and rolls back in the background.
+  @Override
+  public void close() {
+    closed = true;
+    SqlClient open = client;
+    if (open != null) {
+      open.abort();
+      try {
+        service
+            .workers()
+            .execute(
+                () -> {
+                  synchronized (this) {
+                    open.close();
+                  }
+                });
+      } catch (RejectedExecutionException _) {
+        // The server is stopping, and has closed all sessions.
+      }
+    }
+  }
+}

@@ -1,0 +1,367 @@
+package dev.varve.server.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Description;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// One client's SQL session, with its user and settings. Every failure is a [SqlException].
+///
+/// Nothing that it returns or throws may reach the client before the next [#confirm].
+///
+/// @threads one at a time, except for [#cancel] and [#abort]
+public final class SqlClient implements Caller, AutoCloseable {
+  private static final Object[] NO_VALUES = {};
+
+  private final SqlService service;
+  private final Principal principal;
+  private final Settings settings = new Settings(this::apply);
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /// Both are null until the first statement that needs tables, so a follower accepts connections.
+  private SqlService.@Nullable Tables tables;
+
+  private @Nullable Session session;
+  private volatile Cancellation cancellation = new Cancellation(0);
+  private volatile boolean aborted;
+  private boolean administrator;
+
+  /// Whether a statement has read since the leadership was last confirmed.
+  private boolean unconfirmed;
+
+  SqlClient(SqlService service, Principal principal) {
+    this.service = service;
+    this.principal = principal;
+  }
+
+  @Override
+  public String user() {
+    return principal.name();
+  }
+
+  @Override
+  public boolean isAdministrator() {
+    return administrator;
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return settings.values();
+  }
+
+  /// Returns the settings, for changing and reporting them.
+  public Settings configuration() {
+    return settings;
+  }
+
+  /// Returns whether statements can run here, which in a cluster they can only on the leader.
+  public boolean isLeader() {
+    return service.isLeader();
+  }
+
+  /// Returns whether the session ended because the node lost its leadership or is stopping.
+  public boolean isBroken() {
+    return aborted
+        || (session != null && session.isClosed())
+        || (tables != null && !tables.isCurrent());
+  }
+
+  private Session session() {
+    if (isBroken()) {
+      throw brokenReason();
+    }
+    if (session == null) {
+      SqlService.Tables opened = service.tables();
+      session = opened.database().session();
+      tables = opened;
+      session.caller(this);
+      Settings.OF_SESSION.forEach(name -> apply(name, requireNonNull(settings().get(name))));
+    }
+    return session;
+  }
+
+  /// Returns the error that explains [#isBroken].
+  public SqlException brokenReason() {
+    return tables != null && !tables.isCurrent()
+        ? ReplicatedStorage.deposed()
+        : new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection");
+  }
+
+  private void apply(String name, String value) {
+    if (session == null && !service.isLeader()) {
+      return;
+    }
+    session()
+        .execute(
+            switch (name) {
+              case "default_transaction_isolation" ->
+                  "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL " + value;
+              case "default_transaction_read_only" ->
+                  "SET SESSION CHARACTERISTICS AS TRANSACTION READ "
+                      + (value.matches("(?i)on|true") ? "ONLY" : "WRITE");
+              default -> "SET " + name + " = '" + value.replace("'", "''") + "'";
+            })
+        .close();
+  }
+
+  /// Parses one statement.
+  public Command prepare(String sql) {
+    try {
+      return session == null || session.isClosed() ? Command.parse(sql) : session.prepare(sql);
+    } catch (SqlException e) {
+      String rewritten = ToolQueries.rewrite(sql);
+      if (rewritten.equals(sql)) {
+        throw e;
+      }
+      return Command.parse(rewritten);
+    }
+  }
+
+  /// Returns the types of a statement's parameters and result.
+  public Description describe(Command command, List<SqlType> declared) {
+    if (!command.returnsRows() && command.parameterCount() == 0) {
+      return new Description(List.of(), List.of());
+    }
+    SqlResult shown = command.statement() instanceof Statement.Show show ? show(show) : null;
+    if (shown != null) {
+      return new Description(List.of(), shown.columns());
+    }
+    authorize();
+    try {
+      return session().describe(command, declared);
+    } catch (SqlException e) {
+      unconfirmed = true;
+      throw e;
+    }
+  }
+
+  /// Returns the cancellation of a new statement, and makes [#cancel] apply to it.
+  public Cancellation start() {
+    return resume(new Cancellation(0));
+  }
+
+  /// Makes [#cancel] apply to an earlier statement again, while more of its rows are read.
+  public Cancellation resume(Cancellation statement) {
+    cancellation = statement;
+    return statement;
+  }
+
+  /// Runs a statement under the last cancellation from [#start].
+  public SqlResult execute(Command command, @Nullable Object[] values) {
+    Statement statement = command.statement();
+    authorize();
+    try {
+      SqlResult result =
+          statement instanceof Statement.Control control
+              ? control(control, command)
+              : run(command, values);
+      if (statement instanceof Ddl ddl) {
+        audit(ddl, command, "ok");
+      }
+      return result;
+    } catch (SqlException e) {
+      if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
+        principal.audit("denied", e.reason(), "table");
+      } else if (statement instanceof Ddl ddl) {
+        audit(ddl, command, "error");
+      }
+      throw e;
+    }
+  }
+
+  private void authorize() {
+    Principal.Role role = principal.role();
+    if (role == Principal.Role.NONE) {
+      principal.audit("denied", "sql", "command");
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "user " + Names.quote(user()) + " may not use SQL; the ACL rule +sql allows it");
+    }
+    administrator = role == Principal.Role.ADMINISTRATOR;
+  }
+
+  private SqlResult run(Command command, @Nullable Object[] values) {
+    if (command.statement() instanceof Ddl.Grant grant && !grant.revoke()) {
+      grant.users().forEach(this::requireUser);
+    }
+    Session open = session();
+    unconfirmed = true;
+    SqlResult result = open.execute(command, values, cancellation, null);
+    // A commit through Raft confirms the reads before it.
+    unconfirmed = result.updateCount() == 0 || open.inTransaction();
+    return result;
+  }
+
+  private void requireUser(Name user) {
+    if (!user.text().equals(Grants.PUBLIC) && !principal.knows(user.text())) {
+      throw new SqlException(
+              SqlState.UNDEFINED_OBJECT,
+              "user " + Names.quote(user.text()) + " does not exist; create it with ACL SETUSER")
+          .at(user.position());
+    }
+  }
+
+  private SqlResult control(Statement.Control control, Command command) {
+    SqlResult shown = control instanceof Statement.Show show ? show(show) : null;
+    if (shown != null) {
+      return shown;
+    }
+    switch (control) {
+      case Statement.SetOption set when set.value() == null && set.name().text().equals("all") ->
+          settings.resetAll();
+      case Statement.SetOption set -> settings.set(set.name().text(), set.value(), set.local());
+      case Statement.Discard _ -> discard();
+      case Statement.Show _ -> {
+        return run(command, NO_VALUES);
+      }
+      case Statement.Commit _ -> commit();
+      case Statement.Rollback rollback when rollback.savepoint() == null -> rollback();
+      default -> session().execute(command, NO_VALUES, cancellation, null).close();
+    }
+    if (!inTransaction()) {
+      settings.endTransaction();
+    }
+    return SqlResult.of(List.of(), List.of());
+  }
+
+  private void discard() {
+    if (inTransaction()) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run in a transaction");
+    }
+    settings.resetAll();
+    Settings.OF_SESSION.forEach(name -> apply(name, requireNonNull(settings().get(name))));
+  }
+
+  /// Returns null if the subject is one of the SQL session's own.
+  private @Nullable SqlResult show(Statement.Show show) {
+    String name = show.subject().text();
+    String value =
+        name.equals("transaction_read_only")
+            ? (!isLeader() || session().readOnly() ? "on" : "off")
+            : settings().get(name);
+    return value == null
+        ? null
+        : SqlResult.of(
+            List.of(new ResultColumn(name, SqlType.TEXT, "", false)),
+            Collections.singletonList(new Object[] {value}));
+  }
+
+  /// Defaults and queries may hold data, so only `GRANT` and `REVOKE` are logged in full.
+  private void audit(Ddl ddl, Command command, String outcome) {
+    List<Name> names =
+        switch (ddl) {
+          case Ddl.CreateTable create -> List.of(create.name());
+          case Ddl.CreateView create -> List.of(create.name());
+          case Ddl.CreateIndex create -> List.of(create.table());
+          case Ddl.Alter alter -> List.of(alter.name());
+          case Ddl.Drop drop -> drop.names();
+          case Ddl.Truncate truncate -> truncate.tables();
+          case Ddl.Grant _, Ddl.Analyze _ -> List.of();
+        };
+    if (!(ddl instanceof Ddl.Analyze)) {
+      principal.audit(
+          "admin",
+          names.isEmpty()
+              ? command.sql()
+              : Tags.of(ddl)
+                  + " "
+                  + names.stream().map(Name::text).collect(Collectors.joining(", ")),
+          outcome);
+    }
+  }
+
+  /// Starts a transaction.
+  public void begin() {
+    session().begin();
+  }
+
+  /// Commits the open transaction, if any. The transaction ends even if this fails.
+  public void commit() {
+    if (session != null) {
+      try {
+        session().commit();
+      } finally {
+        endTransaction();
+      }
+    }
+  }
+
+  /// Rolls back the open transaction, if any.
+  public void rollback() {
+    if (session != null) {
+      session.rollback();
+      endTransaction();
+    }
+  }
+
+  private void endTransaction() {
+    if (!isBroken()) {
+      settings.endTransaction();
+    }
+  }
+
+  /// Returns whether a transaction is open.
+  public boolean inTransaction() {
+    return session != null && session.inTransaction();
+  }
+
+  /// Waits until the results and errors so far may be revealed: no crash can undo what they show,
+  /// and in a cluster no other leader had replaced this one. If it throws, they must be discarded.
+  public void confirm() {
+    if (session != null && tables != null) {
+      session.awaitDurable();
+      if (unconfirmed && tables.replication() != null) {
+        tables.replication().confirmReads();
+      }
+      unconfirmed = false;
+    }
+  }
+
+  /// Keeps [#cancel] from affecting a statement whose rows the client is not reading now.
+  public void pause() {
+    cancellation = new Cancellation(0);
+  }
+
+  /// Cancels the current request.
+  public void cancel() {
+    cancellation.cancel();
+  }
+
+  /// Cancels the current request and makes all later ones fail.
+  public void abort() {
+    aborted = true;
+    cancel();
+  }
+
+  /// Rolls back and releases the session.
+  @Override
+  public void close() {
+    if (!closed.getAndSet(true)) {
+      aborted = true;
+      service.disconnected();
+      if (session != null) {
+        session.close();
+      }
+    }
+  }
+}

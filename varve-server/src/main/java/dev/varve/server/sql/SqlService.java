@@ -1,0 +1,158 @@
+package dev.varve.server.sql;
+
+import dev.varve.kv.Store;
+import dev.varve.server.cluster.Cluster;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Opens a server's tables for its clients.
+///
+/// A [Database] caches the schema, counters and search indexes, and deletes expired rows. In a
+/// cluster it is therefore open only on the leader, and each term gets a new one.
+///
+/// @threads safe
+public final class SqlService implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(SqlService.class.getName());
+  private static final int CHECK_MILLIS = 200;
+
+  /// An open database.
+  record Tables(Database database, @Nullable ReplicatedStorage replication) {
+    boolean isCurrent() {
+      return replication == null || replication.isCurrent();
+    }
+  }
+
+  private final Store store;
+  private final @Nullable Cluster cluster;
+  private final long clientsMax;
+  private final AtomicInteger clients = new AtomicInteger();
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-sql-", 0).factory());
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-sql-leader").factory());
+  private @Nullable Tables tables;
+  private String lastFailure = "";
+  private boolean closed;
+
+  /// Creates the service. `cluster` is null on a standalone server.
+  public SqlService(Store store, ServerConfig config, @Nullable Cluster cluster) {
+    this.store = store;
+    this.cluster = cluster;
+    clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
+  }
+
+  /// Opens existing tables, so that time series expire even if no client connects.
+  public void start() {
+    if (cluster == null) {
+      refresh();
+    } else {
+      var _ = timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private synchronized void refresh() {
+    try {
+      closeStale();
+      if (tables == null && !closed && isLeader() && store.layers().contains(Storage.LAYER)) {
+        var _ = tables();
+      }
+    } catch (RuntimeException e) {
+      if (isLeader() && !lastFailure.equals(e.toString())) {
+        lastFailure = e.toString();
+        LOG.log(System.Logger.Level.WARNING, "Cannot open the SQL tables", e);
+      }
+    }
+  }
+
+  private void closeStale() {
+    Tables old = tables;
+    if (old != null && (closed || !old.isCurrent())) {
+      tables = null;
+      try {
+        old.database().close();
+      } finally {
+        if (old.replication() != null) {
+          old.replication().end();
+        }
+      }
+    }
+  }
+
+  /// Returns the open tables, or throws if this node does not lead.
+  synchronized Tables tables() {
+    closeStale();
+    if (closed) {
+      throw new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is stopping");
+    }
+    if (tables == null) {
+      ReplicatedStorage replication =
+          cluster == null
+              ? null
+              : new ReplicatedStorage(store, cluster, cluster.committer().term());
+      if (replication != null && !replication.isCurrent()) {
+        throw notLeader();
+      }
+      tables =
+          new Tables(
+              replication == null ? Database.on(store) : Database.through(replication),
+              replication);
+    }
+    return tables;
+  }
+
+  private SqlException notLeader() {
+    String leader = cluster == null ? null : cluster.remoteLeader();
+    return new SqlException(
+        SqlState.READ_ONLY_SQL_TRANSACTION,
+        "only the leader runs SQL, and "
+            + (leader == null ? "this node knows no leader" : "the leader is the node " + leader));
+  }
+
+  /// Returns whether this server runs statements now.
+  public boolean isLeader() {
+    return cluster == null || cluster.leads(cluster.committer().term());
+  }
+
+  /// Opens a client's session, or throws if there are `max-sql-clients` already.
+  public SqlClient connect(Principal principal) {
+    if (clients.incrementAndGet() > clientsMax) {
+      clients.decrementAndGet();
+      throw new SqlException(
+          SqlState.TOO_MANY_CONNECTIONS,
+          "the server has reached max-sql-clients (" + clientsMax + ")");
+    }
+    return new SqlClient(this, principal);
+  }
+
+  void disconnected() {
+    clients.decrementAndGet();
+  }
+
+  /// Returns threads on which statements may block.
+  public Executor workers() {
+    return workers;
+  }
+
+  /// Cancels all statements and rolls back all transactions.
+  @Override
+  public void close() {
+    timer.close();
+    synchronized (this) {
+      closed = true;
+      closeStale();
+    }
+    workers.close();
+  }
+}

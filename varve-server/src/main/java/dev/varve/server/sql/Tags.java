@@ -1,0 +1,41 @@
+package dev.varve.server.sql;
+
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
+
+/// The names by which PostgreSQL reports completed statements.
+public final class Tags {
+  private Tags() {}
+
+  /// Returns a statement's tag, without its row count.
+  public static String of(Statement statement) {
+    return switch (statement) {
+      case Query _ -> "SELECT";
+      case Statement.Insert _ -> "INSERT 0";
+      case Statement.Update _ -> "UPDATE";
+      case Statement.Delete _ -> "DELETE";
+      case Statement.Explain _ -> "EXPLAIN";
+      case Statement.Begin _ -> "BEGIN";
+      case Statement.Commit _ -> "COMMIT";
+      case Statement.Rollback _ -> "ROLLBACK";
+      case Statement.Savepoint _ -> "SAVEPOINT";
+      case Statement.Release _ -> "RELEASE";
+      case Statement.SetTransaction _ -> "SET";
+      case Statement.SetOption set -> set.value() == null ? "RESET" : "SET";
+      case Statement.Show _ -> "SHOW";
+      case Statement.Copy _ -> "COPY";
+      case Statement.Deallocate deallocate ->
+          deallocate.name() == null ? "DEALLOCATE ALL" : "DEALLOCATE";
+      case Statement.Discard _ -> "DISCARD ALL";
+      case Ddl.CreateTable _ -> "CREATE TABLE";
+      case Ddl.CreateView _ -> "CREATE VIEW";
+      case Ddl.CreateIndex _ -> "CREATE INDEX";
+      case Ddl.Drop drop -> "DROP " + drop.kind();
+      case Ddl.Alter alter -> "ALTER " + alter.kind();
+      case Ddl.Truncate _ -> "TRUNCATE TABLE";
+      case Ddl.Analyze _ -> "ANALYZE";
+      case Ddl.Grant grant -> grant.revoke() ? "REVOKE" : "GRANT";
+    };
+  }
+}
