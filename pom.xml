@@ -27,9 +27,12 @@
     <module>varve-sql</module>
     <module>varve-search</module>
     <module>varve-mcap</module>
+    <module>varve-parquet</module>
     <module>varve-server</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
+    <module>varve-spring</module>
+    <module>varve-langchain4j</module>
     <module>varve-rigs</module>
     <module>varve-bench</module>
   </modules>
@@ -106,6 +109,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-mcap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-parquet</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

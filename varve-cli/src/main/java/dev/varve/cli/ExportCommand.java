@@ -14,22 +14,27 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Writes a whole store to a file or to standard output.
 @Command(
     name = "export",
-    header = "Write the whole store, or a recording, to a file.",
+    header = "Write the whole store, a table or a recording to a file.",
     description =
         "Write all keyspaces with their options and entries to a new file, or to standard output"
             + " (-). Read it with import. The file appears only when it is complete and synced."
-            + " A FILE that ends in .mcap receives only the imported recordings, as MCAP.")
+            + " A FILE that ends in .mcap receives only the imported recordings, as MCAP. One"
+            + " that ends in .parquet receives the table that --table names.")
 final class ExportCommand implements Callable<Integer> {
   static final String STANDARD_STREAM = "-";
 
   private final VarveCommand root;
 
   @Mixin private RecordingExport recording = new RecordingExport();
+
+  @Option(names = "--table", paramLabel = "NAME", description = "For Parquet: the table or view.")
+  private @Nullable String table;
 
   @Parameters(
       paramLabel = "[STORE] FILE",
@@ -49,11 +54,14 @@ final class ExportCommand implements Callable<Integer> {
     Console console = root.console();
     String file = arguments.getLast();
     @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
-    if (RecordingImport.hasMcapName(Path.of(file))) {
+    if (table == null && RecordingImport.hasMcapName(Path.of(file))) {
       return recording.run(root.access(store), Path.of(file), console);
     }
     if (recording.isAsked()) {
       throw new UsageException("--start, --end and --topic need a FILE that ends in .mcap");
+    }
+    if (table != null || ParquetLoad.isParquet(file, null)) {
+      return ParquetOutput.table(root, store, table, file);
     }
     boolean standard = file.equals(STANDARD_STREAM);
     if (standard && console.streams().outIsTerminal()) {

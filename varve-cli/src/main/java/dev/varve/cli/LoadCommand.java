@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 /// Loads rows from a file.
 @Command(
     name = "load",
-    header = "Load rows from a CSV, TSV, JSON or kv file.",
+    header = "Load rows from a CSV, TSV, JSON, Parquet or kv file.",
     description =
         "With --table, insert typed rows into a SQL table. With -k, store each row as a JSON object"
             + " under the value of its key column. If a key repeats, the last row wins. Run the"
@@ -56,7 +56,7 @@ final class LoadCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "csv, tsv, jsonl, json or kv. Default: from the file extension.")
+      description = "csv, tsv, jsonl, json, parquet or kv. Default: from the file extension.")
   private @Nullable String format;
 
   @Option(
@@ -75,6 +75,13 @@ final class LoadCommand implements Callable<Integer> {
 
   @Option(names = "--strict", description = "Stop at the first malformed row or duplicate key.")
   private boolean strict;
+
+  @Option(
+      names = "--round",
+      description =
+          "For Parquet: drop nanoseconds and round numbers to their columns' types, instead of"
+              + " rejecting the row.")
+  private boolean round;
 
   @Parameters(
       paramLabel = "FILE",
@@ -100,6 +107,12 @@ final class LoadCommand implements Callable<Integer> {
     }
     writing.check();
     TableLoad.Settings tableSettings = table.settings(spec.commandLine().getParseResult());
+    if (ParquetLoad.isParquet(file, format)) {
+      return ParquetLoad.run(root, file, tableSettings, spec.commandLine().getParseResult());
+    }
+    if (round) {
+      throw new UsageException("--round needs a Parquet file");
+    }
     LoadFormat chosen = format();
     Console console = root.console();
     try (LoadSource source = source(chosen);

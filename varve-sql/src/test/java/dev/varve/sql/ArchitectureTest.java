@@ -27,6 +27,7 @@ class ArchitectureTest {
           "exec",
           "ddl",
           "session",
+          "load",
           "jdbc");
 
   @Test

@@ -50,7 +50,7 @@ public enum LoadFormat {
       return JSONL;
     }
     throw new UsageException(
-        "cannot detect the format of '" + name + "'; use --format csv, tsv, jsonl or kv");
+        "cannot detect the format of '" + name + "'; use --format csv, tsv, jsonl, parquet or kv");
   }
 
   /// The name.

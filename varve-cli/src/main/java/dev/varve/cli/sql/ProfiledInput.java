@@ -3,18 +3,14 @@ package dev.varve.cli.sql;
 import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.input.RecordReader;
 import dev.varve.kv.UsageException;
-import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.type.Names;
+import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.type.ValueCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,26 +23,15 @@ final class ProfiledInput {
 
   final List<ColumnProfile> columns = new ArrayList<>();
   private final Map<String, Integer> positions = new LinkedHashMap<>();
-  private final Set<String> used = new HashSet<>();
-  private final @Nullable Table existing;
+  private final TableLoader loader;
   private final Set<Notation> notations;
   private boolean json;
 
   record Field(int column, InputRecord.Kind kind, @Nullable String text) {}
 
-  ProfiledInput(@Nullable Table existing, Set<Notation> notations) {
-    this.existing = existing;
+  ProfiledInput(TableLoader loader, Set<Notation> notations) {
+    this.loader = loader;
     this.notations = notations;
-  }
-
-  /// Turns a heading into a name that needs no quotes: `Unit Price` becomes `unit_price`.
-  private static String sqlName(String heading) {
-    String name =
-        heading
-            .toLowerCase(Locale.ROOT)
-            .replaceAll("(?U)^\\W+|\\W+$", "")
-            .replaceAll("(?U)\\W+", "_");
-    return name.isEmpty() ? "unnamed" : name.substring(0, Math.min(name.length(), 100));
   }
 
   int position(String heading) {
@@ -54,33 +39,15 @@ final class ProfiledInput {
   }
 
   private int add(String heading) {
-    if (columns.size() == Table.COLUMNS_MAX) {
-      throw new UsageException("the input has more than " + Table.COLUMNS_MAX + " columns");
-    }
-    String name =
-        ResultPrinter.unique(
-            existing != null && existing.columnIndex(heading) >= 0 ? heading : sqlName(heading),
-            used);
-    if (existing != null && existing.columnIndex(name) < 0) {
-      throw new UsageException(
-          "table "
-              + existing.name()
-              + " has no column "
-              + Names.quote(name)
-              + Names.suggest(name, existing.columns().stream().map(Column::name).toList()));
-    }
-    columns.add(
-        new ColumnProfile(
-            name,
-            existing == null ? null : existing.columns().get(existing.columnIndex(name)).type(),
-            notations));
+    String name = loader.addColumn(heading, false);
+    columns.add(new ColumnProfile(name, loader.existingType(name), notations));
     return columns.size() - 1;
   }
 
   /// Returns the SQL name for a column that the user named.
   String columnName(String heading) {
     int position = RecordReader.indexOf(List.copyOf(positions.keySet()), heading);
-    return position < 0 ? sqlName(heading) : columns.get(position).name;
+    return position < 0 ? TableLoader.sqlName(heading) : columns.get(position).name;
   }
 
   void write(InputRecord.Values record, DataOutput out) throws IOException {

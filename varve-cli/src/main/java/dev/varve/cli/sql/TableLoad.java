@@ -3,34 +3,23 @@ package dev.varve.cli.sql;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.load.LoadSource;
-import dev.varve.cli.text.Amounts;
-import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.session.Command;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
-import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.syntax.Parser;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Locale;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a file into a table in two passes: the first finds the types, the second inserts.
-///
-/// A new table is filled under a temporary name, so an interrupted load can simply be repeated.
 public final class TableLoad {
   /// What to load into, and how. `key` and `engine` apply to a new table.
   public record Settings(
@@ -38,7 +27,12 @@ public final class TableLoad {
       @Nullable String key,
       @Nullable String engine,
       Set<Notation> notations,
-      boolean strict) {}
+      boolean strict) {
+    /// Returns the names of the primary key's columns, as the user wrote them.
+    public List<String> keys() {
+      return key == null ? List.of() : List.of(key.split(",", -1));
+    }
+  }
 
   /// The outcome. A load is incomplete if it stopped at a rejected row.
   public record Report(String table, long loaded, long rejected, boolean complete) {}
@@ -48,8 +42,6 @@ public final class TableLoad {
   private final Consumer<String> notes;
   private final Consumer<InputRecord.Malformed> onRejected;
   private long records;
-  private long loaded;
-  private long committed;
   private long rejected;
   private boolean complete = true;
 
@@ -74,19 +66,18 @@ public final class TableLoad {
     try (Database database = Database.on(store);
         Session session = database.session();
         SpillFile spool = store.createSpillFile()) {
-      String name =
-          session.schema().findTable(settings.table()) != null
-              ? settings.table()
-              : settings.table().toLowerCase(Locale.ROOT);
-      Table existing = session.schema().findTable(name);
-      ProfiledInput input = new ProfiledInput(existing, settings.notations());
+      TableLoader loader = new TableLoader(session, settings.table());
+      ProfiledInput input = new ProfiledInput(loader, settings.notations());
       profile(source, input, spool);
-      if (existing == null) {
-        create(session, name, input, spool);
-      } else {
-        append(session, name, input, spool);
-      }
-      return new Report(name, loaded, rejected, complete);
+      TableLoader.Rows rows = new SpooledRows(input, new DataInputStream(spool.input()));
+      long loaded =
+          loader.load(
+              input.columns.stream().map(c -> new Column(c.name, c.type(), 0)).toList(),
+              settings.keys().stream().map(input::columnName).toList(),
+              settings.engine(),
+              rows,
+              notes);
+      return new Report(loader.table(), loaded, rejected, complete);
     }
   }
 
@@ -115,98 +106,33 @@ public final class TableLoad {
     onRejected.accept(record);
   }
 
-  private void create(Session session, String name, ProfiledInput input, SpillFile spool)
-      throws IOException {
-    String staging = Names.quote(name + " (loading)");
-    String columns =
-        input.columns.stream()
-            .map(c -> Parser.quote(c.name) + " " + c.type())
-            .collect(Collectors.joining(", "));
-    String key =
-        settings.key() == null
-            ? ""
-            : Stream.of(settings.key().split(",", -1))
-                .map(input::columnName)
-                .map(Names::quote)
-                .collect(
-                    Collectors.joining(
-                        ", ",
-                        ", CONSTRAINT " + Names.quote(name + "_pkey") + " PRIMARY KEY (",
-                        ")"));
-    String engine =
-        settings.engine() == null
-            ? ""
-            : " WITH (engine = '" + KeyspaceOptions.engineKind(settings.engine()) + "')";
-    session.execute("DROP TABLE IF EXISTS " + staging).close();
-    session.execute("CREATE TABLE " + staging + " (" + columns + key + ")" + engine).close();
-    try {
-      insert(session, staging, input, spool);
-      session.execute("ALTER TABLE " + staging + " RENAME TO " + Names.quote(name)).close();
-      notes.accept("created table " + Parser.quote(name) + " (" + columns + ")");
-    } finally {
-      session.rollback();
-      session.execute("DROP TABLE IF EXISTS " + staging).close();
-    }
-  }
+  private final class SpooledRows implements TableLoader.Rows {
+    private final ProfiledInput input;
+    private final DataInput in;
+    private long done;
+    private long line;
 
-  private void append(Session session, String name, ProfiledInput input, SpillFile spool)
-      throws IOException {
-    if (settings.key() != null || settings.engine() != null) {
-      notes.accept("table " + name + " exists, so it keeps its primary key and engine");
+    SpooledRows(ProfiledInput input, DataInput in) {
+      this.input = input;
+      this.in = in;
     }
-    try {
-      insert(session, Names.quote(name), input, spool);
-    } catch (IOException | RuntimeException e) {
-      notes.accept(
-          "the load stopped after adding " + Amounts.count(committed, "row") + " to " + name);
-      throw e;
-    }
-  }
 
-  private void insert(Session session, String table, ProfiledInput input, SpillFile spool)
-      throws IOException {
-    String names =
-        input.columns.stream().map(c -> Names.quote(c.name)).collect(Collectors.joining(", "));
-    Command insert =
-        session.prepare(
-            "INSERT INTO "
-                + table
-                + " ("
-                + names
-                + ") VALUES (?"
-                + ", ?".repeat(input.columns.size() - 1)
-                + ")");
-    try (DataInputStream in = new DataInputStream(spool.input())) {
-      session.begin();
-      for (long done = 0;
-          done < records && (insertNext(session, insert, input, in) || !settings.strict());
-          done++) {
-        if (done % 1024 == 0) {
-          meter.step("loading", "rows", done, records);
-        }
-        if (session.isTransactionLarge() || loaded - committed == 20_000) {
-          session.commit();
-          committed = loaded;
-          session.begin();
-        }
+    @Override
+    public @Nullable Object @Nullable [] next() throws IOException {
+      if (done == records) {
+        return null;
       }
-      session.commit();
-    }
-  }
-
-  private boolean insertNext(Session session, Command insert, ProfiledInput input, DataInput in)
-      throws IOException {
-    long line = in.readLong();
-    try (SqlResult result =
-        session.execute(insert, input.convert(ProfiledInput.read(in)), new Cancellation(0), null)) {
-      loaded += result.updateCount();
-      return true;
-    } catch (SqlException e) {
-      if (!e.state().code().startsWith("2") && e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED) {
-        throw e;
+      if (done++ % 1024 == 0) {
+        meter.step("loading", "rows", done, records);
       }
-      reject(new InputRecord.Malformed(line, ResultPrinter.printable(e.reason()), false));
-      return false;
+      line = in.readLong();
+      return input.convert(ProfiledInput.read(in));
+    }
+
+    @Override
+    public boolean skip(SqlException cause) {
+      reject(new InputRecord.Malformed(line, ResultPrinter.printable(cause.reason()), false));
+      return !settings.strict();
     }
   }
 }

@@ -1,0 +1,99 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.console.Meter;
+import dev.varve.cli.text.Amounts;
+import dev.varve.kv.UsageException;
+import dev.varve.parquet.ParquetExport;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Names;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a table or a query's result to a new Parquet file, for `export` and `sql`.
+final class ParquetOutput {
+  private ParquetOutput() {}
+
+  static int table(VarveCommand root, @Nullable Path store, @Nullable String table, String file)
+      throws IOException {
+    if (table == null || !ParquetLoad.isParquet(file, null)) {
+      throw new UsageException("give both --table NAME and a FILE that ends in .parquet");
+    }
+    return write(root, store, Path.of(file), session -> selectAll(session.schema(), table));
+  }
+
+  private static String selectAll(Schema schema, String name) {
+    boolean exact = schema.findTable(name) != null || schema.findView(name) != null;
+    return "SELECT * FROM " + Names.quote(exact ? name : name.toLowerCase(Locale.ROOT));
+  }
+
+  /// @param script null for the shell
+  static int query(VarveCommand root, @Nullable Reader script, Path file) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int c;
+        script != null && text.length() <= Parser.MAX_LENGTH && (c = script.read()) >= 0; ) {
+      text.append(c == 0xFEFF && text.isEmpty() ? ' ' : (char) c);
+    }
+    List<String> statements = Parser.split(text.toString());
+    if (statements.size() != 1
+        || !(Parser.parse(statements.getFirst()).statement() instanceof Query)) {
+      throw new UsageException("--parquet needs exactly one query");
+    }
+    return write(root, null, file, _ -> statements.getFirst());
+  }
+
+  private static int write(
+      VarveCommand root, @Nullable Path store, Path file, Function<Session, String> query)
+      throws IOException {
+    if (root.server().isGiven()) {
+      throw new UsageException("Parquet is written from a directory, not with --server");
+    }
+    Console console = root.console();
+    long rows;
+    try (StoreAccess.Lease lease = root.access(store).existing();
+        Database database = Database.on(lease.store());
+        Session session = database.session();
+        ScheduledExecutorService watcher = Executors.newSingleThreadScheduledExecutor();
+        Meter meter = console.meter()) {
+      Runnable cancelIfAsked =
+          () -> {
+            if (console.interruption().isAsked()) {
+              session.cancel();
+            }
+          };
+      var _ = watcher.scheduleWithFixedDelay(cancelIfAsked, 50, 50, TimeUnit.MILLISECONDS);
+      rows =
+          NewFile.write(
+              file,
+              out -> {
+                try (SqlResult result = session.execute(query.apply(session))) {
+                  return ParquetExport.write(
+                      database, out, result, done -> meter.step("writing", "rows", done, -1));
+                }
+              });
+    }
+    long bytes = Files.size(file);
+    if (console.isJson()) {
+      console.json(new JsonLine().put("rows", rows).put("bytes", bytes));
+    } else {
+      console.line(
+          "exported " + Amounts.count(rows, "row") + " as Parquet, " + Amounts.bytes(bytes));
+    }
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.varve.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ParquetCommandsTest {
+  @TempDir Path directory;
+  private String file;
+
+  @BeforeEach
+  void createTable() {
+    file = directory.resolve("parts.parquet").toString();
+    expect(0, "", "sql", "CREATE TABLE parts AS VALUES (1, 1.25), (2, 3.5), (2, 4)");
+  }
+
+  private Ran expect(int code, String part, String... arguments) {
+    Ran ran =
+        Ran.varve(
+            Stream.concat(
+                    Stream.of("-d", directory.resolve("store").toString()), Stream.of(arguments))
+                .toArray(String[]::new));
+    assertEquals(code, ran.code(), ran.toString());
+    assertTrue(ran.toString().contains(part), ran.toString());
+    return ran;
+  }
+
+  @Test
+  void a_table_is_exported_and_loaded_with_its_rejected_rows_named() {
+    expect(0, "exported 3 rows as Parquet", "export", file, "--table", "Parts");
+    expect(2, "already exists", "export", file, "--table", "parts");
+    expect(0, "\"loaded\":3", "load", file, "--table", "copy", "--engine", "lsm", "--json");
+    expect(0, "lsm", "sql", "SHOW CREATE TABLE copy");
+    expect(1, "row 3 rejected", "load", file, "--table", "keyed", "--key", "column1");
+    expect(0, "", "sql", "CREATE TABLE whole (column1 INT, column2 INT)");
+    expect(1, "rejected 1, in", "load", file, "--table", "whole", "--strict");
+    expect(0, "loaded 3 rows", "load", file, "--table", "whole", "--round");
+  }
+
+  @Test
+  void misuse_and_failures_create_no_file() throws IOException {
+    expect(2, "--table NAME", "export", file);
+    expect(2, ".parquet", "export", file + ".csv", "--table", "parts");
+    expect(2, "did you mean", "export", file, "--table", "prats");
+    try (Stream<Path> files = Files.list(directory)) {
+      assertEquals(List.of(directory.resolve("store")), files.toList());
+    }
+    expect(2, "there is no file", "load", file, "--table", "t");
+    expect(2, "give --table", "load", file, "-k", "t");
+    expect(2, "--skip does not apply", "load", file, "--table", "t", "--skip", "1");
+    expect(2, "standard input", "load", "-", "--format", "parquet", "--table", "t");
+    expect(2, "needs a Parquet file", "load", "t.csv", "--table", "t", "--round");
+  }
+}

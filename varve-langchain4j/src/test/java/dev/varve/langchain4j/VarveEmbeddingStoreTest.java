@@ -1,0 +1,151 @@
+package dev.varve.langchain4j;
+
+import static dev.langchain4j.store.embedding.filter.MetadataFilterBuilder.metadataKey;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.langchain4j.data.document.Metadata;
+import dev.langchain4j.data.embedding.Embedding;
+import dev.langchain4j.data.segment.TextSegment;
+import dev.langchain4j.model.embedding.EmbeddingModel;
+import dev.langchain4j.store.embedding.EmbeddingMatch;
+import dev.langchain4j.store.embedding.EmbeddingSearchRequest;
+import dev.langchain4j.store.embedding.EmbeddingStore;
+import dev.langchain4j.store.embedding.filter.Filter;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VarveEmbeddingStoreTest {
+  private static final Embedding EAST = Embedding.from(new float[] {1, 0});
+
+  @AutoClose private final Database memory = Database.inMemory();
+  private final VarveEmbeddingStore store = new VarveEmbeddingStore(memory, "My \"docs\"", 2);
+
+  private List<EmbeddingMatch<TextSegment>> search(int limit, Filter filter) {
+    return store.search(new EmbeddingSearchRequest(EAST, limit, 0.0, filter)).matches();
+  }
+
+  @Test
+  void the_manual_example_survives_a_restart(@TempDir Path directory) {
+    EmbeddingModel model = new TrigramEmbedder();
+    try (Database database = Database.open(directory)) {
+      EmbeddingStore<TextSegment> store =
+          new VarveEmbeddingStore(database, "documents", model.dimension());
+      TextSegment segment = TextSegment.from("a red mug", Metadata.from("room", "kitchen"));
+      store.add(model.embed(segment).content(), segment);
+
+      EmbeddingSearchRequest request =
+          EmbeddingSearchRequest.builder()
+              .queryEmbedding(model.embed("mug").content())
+              .filter(metadataKey("room").isEqualTo("kitchen"))
+              .maxResults(3)
+              .build();
+      List<EmbeddingMatch<TextSegment>> matches = store.search(request).matches();
+      assertThat(matches).extracting(EmbeddingMatch::embedded).containsExactly(segment);
+    }
+    try (Database database = Database.open(directory)) {
+      assertThatThrownBy(() -> new VarveEmbeddingStore(database, "documents", 3))
+          .hasMessageContaining("vector(3), but has vector(64)");
+      var request = new EmbeddingSearchRequest(model.embed("mug").content(), 3, 0.0, null);
+      assertThat(new VarveEmbeddingStore(database, "documents", 64).search(request).matches())
+          .hasSize(1);
+    }
+  }
+
+  @Test
+  void metadata_keeps_its_types_and_is_never_read_as_sql() {
+    String hostile = "x'); DROP TABLE t; -- \" \\ $1 ?";
+    Metadata metadata =
+        Metadata.from(
+            Map.of(
+                hostile,
+                hostile,
+                "i",
+                1,
+                "l",
+                1L,
+                "f",
+                0.1f,
+                "d",
+                1.0,
+                "nan",
+                Double.NaN,
+                "s",
+                "1",
+                "u",
+                UUID.randomUUID(),
+                "tiny",
+                Float.MIN_VALUE,
+                "huge",
+                Double.MAX_VALUE));
+    store.add(EAST, TextSegment.from("text", metadata));
+    assertThat(search(1, metadataKey(hostile).isEqualTo(hostile)).getFirst().embedded().metadata())
+        .isEqualTo(metadata);
+    assertThat(search(1, metadataKey("s").isEqualTo(1))).isEmpty();
+    assertThat(search(1, metadataKey("huge").isGreaterThan(Long.MAX_VALUE))).hasSize(1);
+  }
+
+  @Test
+  void a_failed_call_adds_nothing_and_an_existing_id_is_replaced() {
+    assertThatThrownBy(
+            () ->
+                store.addAll(List.of("a", "b"), List.of(EAST, Embedding.from(new float[3])), null))
+        .hasMessageContaining("expected 2 dimensions, not 3");
+    assertThat(search(10, null)).isEmpty();
+    store.addAll(List.of("a"), List.of(EAST), List.of(TextSegment.from("old")));
+    store.add("a", Embedding.from(new float[] {0, 1}));
+    store.add("zero", Embedding.from(new float[2]));
+    assertThat(search(10, null)).extracting(EmbeddingMatch::score).containsExactly(0.5, 0.0);
+    assertThat(search(1, null).getFirst().embedded()).isNull();
+  }
+
+  @Test
+  void a_selective_or_long_filter_still_fills_the_limit() {
+    Random random = new Random(1);
+    List<Embedding> embeddings = new ArrayList<>();
+    List<TextSegment> segments = new ArrayList<>();
+    for (int i = 0; i < 2000; i++) {
+      embeddings.add(Embedding.from(new float[] {random.nextFloat(), random.nextFloat()}));
+      segments.add(TextSegment.from("n" + i, new Metadata().put("n", i)));
+    }
+    store.addAll(embeddings, segments);
+    assertThat(search(5, metadataKey("n").isGreaterThan(1992))).hasSize(5);
+    Filter chain =
+        IntStream.range(0, 300)
+            .mapToObj(metadataKey("n")::isEqualTo)
+            .reduce((a, b) -> a.or(b))
+            .orElseThrow();
+    assertThat(search(Integer.MAX_VALUE, chain)).hasSize(300);
+    store.removeAll(metadataKey("n").isIn(IntStream.range(3, 2000).boxed().toList()));
+    assertThat(search(10, null)).hasSize(3);
+  }
+
+  @Test
+  void rows_written_with_sql_are_found_through_the_index() {
+    try (Session session = memory.session()) {
+      String table = "\"My \"\"docs\"\"\"";
+      session.execute(
+          "INSERT INTO " + table + " VALUES ('a', [1, 0], 'text', ?, NULL)",
+          "{\"n\":2,\"tags\":[1],\"none\":null,\"ok\":true}");
+      assertThat(
+              session
+                  .execute(
+                      "EXPLAIN SELECT id FROM " + table + " ORDER BY embedding <=> [1, 0] LIMIT 1")
+                  .toList()
+                  .toString())
+          .contains("_embedding");
+    }
+    assertThat(search(1, metadataKey("n").isEqualTo(2)).getFirst().embedded().metadata().toMap())
+        .isEqualTo(Map.of("n", 2L, "tags", "[1]", "ok", "true"));
+  }
+}

@@ -1,0 +1,185 @@
+package dev.varve.parquet;
+
+import static org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit.MICROS;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BINARY;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BOOLEAN;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.DOUBLE;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.FLOAT;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.INT32;
+import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.INT64;
+
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Point;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.io.api.RecordConsumer;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.apache.parquet.schema.Type;
+import org.apache.parquet.schema.Types;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the Parquet type of a result's column, and encodes its values.
+final class ColumnWriter {
+  /// The largest precision that DuckDB, Spark and Arrow's 128-bit type read exactly.
+  private static final int PORTABLE_DIGITS = 38;
+
+  private static final int LONG_DIGITS = 18;
+
+  record Encoding(Type field, BiConsumer<RecordConsumer, Object> encoder) {}
+
+  private final String name;
+  private final SqlType type;
+  private final Type.Repetition repetition;
+  private int integerDigits;
+  private int scale;
+
+  ColumnWriter(ResultColumn column) {
+    name = column.name();
+    type = column.type();
+    repetition = column.nullable() ? Type.Repetition.OPTIONAL : Type.Repetition.REQUIRED;
+  }
+
+  /// Returns whether an exact Parquet type can be chosen only after [#observe] saw all values.
+  boolean dependsOnValues() {
+    return type.equals(SqlType.DECIMAL);
+  }
+
+  void observe(@Nullable Object value) {
+    if (value instanceof Number number && type.equals(SqlType.DECIMAL)) {
+      BigDecimal decimal = Casts.decimal(number);
+      integerDigits = Math.max(integerDigits, decimal.precision() - decimal.scale());
+      scale = Math.max(scale, decimal.scale());
+    }
+  }
+
+  Encoding encoding() {
+    return switch (type.kind()) {
+      case BOOLEAN -> plain(BOOLEAN, null, (out, v) -> out.addBoolean((Boolean) v));
+      case SMALLINT -> int32(LogicalTypeAnnotation.intType(16, true));
+      case INTEGER -> int32(null);
+      case DATE -> int32(LogicalTypeAnnotation.dateType());
+      case BIGINT -> int64(null);
+      case TIME -> int64(LogicalTypeAnnotation.timeType(false, MICROS));
+      case TIMESTAMP -> int64(LogicalTypeAnnotation.timestampType(false, MICROS));
+      case TIMESTAMPTZ -> int64(LogicalTypeAnnotation.timestampType(true, MICROS));
+      case REAL -> plain(FLOAT, null, (out, v) -> out.addFloat(((Number) v).floatValue()));
+      case DOUBLE -> plain(DOUBLE, null, (out, v) -> out.addDouble(((Number) v).doubleValue()));
+      case DECIMAL ->
+          type.precision() > 0
+              ? decimal(type.precision(), type.scale())
+              : decimal(Math.max(PORTABLE_DIGITS, integerDigits + scale), scale);
+      case TEXT, NULL -> text(LogicalTypeAnnotation.stringType());
+      case JSON -> text(LogicalTypeAnnotation.jsonType());
+      case BYTES ->
+          plain(BINARY, null, (out, v) -> out.addBinary(Binary.fromReusedByteArray((byte[]) v)));
+      case UUID -> fixed(16, LogicalTypeAnnotation.uuidType(), v -> uuid((UUID) v));
+      // Parquet's INTERVAL is unsigned and has milliseconds, and DuckDB reads this library's as
+      // null.
+      case INTERVAL -> text(LogicalTypeAnnotation.stringType());
+      case VECTOR ->
+          new Encoding(
+              Types.list(repetition).requiredElement(FLOAT).named(name),
+              (out, v) -> vector(out, (float[]) v));
+      case POINT ->
+          new Encoding(
+              Types.buildGroup(repetition).addFields(axis("x"), axis("y"), axis("z")).named(name),
+              (out, v) -> point(out, (Point) v));
+    };
+  }
+
+  private Encoding plain(
+      PrimitiveTypeName physical,
+      @Nullable LogicalTypeAnnotation logical,
+      BiConsumer<RecordConsumer, Object> encoder) {
+    return new Encoding(Types.primitive(physical, repetition).as(logical).named(name), encoder);
+  }
+
+  private Encoding int32(@Nullable LogicalTypeAnnotation logical) {
+    return plain(INT32, logical, (out, v) -> out.addInteger(Math.toIntExact(type.toLong(v))));
+  }
+
+  private Encoding int64(@Nullable LogicalTypeAnnotation logical) {
+    return plain(INT64, logical, (out, v) -> out.addLong(type.toLong(v)));
+  }
+
+  private Encoding text(LogicalTypeAnnotation logical) {
+    return plain(BINARY, logical, (out, v) -> out.addBinary(Binary.fromString(Values.toText(v))));
+  }
+
+  private Encoding fixed(
+      int length, LogicalTypeAnnotation logical, Function<Object, byte[]> bytes) {
+    return new Encoding(
+        Types.primitive(FIXED_LEN_BYTE_ARRAY, repetition).length(length).as(logical).named(name),
+        (out, v) -> out.addBinary(Binary.fromConstantByteArray(bytes.apply(v))));
+  }
+
+  private Encoding decimal(int precision, int digitsAfterPoint) {
+    LogicalTypeAnnotation logical = LogicalTypeAnnotation.decimalType(digitsAfterPoint, precision);
+    if (precision <= LONG_DIGITS) {
+      return int64(logical);
+    }
+    int length = BigInteger.TEN.pow(precision).bitLength() / Byte.SIZE + 1;
+    return fixed(
+        length,
+        logical,
+        v -> widen(Casts.decimal((Number) v).setScale(digitsAfterPoint).unscaledValue(), length));
+  }
+
+  private static byte[] widen(BigInteger value, int length) {
+    byte[] least = value.toByteArray();
+    byte[] bytes = new byte[length];
+    Arrays.fill(bytes, (byte) (value.signum() < 0 ? -1 : 0));
+    System.arraycopy(least, 0, bytes, length - least.length, least.length);
+    return bytes;
+  }
+
+  private static byte[] uuid(UUID value) {
+    return ByteBuffer.allocate(16)
+        .putLong(value.getMostSignificantBits())
+        .putLong(value.getLeastSignificantBits())
+        .array();
+  }
+
+  private static void vector(RecordConsumer out, float[] values) {
+    out.startGroup();
+    out.startField("list", 0);
+    for (float value : values) {
+      out.startGroup();
+      out.startField("element", 0);
+      out.addFloat(value);
+      out.endField("element", 0);
+      out.endGroup();
+    }
+    out.endField("list", 0);
+    out.endGroup();
+  }
+
+  private static Type axis(String name) {
+    return Types.required(DOUBLE).named(name);
+  }
+
+  private static void point(RecordConsumer out, Point point) {
+    out.startGroup();
+    coordinate(out, "x", 0, point.x());
+    coordinate(out, "y", 1, point.y());
+    coordinate(out, "z", 2, point.z());
+    out.endGroup();
+  }
+
+  private static void coordinate(RecordConsumer out, String axis, int index, double value) {
+    out.startField(axis, index);
+    out.addDouble(value);
+    out.endField(axis, index);
+  }
+}

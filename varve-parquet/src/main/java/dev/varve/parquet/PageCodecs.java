@@ -1,0 +1,117 @@
+package dev.varve.parquet;
+
+import dev.varve.zstd.ZstdCodec;
+import dev.varve.zstd.ZstdFrame;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.zip.GZIPInputStream;
+import net.jpountz.lz4.LZ4Factory;
+import org.apache.parquet.bytes.BytesInput;
+import org.apache.parquet.compression.CompressionCodecFactory;
+import org.apache.parquet.hadoop.metadata.CompressionCodecName;
+import org.brotli.dec.BrotliInputStream;
+
+/// Compresses and decompresses pages in pure Java. Pages are always written with Zstandard.
+final class PageCodecs implements CompressionCodecFactory {
+  static final Set<CompressionCodecName> READABLE =
+      EnumSet.complementOf(EnumSet.of(CompressionCodecName.LZO, CompressionCodecName.LZ4));
+
+  @Override
+  public BytesInputCompressor getCompressor(CompressionCodecName name) {
+    return new Compressor(new ZstdCodec());
+  }
+
+  @Override
+  public BytesInputDecompressor getDecompressor(CompressionCodecName name) {
+    return new Decompressor(name);
+  }
+
+  @Override
+  public void release() {}
+
+  private static byte[] bytes(BytesInput input) throws IOException {
+    byte[] bytes = new byte[Math.toIntExact(input.size())];
+    input.toInputStream().readNBytes(bytes, 0, bytes.length);
+    return bytes;
+  }
+
+  private record Compressor(ZstdCodec zstd) implements BytesInputCompressor {
+    @Override
+    public BytesInput compress(BytesInput input) throws IOException {
+      byte[] source = bytes(input);
+      byte[] target = new byte[zstd.compressedSizeMax(source.length)];
+      return BytesInput.from(target, 0, zstd.compress(source, 0, source.length, target, 0));
+    }
+
+    @Override
+    public CompressionCodecName getCodecName() {
+      return CompressionCodecName.ZSTD;
+    }
+
+    @Override
+    public void release() {}
+  }
+
+  private record Decompressor(CompressionCodecName codec) implements BytesInputDecompressor {
+    @Override
+    public BytesInput decompress(BytesInput input, int size) throws IOException {
+      return codec == CompressionCodecName.UNCOMPRESSED
+          ? input
+          : BytesInput.from(decode(bytes(input), size));
+    }
+
+    @Override
+    public void decompress(ByteBuffer input, int length, ByteBuffer output, int size)
+        throws IOException {
+      output.put(bytes(decompress(BytesInput.from(input.slice(input.position(), length)), size)));
+    }
+
+    private byte[] decode(byte[] source, int size) throws IOException {
+      ParquetRows.checkMemory("a page", size);
+      byte[] target = new byte[size];
+      if (size > 0 && decode(source, target) != size) {
+        throw new IOException("a page does not decompress to its stated size");
+      }
+      return target;
+    }
+
+    private int decode(byte[] source, byte[] target) throws IOException {
+      return switch (codec) {
+        case SNAPPY -> Snappy.decode(source, target);
+        case ZSTD -> zstd(source, target);
+        case LZ4_RAW -> LZ4Factory.safeInstance().safeDecompressor().decompress(source, target);
+        case GZIP -> read(new GZIPInputStream(new ByteArrayInputStream(source)), target);
+        case BROTLI -> read(new BrotliInputStream(new ByteArrayInputStream(source)), target);
+        default -> throw new IOException(codec + " compression is not supported");
+      };
+    }
+
+    /// A page may consist of several frames.
+    private static int zstd(byte[] source, byte[] target) {
+      int done = 0;
+      for (int offset = 0; offset < source.length; ) {
+        ZstdFrame frame = ZstdFrame.decode(source, offset, target, done);
+        if (frame.sourceEnd() < 0) {
+          return -1;
+        }
+        offset = frame.sourceEnd() + (frame.hasChecksum() ? Integer.BYTES : 0);
+        done = frame.targetEnd();
+      }
+      return done;
+    }
+
+    private static int read(InputStream stream, byte[] target) throws IOException {
+      try (stream) {
+        int length = stream.readNBytes(target, 0, target.length);
+        return stream.read() < 0 ? length : -1;
+      }
+    }
+
+    @Override
+    public void release() {}
+  }
+}

@@ -1,0 +1,170 @@
+package dev.varve.parquet;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.Interval;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+import org.apache.parquet.example.data.Group;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.DateLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.DecimalLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.EnumLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.Float16LogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.IntLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.IntervalLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.JsonLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.StringLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.TimeLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.TimestampLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.UUIDLogicalTypeAnnotation;
+import org.apache.parquet.schema.PrimitiveType;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+
+/// Maps Parquet's primitive types to SQL types. Times keep their nanoseconds here.
+final class Scalars {
+  private static final long JULIAN_DAY_OF_1970 = 2_440_588;
+
+  /// Decodes one occurrence of a field.
+  interface Decoder {
+    Object read(Group parent, int field, int index);
+  }
+
+  record Mapping(SqlType type, Decoder decoder) {}
+
+  private Scalars() {}
+
+  static Mapping of(PrimitiveType type) {
+    Decoder raw = physical(type.getPrimitiveTypeName()).decoder();
+    return switch (type.getLogicalTypeAnnotation()) {
+      case StringLogicalTypeAnnotation _, EnumLogicalTypeAnnotation _ ->
+          new Mapping(SqlType.TEXT, (g, f, i) -> text(g.getBinary(f, i)));
+      case JsonLogicalTypeAnnotation _ ->
+          new Mapping(SqlType.JSON, (g, f, i) -> Json.parse(text(g.getBinary(f, i))));
+      case IntLogicalTypeAnnotation integer -> integer(integer, raw);
+      case DecimalLogicalTypeAnnotation decimal ->
+          new Mapping(
+              SqlType.decimal(decimal.getPrecision(), decimal.getScale()),
+              (g, f, i) -> new BigDecimal(unscaled(raw.read(g, f, i)), decimal.getScale()));
+      case DateLogicalTypeAnnotation _ ->
+          new Mapping(SqlType.DATE, (g, f, i) -> LocalDate.ofEpochDay(g.getInteger(f, i)));
+      case TimeLogicalTypeAnnotation time ->
+          new Mapping(
+              SqlType.TIME,
+              (g, f, i) -> time(Duration.of((Long) raw.read(g, f, i), unit(time.getUnit()))));
+      case TimestampLogicalTypeAnnotation time -> timestamp(time);
+      case UUIDLogicalTypeAnnotation _ ->
+          new Mapping(SqlType.UUID, (g, f, i) -> uuid(ByteBuffer.wrap((byte[]) raw.read(g, f, i))));
+      case IntervalLogicalTypeAnnotation _ ->
+          new Mapping(SqlType.INTERVAL, (g, f, i) -> interval(littleEndian(g.getBinary(f, i))));
+      case Float16LogicalTypeAnnotation _ ->
+          new Mapping(
+              SqlType.REAL,
+              (g, f, i) -> Float.float16ToFloat(littleEndian(g.getBinary(f, i)).getShort()));
+      case null, default -> physical(type.getPrimitiveTypeName());
+    };
+  }
+
+  private static Mapping physical(PrimitiveTypeName name) {
+    return switch (name) {
+      case BOOLEAN -> new Mapping(SqlType.BOOLEAN, Group::getBoolean);
+      case INT32 -> new Mapping(SqlType.INTEGER, (g, f, i) -> (long) g.getInteger(f, i));
+      case INT64 -> new Mapping(SqlType.BIGINT, Group::getLong);
+      case FLOAT -> new Mapping(SqlType.REAL, Group::getFloat);
+      case DOUBLE -> new Mapping(SqlType.DOUBLE, Group::getDouble);
+      case INT96 ->
+          new Mapping(SqlType.TIMESTAMP, (g, f, i) -> int96(littleEndian(g.getInt96(f, i))));
+      case BINARY, FIXED_LEN_BYTE_ARRAY ->
+          new Mapping(SqlType.BYTES, (g, f, i) -> g.getBinary(f, i).getBytes());
+    };
+  }
+
+  private static Mapping integer(IntLogicalTypeAnnotation type, Decoder raw) {
+    int bits = type.getBitWidth() + (type.isSigned() ? 0 : 1);
+    if (bits > 64) {
+      return new Mapping(
+          SqlType.decimal(20, 0),
+          (g, f, i) -> new BigDecimal(Long.toUnsignedString(g.getLong(f, i))));
+    }
+    return new Mapping(
+        bits <= 16 ? SqlType.SMALLINT : bits <= 32 ? SqlType.INTEGER : SqlType.BIGINT,
+        bits == 33 ? (g, f, i) -> Integer.toUnsignedLong(g.getInteger(f, i)) : raw);
+  }
+
+  private static BigInteger unscaled(Object raw) {
+    if (raw instanceof byte[] bytes) {
+      return bytes.length == 0 ? BigInteger.ZERO : new BigInteger(bytes);
+    }
+    return BigInteger.valueOf((Long) raw);
+  }
+
+  private static Mapping timestamp(TimestampLogicalTypeAnnotation type) {
+    ChronoUnit unit = unit(type.getUnit());
+    return type.isAdjustedToUTC()
+        ? new Mapping(SqlType.TIMESTAMPTZ, (g, f, i) -> Instant.EPOCH.plus(g.getLong(f, i), unit))
+        : new Mapping(
+            SqlType.TIMESTAMP,
+            (g, f, i) ->
+                LocalDateTime.ofInstant(Instant.EPOCH.plus(g.getLong(f, i), unit), ZoneOffset.UTC));
+  }
+
+  private static LocalDateTime int96(ByteBuffer bytes) {
+    long nanos = bytes.getLong();
+    return LocalDate.ofEpochDay(bytes.getInt() - JULIAN_DAY_OF_1970)
+        .atStartOfDay()
+        .plusNanos(nanos);
+  }
+
+  private static LocalTime time(Duration sinceMidnight) {
+    if (sinceMidnight.isNegative() || sinceMidnight.toDays() > 0) {
+      throw new SqlException(
+          SqlState.DATETIME_FIELD_OVERFLOW, "a time must be at least 00:00 and less than 24:00");
+    }
+    return LocalTime.MIDNIGHT.plus(sinceMidnight);
+  }
+
+  private static ChronoUnit unit(LogicalTypeAnnotation.TimeUnit unit) {
+    return switch (unit) {
+      case MILLIS -> ChronoUnit.MILLIS;
+      case MICROS -> ChronoUnit.MICROS;
+      case NANOS -> ChronoUnit.NANOS;
+    };
+  }
+
+  private static UUID uuid(ByteBuffer bytes) {
+    return new UUID(bytes.getLong(), bytes.getLong());
+  }
+
+  private static Interval interval(ByteBuffer bytes) {
+    return new Interval(
+        bytes.getInt(), bytes.getInt(), 1000 * Integer.toUnsignedLong(bytes.getInt()));
+  }
+
+  private static ByteBuffer littleEndian(Binary value) {
+    return ByteBuffer.wrap(value.getBytes()).order(LITTLE_ENDIAN);
+  }
+
+  private static String text(Binary value) {
+    try {
+      return UTF_8.newDecoder().decode(value.toByteBuffer()).toString();
+    } catch (CharacterCodingException e) {
+      throw new SqlException(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "the text is not UTF-8", e);
+    }
+  }
+}

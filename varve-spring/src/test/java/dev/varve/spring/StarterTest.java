@@ -1,0 +1,159 @@
+package dev.varve.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.varve.Varve;
+import dev.varve.fs.Fault;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FaultRule;
+import dev.varve.fs.FileOperation;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.fs.SyncFailure;
+import dev.varve.kv.Store;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+class StarterTest {
+  private final ApplicationContextRunner plain =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  VarveAutoConfiguration.class,
+                  DataSourceAutoConfiguration.class,
+                  JdbcTemplateAutoConfiguration.class,
+                  CacheAutoConfiguration.class));
+  private final ApplicationContextRunner memory = plain.withPropertyValues("varve.in-memory=true");
+
+  @EnableCaching
+  static class Squares {
+    static final AtomicInteger CALLS = new AtomicInteger();
+
+    @Cacheable("squares")
+    public long of(long n) {
+      CALLS.incrementAndGet();
+      return n * n;
+    }
+  }
+
+  @Test
+  void tables_and_caches_survive_a_restart(@TempDir Path directory) {
+    ApplicationContextRunner application =
+        plain
+            .withUserConfiguration(Squares.class)
+            .withPropertyValues("varve.directory=" + directory);
+    application
+        .withPropertyValues(
+            "varve.options.memory=48MiB", "spring.datasource.hikari.maximum-pool-size=3")
+        .run(
+            context -> {
+              context.getBean(JdbcTemplate.class).execute("CREATE TABLE t AS SELECT 7 AS n");
+              assertThat(context.getBean(Squares.class).of(3)).isEqualTo(9);
+              assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(3);
+            });
+    int calls = Squares.CALLS.get();
+    application.run(
+        context -> {
+          assertThat(
+                  context.getBean(JdbcTemplate.class).queryForList("SELECT n FROM t", Long.class))
+              .containsExactly(7L);
+          assertThat(context.getBean(Squares.class).of(3)).isEqualTo(9);
+          assertThat(Squares.CALLS).hasValue(calls);
+          assertThat(context.getBean(CacheManager.class).getCacheNames())
+              .containsExactly("squares");
+          assertThat(context.getBean(Store.class).options().memory().bytes()).isEqualTo(48 << 20);
+        });
+  }
+
+  @Test
+  void bad_properties_stop_the_application_and_are_named() {
+    plain.run(
+        context -> assertThat(context).getFailure().hasStackTraceContaining("varve.directory"));
+    for (String bad :
+        new String[] {"directroy=x", "options.memroy=1GiB", "cache.time-to-live=0s"}) {
+      memory
+          .withPropertyValues("varve." + bad)
+          .run(
+              context ->
+                  assertThat(context)
+                      .getFailure()
+                      .hasStackTraceContaining(
+                          bad.startsWith("cache") ? "positive" : bad.replaceAll(".*\\.|=.*", "")));
+    }
+  }
+
+  @Test
+  void the_application_s_own_choices_win() {
+    Store own = Varve.inMemory();
+    plain
+        .withBean(Store.class, () -> own)
+        .withUserConfiguration(Squares.class)
+        .withPropertyValues(
+            "spring.datasource.url=jdbc:varve:mem:other", "spring.cache.type=simple")
+        .withPropertyValues("spring.datasource.driver-class-name=dev.varve.sql.jdbc.VarveDriver")
+        .run(
+            context -> {
+              assertThat(context.getBean(Store.class)).isSameAs(own);
+              assertThat(context).doesNotHaveBean(VarveCacheManager.class);
+              assertThat(context.getBean(HikariDataSource.class).getJdbcUrl()).endsWith("other");
+            });
+  }
+
+  @Test
+  void health_and_metrics_are_optional() {
+    memory
+        .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterBinder.class))
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(Store.class)
+                    .doesNotHaveBean("varveHealthIndicator")
+                    .doesNotHaveBean("varveMetrics")
+                    .doesNotHaveBean(CacheManager.class));
+  }
+
+  @Test
+  void health_and_metrics_follow_the_store() {
+    FaultFileSystem files = new FaultFileSystem(new MemoryFileSystem());
+    plain
+        .withBean(Store.class, () -> Varve.builder(Path.of("/store")).fileSystem(files).open())
+        .run(
+            context -> {
+              Store store = context.getBean(Store.class);
+              HealthIndicator health =
+                  context.getBean("varveHealthIndicator", HealthIndicator.class);
+              SimpleMeterRegistry registry = new SimpleMeterRegistry();
+              context.getBean(VarveMetrics.class).bindTo(registry);
+              var keyspace = store.keyspace("k");
+              double before = registry.get("varve.store.commits").functionCounter().count();
+              keyspace.put(new byte[1], new byte[1]);
+              assertThat(registry.get("varve.store.commits").functionCounter().count())
+                  .isGreaterThan(before);
+              assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+
+              files.with(
+                  FaultRule.when(FaultRule.kind(FileOperation.Kind.SYNC, FileOperation.Kind.FORCE))
+                      .then(new Fault.SyncFails(SyncFailure.PAGES_REVERTED)));
+              assertThatThrownBy(() -> keyspace.put(new byte[1], new byte[1])).isNotNull();
+              assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
+              assertThat(registry.get("varve.store.failed").gauge().value()).isEqualTo(1);
+            });
+  }
+}

@@ -1,0 +1,211 @@
+package dev.varve.sql.load;
+
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Inserts any number of rows into a new or an existing table, committing in chunks.
+///
+/// A new table is filled under a temporary name, so an interrupted load can simply be repeated.
+public final class TableLoader {
+  private static final int CHUNK_ROWS = 20_000;
+
+  /// The input of a load.
+  public interface Rows {
+    /// Returns the next row's values, or null at the end.
+    ///
+    /// @throws SqlException with a data error if only this row is invalid
+    @Nullable Object @Nullable [] next() throws IOException;
+
+    /// Reports that the latest row was rejected. Returns whether to continue.
+    boolean skip(SqlException cause);
+  }
+
+  private final Session session;
+  private final String table;
+  private final @Nullable Table existing;
+  private final Set<String> used = new HashSet<>();
+  private long loaded;
+  private long committed;
+
+  /// Prepares one load. The name is folded to lower case unless a table has exactly this name.
+  public TableLoader(Session session, String name) {
+    this.session = session;
+    table = session.schema().findTable(name) != null ? name : name.toLowerCase(Locale.ROOT);
+    existing = session.schema().findTable(table);
+  }
+
+  /// Turns a heading into a name that needs no quotes: `Unit Price` becomes `unit_price`.
+  public static String sqlName(String heading) {
+    String name =
+        heading
+            .toLowerCase(Locale.ROOT)
+            .replaceAll("(?U)^\\W+|\\W+$", "")
+            .replaceAll("(?U)\\W+", "_");
+    return name.isEmpty() ? "unnamed" : name.substring(0, Math.min(name.length(), 100));
+  }
+
+  /// Returns the table's name.
+  public String table() {
+    return table;
+  }
+
+  /// Returns the column name for the input's next heading.
+  ///
+  /// @param verbatim whether a new table takes the heading unchanged
+  /// @throws UsageException if the table exists and has no such column
+  public String addColumn(String heading, boolean verbatim) {
+    if (used.size() == Table.COLUMNS_MAX) {
+      throw new UsageException("the input has more than " + Table.COLUMNS_MAX + " columns");
+    }
+    boolean keep = existing == null ? verbatim : existing.columnIndex(heading) >= 0;
+    String base = keep ? heading : sqlName(heading);
+    String name = base;
+    for (int n = 2; !used.add(name); n++) {
+      name = base + "_" + n;
+    }
+    if (existing != null && existing.columnIndex(name) < 0) {
+      throw new UsageException(
+          "table "
+              + table
+              + " has no column "
+              + Names.quote(name)
+              + Names.suggest(name, existing.columns().stream().map(Column::name).toList()));
+    }
+    return name;
+  }
+
+  /// Returns the type of a column that [#addColumn] returned, or null if the table is new.
+  public @Nullable SqlType existingType(String column) {
+    return existing == null ? null : existing.columns().get(existing.columnIndex(column)).type();
+  }
+
+  /// Inserts the rows and returns their number. The types, key and engine apply to a new table.
+  public long load(
+      List<Column> columns,
+      List<String> key,
+      @Nullable String engine,
+      Rows rows,
+      Consumer<String> notes)
+      throws IOException {
+    if (existing == null) {
+      create(columns, key, engine, rows, notes);
+      return loaded;
+    }
+    if (!key.isEmpty() || engine != null) {
+      notes.accept("table " + table + " exists, so it keeps its primary key and engine");
+    }
+    try {
+      insert(Names.quote(table), columns, rows);
+      return loaded;
+    } catch (IOException | RuntimeException e) {
+      notes.accept(
+          String.format(
+              Locale.ROOT,
+              "the load stopped after adding %,d %s to %s",
+              committed,
+              committed == 1 ? "row" : "rows",
+              table));
+      throw e;
+    }
+  }
+
+  private void create(
+      List<Column> columns,
+      List<String> key,
+      @Nullable String engine,
+      Rows rows,
+      Consumer<String> notes)
+      throws IOException {
+    String staging = Names.quote(table + " (loading)");
+    String definitions =
+        columns.stream()
+            .map(c -> Parser.quote(c.name()) + " " + c.type() + (c.notNull() ? " NOT NULL" : ""))
+            .collect(Collectors.joining(", "));
+    String constraint =
+        key.isEmpty()
+            ? ""
+            : ", CONSTRAINT " + Names.quote(table + "_pkey") + " PRIMARY KEY " + list(key);
+    String options =
+        engine == null ? "" : " WITH (engine = '" + KeyspaceOptions.engineKind(engine) + "')";
+    run("DROP TABLE IF EXISTS " + staging);
+    run("CREATE TABLE " + staging + " (" + definitions + constraint + ")" + options);
+    try {
+      insert(staging, columns, rows);
+      run("ALTER TABLE " + staging + " RENAME TO " + Names.quote(table));
+      notes.accept("created table " + Parser.quote(table) + " (" + definitions + ")");
+    } finally {
+      run("DROP TABLE IF EXISTS " + staging);
+    }
+  }
+
+  private void insert(String target, List<Column> columns, Rows rows) throws IOException {
+    Command insert =
+        session.prepare(
+            "INSERT INTO %s %s VALUES (?%s)"
+                .formatted(
+                    target,
+                    list(columns.stream().map(Column::name).toList()),
+                    ", ?".repeat(columns.size() - 1)));
+    session.begin();
+    try {
+      while (insertNext(insert, rows)) {
+        if (session.isTransactionLarge() || loaded - committed == CHUNK_ROWS) {
+          session.commit();
+          committed = loaded;
+          session.begin();
+        }
+      }
+      session.commit();
+    } finally {
+      session.rollback();
+    }
+  }
+
+  private boolean insertNext(Command insert, Rows rows) throws IOException {
+    try {
+      @Nullable Object[] row = rows.next();
+      if (row == null) {
+        return false;
+      }
+      try (SqlResult result = session.execute(insert, row, new Cancellation(0), null)) {
+        loaded += result.updateCount();
+      }
+      return true;
+    } catch (SqlException e) {
+      String code = e.state().code();
+      if (!code.startsWith("22")
+          && !code.startsWith("23")
+          && e.state() != SqlState.PROGRAM_LIMIT_EXCEEDED) {
+        throw e;
+      }
+      return rows.skip(e);
+    }
+  }
+
+  private void run(String sql) {
+    session.execute(sql).close();
+  }
+
+  private static String list(List<String> names) {
+    return names.stream().map(Names::quote).collect(Collectors.joining(", ", "(", ")"));
+  }
+}
