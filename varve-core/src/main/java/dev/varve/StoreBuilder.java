@@ -2,9 +2,12 @@ package dev.varve;
 
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.kv.UsageException;
+import dev.varve.store.StoreEncryption;
 import dev.varve.store.StoreOpener;
 import dev.varve.store.state.StoreEnvironment;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ public final class StoreBuilder {
   private ProgressListener listener = ProgressListener.NONE;
   private @Nullable StoreOptions options;
   private @Nullable SharedResources resources;
+  private @Nullable KeyProvider keys;
   private boolean mustExist;
   private boolean readOnly;
 
@@ -45,6 +49,13 @@ public final class StoreBuilder {
   /// [StoreOptions#memory].
   public StoreBuilder resources(SharedResources resources) {
     this.resources = Objects.requireNonNull(resources, "resources");
+    return this;
+  }
+
+  /// Sets the master key or its provider. A new store is then encrypted, and an existing one must
+  /// be encrypted with a key of this provider.
+  public StoreBuilder key(KeyProvider keys) {
+    this.keys = Objects.requireNonNull(keys, "keys");
     return this;
   }
 
@@ -73,17 +84,43 @@ public final class StoreBuilder {
   /// @throws dev.varve.kv.StoreLockedException when it is already open, in any process
   /// @throws dev.varve.kv.CorruptionException when its files are corrupt
   /// @throws dev.varve.kv.FormatException when the directory is no store, or needs a newer Varve
+  /// @throws dev.varve.kv.EncryptionKeyException when the key is missing, wrong or not needed
   /// @throws dev.varve.kv.StoreIoException when an I/O error occurs
   /// @throws java.util.concurrent.CancellationException when the listener cancelled it
   public Store open() {
-    StoreEnvironment environment = Varve.system(fileSystem);
-    if (resources != null) {
-      environment = environment.withPool(resources.pool());
-    }
+    StoreEnvironment environment = environment();
     if (readOnly) {
       environment = environment.readOnlyIn(directory);
     }
     boolean mayCreate = !mustExist && (options == null || options.createIfMissing());
     return StoreOpener.open(environment, directory, options, mayCreate, listener);
+  }
+
+  /// Encrypts an existing, closed store with the [#key]. It writes and verifies an encrypted copy
+  /// in the same directory, which then replaces the store atomically. After a failure or crash the
+  /// store is either unchanged or fully encrypted. The change feed's history is not kept.
+  ///
+  /// @return false if the store was already encrypted with this key
+  /// @throws UsageException if no key was set, or the builder is read-only
+  /// @throws dev.varve.kv.VarveException as [#open] does
+  public boolean encrypt() {
+    return encryption().run(false);
+  }
+
+  /// As [#encrypt], but also rewrites an encrypted store, under a new data key.
+  public void reencrypt() {
+    boolean _ = encryption().run(true);
+  }
+
+  private StoreEncryption encryption() {
+    if (keys == null || readOnly) {
+      throw new UsageException("encrypting a store needs a key and write access");
+    }
+    return new StoreEncryption(environment(), directory, listener);
+  }
+
+  private StoreEnvironment environment() {
+    StoreEnvironment environment = Varve.system(fileSystem).withKeys(keys);
+    return resources == null ? environment : environment.withPool(resources.pool());
   }
 }

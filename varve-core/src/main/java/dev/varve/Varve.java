@@ -4,6 +4,7 @@ import dev.varve.engine.EngineRegistry;
 import dev.varve.engine.btree.BtreeEngine;
 import dev.varve.engine.lsm.LsmEngine;
 import dev.varve.engine.memory.MemoryEngine;
+import dev.varve.export.EncryptedExport;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.fs.OsFileSystem;
@@ -12,10 +13,12 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.FileInspection;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.SalvageReport;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.store.StoreOpener;
 import dev.varve.store.inspect.FileInspector;
@@ -23,9 +26,11 @@ import dev.varve.store.salvage.Salvager;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.transfer.BackupLibrary;
 import dev.varve.store.transfer.ExportCheck;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Opens stores.
 ///
@@ -115,7 +120,13 @@ public final class Varve {
   /// @throws dev.varve.kv.UsageException if `to` is not empty
   /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static SalvageReport salvage(Path from, Path to, ProgressListener listener) {
-    return Salvager.salvage(system(OsFileSystem.INSTANCE), from, to, listener);
+    return salvage(from, to, null, listener);
+  }
+
+  /// Like [#salvage(Path, Path, ProgressListener)]. With `keys`, both stores are encrypted.
+  public static SalvageReport salvage(
+      Path from, Path to, @Nullable KeyProvider keys, ProgressListener listener) {
+    return Salvager.salvage(system(OsFileSystem.INSTANCE).withKeys(keys), from, to, listener);
   }
 
   /// Returns a handle for listing, restoring, checking and pruning the backups that [Store#backup]
@@ -126,7 +137,13 @@ public final class Varve {
 
   /// Like [#backups(Path)], on another file system.
   public static Backups backups(FileSystem fileSystem, Path directory) {
-    return new BackupLibrary(system(fileSystem), directory);
+    return backups(fileSystem, directory, null);
+  }
+
+  /// Like [#backups(FileSystem, Path)], for backups that may be encrypted. Only a restore to a
+  /// commit between two backups needs `keys`; any restore checks them if they are given.
+  public static Backups backups(FileSystem fileSystem, Path directory, @Nullable KeyProvider keys) {
+    return new BackupLibrary(system(fileSystem).withKeys(keys), directory);
   }
 
   /// Restores a backup in `from` to an empty or missing directory; see [Backups#restore].
@@ -145,7 +162,21 @@ public final class Varve {
   /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
   /// @throws java.util.concurrent.CancellationException if the listener cancels it
   public static ExportReport checkExport(InputStream source, Path name, ProgressListener listener) {
-    return ExportCheck.check(source, name, listener);
+    return ExportCheck.check(source, name, null, listener);
+  }
+
+  /// Returns a stream of the plain export in `source`, which may be encrypted or not. Use it to
+  /// check an encrypted export, or to import it into a store with another key or none.
+  ///
+  /// @throws dev.varve.kv.EncryptionKeyException if it is encrypted and `keys` lacks its key
+  /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
+  public static InputStream decryptExport(
+      InputStream source, Path name, @Nullable KeyProvider keys) {
+    try {
+      return EncryptedExport.decrypting(source, name, keys);
+    } catch (IOException e) {
+      throw new StoreIoException("the export " + name + " cannot be read", e);
+    }
   }
 
   /// Describes the kind, contents and problems of one file without opening its store.
@@ -154,7 +185,14 @@ public final class Varve {
   /// @throws dev.varve.kv.FormatException if it is not a store file or has a newer format
   /// @throws dev.varve.kv.CorruptionException if its header is corrupt
   public static FileInspection inspect(Path file, int itemsMax) {
-    return FileInspector.inspect(OsFileSystem.INSTANCE, file, itemsMax);
+    return inspect(file, null, itemsMax);
+  }
+
+  /// Like [#inspect(Path, int)], for a file that may be encrypted.
+  ///
+  /// @throws dev.varve.kv.EncryptionKeyException if it is encrypted and `keys` lacks its key
+  public static FileInspection inspect(Path file, @Nullable KeyProvider keys, int itemsMax) {
+    return FileInspector.inspect(OsFileSystem.INSTANCE, file, keys, itemsMax);
   }
 
   static StoreEnvironment system(FileSystem fileSystem) {

@@ -25,6 +25,7 @@ final class HouseRules {
           "events",
           "kv",
           "fs",
+          "crypto",
           "format",
           "export",
           "codec",

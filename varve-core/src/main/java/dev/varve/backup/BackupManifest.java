@@ -162,6 +162,7 @@ record BackupManifest(Envelope envelope, long sequence, long historyFrom, List<B
       case StoreFileName.Lock _, StoreFileName.Temporary _, StoreFileName.Foreign _ ->
           throw new IllegalArgumentException("'" + name + "', which is no file's name in a store");
       case StoreFileName.Catalog _,
+          StoreFileName.DataKey _,
           StoreFileName.Segment _,
           StoreFileName.Snapshot _,
           StoreFileName.Sstable _,

@@ -9,6 +9,7 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.RestorePoint;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -26,10 +27,13 @@ public final class BackupRestore {
   private final BackupDirectory directory;
   private final FileSystem fs;
   private final NewDirectory to;
+  private final @Nullable KeyProvider keys;
   private final ByteProgress progress;
 
-  private BackupRestore(BackupDirectory directory, Path to, ByteProgress progress) {
+  private BackupRestore(
+      BackupDirectory directory, Path to, @Nullable KeyProvider keys, ByteProgress progress) {
     this.directory = directory;
+    this.keys = keys;
     this.fs = directory.fileSystem();
     this.to = new NewDirectory(fs, to, "a restore");
     this.progress = progress;
@@ -42,10 +46,15 @@ public final class BackupRestore {
   /// @throws dev.varve.kv.CorruptionException when the backup is damaged or not whole
   /// @throws IOException when the device refuses
   public static BackupReport restore(
-      FileSystem fs, Path from, RestorePoint point, Path to, ByteProgress progress)
+      FileSystem fs,
+      Path from,
+      RestorePoint point,
+      Path to,
+      @Nullable KeyProvider keys,
+      ByteProgress progress)
       throws IOException {
     BackupDirectory directory = new BackupDirectory(fs, from);
-    return new BackupRestore(directory, to, progress).run(point);
+    return new BackupRestore(directory, to, keys, progress).run(point);
   }
 
   private BackupReport run(RestorePoint point) throws IOException {
@@ -86,12 +95,21 @@ public final class BackupRestore {
     if (between == null) {
       throw none("of commit " + sequence + ", nor two with the log in between,");
     }
-    return write(between.before(), between.files(), () -> between.cut(fs, to.path()), sequence);
+    BackupKey key = BackupKey.unlock(directory, between.before(), keys);
+    return write(
+        between.before(),
+        key.replaceIn(between.files()),
+        () -> between.cut(fs, to.path(), key.store()),
+        sequence);
   }
 
   private BackupReport restore(BackupManifest manifest) throws IOException {
     List<BackupFile> files =
         manifest.files().stream().filter(file -> file.role() != Role.HISTORY).toList();
+    if (keys != null) {
+      // Restoring copies bytes and needs no key, but a given one must open the result.
+      files = BackupKey.unlock(directory, manifest, keys).replaceIn(files);
+    }
     return write(manifest, files, List::of, manifest.sequence());
   }
 

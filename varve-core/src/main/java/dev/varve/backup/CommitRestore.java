@@ -2,6 +2,7 @@ package dev.varve.backup;
 
 import dev.varve.format.FilesNumber;
 import dev.varve.format.StoreFileName;
+import dev.varve.format.StoreId;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
@@ -64,7 +65,7 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
   /// @throws FormatException when a bulk load is among the commits whose files are gone
   /// @throws CorruptionException when the log does not have every commit
   /// @throws IOException when the device refuses
-  List<BackupFile> cut(FileSystem fs, Path directory) throws IOException {
+  List<BackupFile> cut(FileSystem fs, Path directory, StoreId store) throws IOException {
     Map<String, BackupFile> known = new HashMap<>();
     after.files().forEach(file -> known.put(file.name(), file));
     List<BackupFile> named = new ArrayList<>();
@@ -72,7 +73,7 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
     LogCut.cut(
         fs,
         directory,
-        before.envelope().store(),
+        store,
         before.sequence(),
         sequence,
         (kind, number, array, offset, length) -> {

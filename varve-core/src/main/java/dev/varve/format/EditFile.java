@@ -2,6 +2,7 @@ package dev.varve.format;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.FileCipher;
 import dev.varve.fs.AtomicFile;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.NoSpaceException;
@@ -49,7 +50,11 @@ public final class EditFile implements AutoCloseable {
   /// @param scope the keyspace that it belongs to
   /// @param number which one of its keyspace it is
   public record Place(
-      FileSystem fileSystem, Path path, FileKind kind, StoreId store, int scope, long number) {}
+      FileSystem fileSystem, Path path, FileKind kind, StoreId store, int scope, long number) {
+    @Nullable FileCipher newCipher() {
+      return store.cipherFor(kind, scope, number);
+    }
+  }
 
   /// A file and how much of it is known to be durable: what a catalog keeps of it.
   ///
@@ -93,6 +98,7 @@ public final class EditFile implements AutoCloseable {
   public record Content(long edits, long lastBegin, long end, int lastChecksum, long tornBytes) {}
 
   private final Place place;
+  private final @Nullable FileCipher cipher;
 
   /** Null until something is to be written. */
   private @Nullable StoreFile file;
@@ -110,6 +116,7 @@ public final class EditFile implements AutoCloseable {
 
   private EditFile(Place place, Content content, boolean synced) {
     this.place = place;
+    this.cipher = place.newCipher();
     this.edits = content.edits;
     this.lastBegin = content.lastBegin;
     this.end = content.end;
@@ -128,7 +135,8 @@ public final class EditFile implements AutoCloseable {
     byte[] envelope = new byte[Envelope.SIZE];
     Envelope.of(place.kind, place.store, place.scope, place.number, createdMillis).write(envelope);
     Path temporary = path.resolveSibling(path.getFileName() + StoreFileName.TEMPORARY_SUFFIX);
-    Framing framing = new Framing(place, 0, Envelope.checksumOf(envelope), Envelope.SIZE);
+    Framing framing =
+        new Framing(place, place.newCipher(), 0, Envelope.checksumOf(envelope), Envelope.SIZE);
     try (AtomicFile atomic = AtomicFile.begin(place.fileSystem, path, temporary)) {
       atomic.append(envelope, 0, envelope.length);
       while (parts.hasNext()) {
@@ -210,12 +218,14 @@ public final class EditFile implements AutoCloseable {
   /** Makes frames one behind the other. */
   private static final class Framing {
     private final Place place;
+    private final @Nullable FileCipher cipher;
     private final long edit;
     private int before;
     private long end;
     private boolean begun;
 
-    Framing(Place place, long edit, int before, long end) {
+    Framing(Place place, @Nullable FileCipher cipher, long edit, int before, long end) {
+      this.cipher = cipher;
       this.place = place;
       this.edit = edit;
       this.before = before;
@@ -223,14 +233,25 @@ public final class EditFile implements AutoCloseable {
     }
 
     byte[] next(byte[] payload, boolean more) {
-      int length = EditFrames.HEADER_BYTES + payload.length;
+      int length = EditFrames.HEADER_BYTES + payload.length + place.store.cipher().overhead();
       byte[] frame = new byte[(int) EditFrames.padded(length)];
-      Bytes.putInt(frame, EditFrames.LENGTH, payload.length);
+      Bytes.putInt(frame, EditFrames.LENGTH, length - EditFrames.HEADER_BYTES);
       Bytes.putLong(frame, EditFrames.EDIT, edit);
       Bytes.putInt(frame, EditFrames.BEFORE, before);
       int parts = (more ? EditFrames.MORE : 0) | (begun ? EditFrames.CONTINUES : 0);
       Bytes.putInt(frame, EditFrames.PARTS, parts);
-      System.arraycopy(payload, 0, frame, EditFrames.HEADER_BYTES, payload.length);
+      if (cipher == null) {
+        System.arraycopy(payload, 0, frame, EditFrames.HEADER_BYTES, payload.length);
+      } else {
+        cipher.encrypt(
+            end,
+            EditFrames.detail(frame, 0),
+            payload,
+            0,
+            payload.length,
+            frame,
+            EditFrames.HEADER_BYTES);
+      }
       before =
           Checksum.of(frame, EditFrames.LENGTH, length - EditFrames.LENGTH)
               ^ EditFrames.mask(place, end);
@@ -245,7 +266,9 @@ public final class EditFile implements AutoCloseable {
   public long bytesWith(List<byte[]> parts) {
     long bytes = end;
     for (byte[] part : parts) {
-      bytes += EditFrames.padded(EditFrames.HEADER_BYTES + part.length);
+      bytes +=
+          EditFrames.padded(
+              EditFrames.HEADER_BYTES + part.length + place.store.cipher().overhead());
     }
     return bytes;
   }
@@ -258,7 +281,7 @@ public final class EditFile implements AutoCloseable {
   ///   good
   public void append(List<byte[]> parts) throws IOException {
     sync();
-    Framing framing = new Framing(place, edits, lastChecksum, end);
+    Framing framing = new Framing(place, cipher, edits, lastChecksum, end);
     latch(
         () -> {
           for (int i = 0; i < parts.size(); i++) {

@@ -1,12 +1,14 @@
 package dev.varve.format;
 
 import dev.varve.base.Bytes;
+import dev.varve.crypto.FileCipher;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The frames in a file of edits, wherever they stand: for [EditFile], and for whoever looks for
 /// what is sound in a damaged one.
@@ -36,6 +38,10 @@ public final class EditFrames implements AutoCloseable {
   private final EditFile.Place place;
   private final StoreFile file;
   private final long size;
+  private final @Nullable FileCipher cipher;
+
+  /** The decrypted payload of the frame that was found; null if the store is not encrypted. */
+  private byte @Nullable [] plain;
 
   /** The bytes of the file from `begin`, `count` of them. */
   private byte[] window = new byte[0];
@@ -52,6 +58,7 @@ public final class EditFrames implements AutoCloseable {
     this.place = place;
     this.file = file;
     this.size = size;
+    this.cipher = place.newCipher();
   }
 
   /// Opens the file of a place, whatever is in it.
@@ -121,7 +128,19 @@ public final class EditFrames implements AutoCloseable {
     load(where, (int) (padded(where + end) - where));
     position = where;
     at = (int) (where - begin);
-    return isZero(window, to(), (int) (next() - begin));
+    if (!isZero(window, at + end, (int) (next() - begin))) {
+      return false;
+    }
+    if (cipher != null) {
+      plain = cipher.decrypt(where, detail(window, at), window, at + HEADER_BYTES, length);
+      return plain != null;
+    }
+    return true;
+  }
+
+  /** Returns the header fields that are authenticated with an encrypted payload. */
+  static long detail(byte[] frame, int at) {
+    return Bytes.getLong(frame, at + EDIT) << 2 | Bytes.getInt(frame, at + PARTS);
   }
 
   /** What the checksum of a frame must be that takes the bytes before `end` from `where` on. */
@@ -225,17 +244,17 @@ public final class EditFrames implements AutoCloseable {
 
   /// The array that has its payload, from [#from] to before [#to].
   public byte[] array() {
-    return window;
+    return plain == null ? window : plain;
   }
 
   /// Where the payload begins in [#array].
   public int from() {
-    return at + HEADER_BYTES;
+    return plain == null ? at + HEADER_BYTES : 0;
   }
 
   /// Where the payload ends in [#array].
   public int to() {
-    return from() + Bytes.getInt(window, at + LENGTH);
+    return plain == null ? from() + Bytes.getInt(window, at + LENGTH) : plain.length;
   }
 
   @Override

@@ -2,9 +2,16 @@ package dev.varve.format;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.StoreCipher;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.OpenMode;
+import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +40,28 @@ public record Envelope(
   private static final int RESERVED = 56;
   private static final int CHECKSUM = 60;
 
+  /** The feature bit of the files of an encrypted store. */
+  private static final int ENCRYPTED = 1 << 8;
+
   /// The envelope of a new file in the current version.
   public static Envelope of(
       FileKind kind, StoreId store, long scope, long number, long createdMillis) {
     return new Envelope(kind, kind.version(), store, scope, number, createdMillis);
+  }
+
+  /// Returns the same envelope for another identity or cipher.
+  public Envelope withStore(StoreId other) {
+    return new Envelope(kind, version, other, scope, number, createdMillis);
+  }
+
+  /// Returns the first 64 bytes of a file, or all of a shorter one.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static byte[] head(FileSystem fileSystem, Path path) throws IOException {
+    try (StoreFile file = fileSystem.open(path, OpenMode.READ)) {
+      byte[] head = new byte[SIZE];
+      return Arrays.copyOf(head, file.read(0, MemorySegment.ofArray(head)));
+    }
   }
 
   /// Writes the envelope to the first 64 bytes of `target`.
@@ -44,7 +69,7 @@ public record Envelope(
     Bytes.putLong(target, 0, MAGIC);
     Bytes.putShort(target, KIND, kind.code());
     Bytes.putShort(target, VERSION, version);
-    Bytes.putInt(target, FEATURES, 0);
+    Bytes.putInt(target, FEATURES, store.cipher().isOn() ? ENCRYPTED : 0);
     Bytes.putLong(target, STORE_HIGH, store.high());
     Bytes.putLong(target, STORE_LOW, store.low());
     Bytes.putLong(target, SCOPE, scope);
@@ -91,7 +116,7 @@ public record Envelope(
     @Nullable FileKind kind = FileKind.ofCode(code);
     int version = Bytes.getUnsignedShort(header, VERSION);
     int features = Bytes.getInt(header, FEATURES);
-    if (kind == null || version > kind.version() || features != 0) {
+    if (kind == null || version > kind.version() || (features & ~ENCRYPTED) != 0) {
       throw new FormatException(
           file,
           file
@@ -112,7 +137,10 @@ public record Envelope(
     return new Envelope(
         kind,
         version,
-        new StoreId(Bytes.getLong(header, STORE_HIGH), Bytes.getLong(header, STORE_LOW)),
+        new StoreId(
+            Bytes.getLong(header, STORE_HIGH),
+            Bytes.getLong(header, STORE_LOW),
+            features == ENCRYPTED ? StoreCipher.LOCKED : StoreCipher.NONE),
         Bytes.getLong(header, SCOPE),
         Bytes.getLong(header, NUMBER),
         Bytes.getLong(header, CREATED));
@@ -129,6 +157,10 @@ public record Envelope(
     if (!store.equals(wantedStore)) {
       throw new CorruptionException(
           file, STORE_HIGH, "a file of store " + wantedStore, "one of store " + store);
+    }
+    if (store.cipher().isOn() != wantedStore.cipher().isOn()) {
+      throw new CorruptionException(
+          file, FEATURES, "a file that is encrypted like its store", "one that is not");
     }
     if (scope != wantedScope) {
       throw new CorruptionException(file, SCOPE, "scope " + wantedScope, "scope " + scope);

@@ -14,7 +14,8 @@ public enum FileKind {
   HEAP_MAP(8, 1, "map of a heap"),
   EXPORT(9, 1, "export"),
   BACKUP(10, 1, "manifest of a backup"),
-  BACKUP_DATA(11, 1, "data of backups");
+  BACKUP_DATA(11, 1, "data of backups"),
+  DATA_KEY(12, 1, "data key");
 
   private final int code;
   private final int version;

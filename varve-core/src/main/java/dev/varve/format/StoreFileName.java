@@ -11,6 +11,9 @@ public sealed interface StoreFileName {
   /// The catalog.
   String CATALOG = "CATALOG";
 
+  /// The data key of an encrypted store.
+  String DATA_KEY = "DATAKEY";
+
   /// What the name of a file ends with while it is written.
   String TEMPORARY_SUFFIX = ".tmp";
 
@@ -19,6 +22,9 @@ public sealed interface StoreFileName {
 
   /// The catalog.
   record Catalog() implements StoreFileName {}
+
+  /// The data key.
+  record DataKey() implements StoreFileName {}
 
   /// A segment of the log.
   record Segment(int lane, long number) implements StoreFileName {}
@@ -97,6 +103,7 @@ public sealed interface StoreFileName {
     return switch (name) {
       case LOCK -> new Lock();
       case CATALOG -> new Catalog();
+      case DATA_KEY -> new DataKey();
       default -> {
         if (name.endsWith(TEMPORARY_SUFFIX)
             && !(parse(name.substring(0, name.length() - TEMPORARY_SUFFIX.length()))
@@ -144,7 +151,7 @@ public sealed interface StoreFileName {
       case Manifest(int keyspace, long number) -> manifest(keyspace, number);
       case Heap(int keyspace, long number) -> heap(keyspace, number);
       case HeapMap(int keyspace, long number) -> heapMap(keyspace, number);
-      case Lock _, Catalog _, Temporary _, Foreign _ -> "";
+      case Lock _, Catalog _, DataKey _, Temporary _, Foreign _ -> "";
     };
   }
 

@@ -3,6 +3,8 @@ package dev.varve.format;
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
 import dev.varve.base.RandomSource;
+import dev.varve.crypto.FileCipher;
+import dev.varve.crypto.StoreCipher;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param high the first eight bytes
 /// @param low the other eight
-public record StoreId(long high, long low) {
+/// @param cipher encrypts the store's files; it takes no part in comparisons
+public record StoreId(long high, long low, StoreCipher cipher) {
+  /// Creates the identity of a store that is not encrypted.
+  public StoreId(long high, long low) {
+    this(high, low, StoreCipher.NONE);
+  }
+
+  /// Returns the same identity with another cipher.
+  public StoreId with(StoreCipher other) {
+    return new StoreId(high, low, other);
+  }
+
+  /// Returns a cipher for one of the store's files, or null if the store is not encrypted.
+  public @Nullable FileCipher cipherFor(FileKind kind, int scope, long number) {
+    return cipher.forFile(kind.code(), scope, number);
+  }
+
   /// Draws an identity.
   public static StoreId draw(RandomSource random) {
     return new StoreId(random.nextLong(), random.nextLong());
@@ -31,7 +49,7 @@ public record StoreId(long high, long low) {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof StoreId(long otherHigh, long otherLow)
+    return other instanceof StoreId(long otherHigh, long otherLow, _)
         && otherHigh == high
         && otherLow == low;
   }

@@ -99,4 +99,10 @@ public final class CorruptionException extends VarveException {
   public String found() {
     return found;
   }
+
+  /// Returns the error for encrypted bytes whose authentication tag is wrong.
+  public static CorruptionException notAuthentic(Path file, long offset) {
+    return new CorruptionException(
+        file, offset, "bytes encrypted for this place", "bytes that fail authentication");
+  }
 }

@@ -6,7 +6,8 @@ import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 
 /// A temporary, append-only file on the store's file system for data that does not fit in memory.
-/// It is never synced and is not part of checkpoints, backups or exports.
+/// It is never synced and is not part of checkpoints, backups or exports. It is encrypted if its
+/// store is.
 ///
 /// @threads one at a time
 /// @lifetime until [#close] or until the store closes
@@ -29,7 +30,7 @@ public interface SpillFile extends AutoCloseable {
   /// Maps the file into memory, read-only. Further writes are rejected. The segment may be read by
   /// any thread until the file closes.
   ///
-  /// @throws IOException if an I/O error occurs
+  /// @throws IOException if an I/O error occurs, or the store is encrypted
   default MemorySegment map() throws IOException {
     throw new UnsupportedOperationException("map");
   }

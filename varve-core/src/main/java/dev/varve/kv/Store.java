@@ -113,6 +113,33 @@ public interface Store extends AutoCloseable {
     throw new UnsupportedOperationException("layers");
   }
 
+  /// Returns the provider of the master key, or nothing if the store is not encrypted.
+  default Optional<KeyProvider> keyProvider() {
+    return Optional.empty();
+  }
+
+  /// Returns the [EncryptionKey#id] of the master key that the next open needs, or nothing if the
+  /// store is not encrypted.
+  default Optional<String> keyId() {
+    return Optional.empty();
+  }
+
+  /// Makes the provider's current key the master key, atomically and durably, and returns its id.
+  /// Only the data key is encrypted again. Reads and writes continue. Existing checkpoints and
+  /// exports still need the old key.
+  ///
+  /// @throws UsageException if the store is not encrypted, or read-only
+  /// @throws EncryptionKeyException if the provider fails
+  /// @throws StoreIoException if an I/O error occurs; the next open needs one of the two keys
+  default String rotateKey() {
+    throw new UnsupportedOperationException("rotateKey");
+  }
+
+  /// As [#rotateKey()], with another provider, which the store uses from then on.
+  default String rotateKey(KeyProvider keys) {
+    throw new UnsupportedOperationException("rotateKey");
+  }
+
   /// Opens an empty reservation on the store's memory budget.
   default MemoryReservation memoryReservation() {
     throw new UnsupportedOperationException("memoryReservation");
@@ -333,6 +360,7 @@ public interface Store extends AutoCloseable {
 
   /// Writes a snapshot of all keyspaces and their options in an engine-independent format
   /// (`docs/format/export.md`). Reads and writes continue. The stream is flushed but not closed.
+  /// The export of an encrypted store is encrypted with its provider's current key.
   ///
   /// @throws StoreIoException if an I/O error occurs
   /// @throws StoreClosedException if a keyspace was dropped meanwhile; begin again

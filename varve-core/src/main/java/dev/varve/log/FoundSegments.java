@@ -39,7 +39,7 @@ final class FoundSegments {
       SegmentPlace place = new SegmentPlace(lane, one.number());
       long from = SegmentHeader.SIZE;
       try (SegmentScanner scanner =
-          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt())) {
+          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store())) {
         while (from < one.end()
             && scanner.readAt(from, one.end())
             && scanner.sequence() < knownDurable) {

@@ -21,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads each method says which lock it needs
 final class Lane {
-  /** Of the longest part of a segment that only deletes and the log's own records may use. */
-  private static final int RESERVE_SHARE = 16;
-
-  private static final int RESERVE_BYTES_MAX = 64 << 10;
 
   private final LogEnvironment env;
   private final LogOptions options;
@@ -33,6 +29,7 @@ final class Lane {
   private final boolean alone;
   private final Runnable onFilled;
   private final int salt;
+  private final @Nullable RecordEncryptor encryptor;
 
   /// One writer at a time: guards everything below. First in the order of locks.
   final ReentrantLock lock = new ReentrantLock();
@@ -75,6 +72,7 @@ final class Lane {
     this.number = number;
     this.sequence = sequence;
     this.salt = env.store().salt();
+    this.encryptor = RecordEncryptor.of(env.store());
     this.previous = recovered.end();
     this.closed.addAll(recovered.segments());
     this.found = new FoundSegments(env, number, recovered.segments());
@@ -162,10 +160,14 @@ final class Lane {
       boolean through,
       boolean useReserve)
       throws IOException {
-    long size = RecordHeader.size(payloadLength);
+    RecordEncryptor encrypting = kind.isNumbered() ? encryptor : null;
+    int length = payloadLength + (encrypting == null ? 0 : env.store().cipher().overhead());
+    // Allocated before a number is taken, so that running out of memory fails only this commit.
+    byte[] record = encrypting == null ? array : encrypting.buffer(length);
+    long size = RecordHeader.size(length);
     maker.margin().require(size, useReserve);
     Segment segment = segment();
-    if (segment.remaining() - reserve(segment) < size) {
+    if (segment.remaining() - segment.reserve() < size) {
       segment = makeRoom(segment, size, durableThrough, useReserve);
     } else if (!asked && segment.remaining() < askBelow) {
       asked = true;
@@ -175,7 +177,10 @@ final class Lane {
     boolean whole = false;
     try {
       long assigned = kind.isNumbered() ? nextSequence() : sequence.get();
-      putOrFail(segment, array, payloadLength, kind, assigned, durableThrough, through);
+      if (encrypting != null) {
+        encrypting.encrypt(segment, kind, assigned, array, payloadLength, record);
+      }
+      putOrFail(segment, record, length, kind, assigned, durableThrough, through);
       whole = true;
       return assigned;
     } finally {
@@ -196,19 +201,15 @@ final class Lane {
     return next;
   }
 
-  private static long reserve(Segment segment) {
-    return Math.min(RESERVE_BYTES_MAX, segment.size() / RESERVE_SHARE);
-  }
-
   private Segment makeRoom(Segment full, long size, long durableThrough, boolean useReserve)
       throws IOException {
     long needed =
         SegmentHeader.SIZE + RecordHeader.size(LaneEnd.PAYLOAD_BYTES) + size + RecordHeader.SIZE;
-    long withReserve = needed + Math.min(RESERVE_BYTES_MAX, needed / (RESERVE_SHARE - 1) + 1);
+
     LaneEnd before = endOf(full);
     Segment next;
     try {
-      next = takeBegun(withReserve, before, durableThrough);
+      next = takeBegun(Segment.withReserve(needed), before, durableThrough);
     } catch (IOException e) {
       if (useReserve && full.remaining() >= size) {
         return full;

@@ -126,8 +126,7 @@ final class LaneChain {
       throws IOException {
     SegmentPlace place = new SegmentPlace(lane, number);
     Path path = env.path(place);
-    try (SegmentScanner scanner =
-        new SegmentScanner(env.fileSystem(), path, place, env.store().salt())) {
+    try (SegmentScanner scanner = new SegmentScanner(env.fileSystem(), path, place, env.store())) {
       byte[] bytes = scanner.headerBytes();
       if (bytes.length < SegmentHeader.SIZE || !Envelope.isSound(bytes)) {
         return null;

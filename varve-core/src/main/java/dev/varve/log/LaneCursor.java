@@ -87,7 +87,7 @@ final class LaneCursor implements AutoCloseable {
     Path path = env.path(range.place());
     SegmentScanner opened;
     try {
-      opened = new SegmentScanner(env.fileSystem(), path, range.place(), env.store().salt());
+      opened = new SegmentScanner(env.fileSystem(), path, range.place(), env.store());
     } catch (NoSuchFileException missing) {
       throw new CorruptionException(path, 0, "a segment that is needed", "no file", missing);
     }

@@ -45,7 +45,7 @@ record LaneEnd(long segment, long position, long lastSequence, int lastChecksum)
     for (ClosedSegment one : segments) {
       SegmentPlace place = new SegmentPlace(lane, one.number());
       try (SegmentScanner scanner =
-          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt())) {
+          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store())) {
         long at = SegmentHeader.SIZE;
         while (at < one.end() && scanner.readAt(at, one.end())) {
           if (scanner.kind().isNumbered() && scanner.sequence() > lastNumber) {

@@ -122,7 +122,7 @@ final class LaneReader implements AutoCloseable {
     }
     index++;
     SegmentPlace place = next.header().place();
-    scanner = new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt());
+    scanner = new SegmentScanner(env.fileSystem(), env.path(place), place, env.store());
     position = SegmentHeader.SIZE;
     highestInSegment = 0;
     end = new LaneEnd(place.number(), position, end.lastSequence(), end.lastChecksum());
@@ -295,7 +295,7 @@ final class LaneReader implements AutoCloseable {
 
   private void scanAll(SegmentPlace place, long from, Tail found) throws IOException {
     try (SegmentScanner scan =
-        new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt())) {
+        new SegmentScanner(env.fileSystem(), env.path(place), place, env.store())) {
       for (long at = from; scan.findFrom(at); at = scan.end()) {
         found.add(scan);
       }

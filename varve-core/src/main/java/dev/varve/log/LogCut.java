@@ -83,7 +83,7 @@ public final class LogCut {
       SegmentPlace place = new SegmentPlace(lane, number);
       long kept = 0;
       if (!atEnd) {
-        try (SegmentScanner scanner = new SegmentScanner(fs, path(place), place, store.salt())) {
+        try (SegmentScanner scanner = new SegmentScanner(fs, path(place), place, store)) {
           kept = read(scanner);
         }
       }

@@ -268,6 +268,12 @@ public final class LogRecovery {
       segments += one.segments().size() - lane.chain().kept();
       incarnation = Math.max(incarnation, lane.chain().incarnation());
     }
+    if (lanes.isEmpty() && last > 0) {
+      // A store that was just encrypted has commits but no log: its history starts after them.
+      recovered.add(
+          new RecoveredLog.RecoveredLane(
+              new LaneEnd(0, 0, last, 0), 0, last, List.of(), List.of()));
+    }
     return new RecoveredLog(
         last,
         Math.max(durable, from.flushedThrough),

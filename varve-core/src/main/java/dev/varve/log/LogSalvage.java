@@ -89,7 +89,7 @@ public final class LogSalvage {
     Map<Long, Long> ends = new HashMap<>();
     for (SegmentPlace place : places.values()) {
       try (SegmentScanner scanner =
-          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt())) {
+          new SegmentScanner(env.fileSystem(), env.path(place), place, env.store())) {
         byte[] bytes = scanner.headerBytes();
         if (bytes.length < SegmentHeader.SIZE || !Envelope.isSound(bytes)) {
           continue;
@@ -160,8 +160,7 @@ public final class LogSalvage {
             return;
           }
           SegmentPlace place = places.get(index++);
-          scanner =
-              new SegmentScanner(env.fileSystem(), env.path(place), place, env.store().salt());
+          scanner = new SegmentScanner(env.fileSystem(), env.path(place), place, env.store());
           position = SegmentHeader.SIZE;
         }
         SegmentScanner current = scanner;

@@ -54,6 +54,11 @@ final class RecordHeader {
     return checksum;
   }
 
+  /// Returns the header fields that are authenticated with an encrypted payload.
+  static long detail(RecordKind kind, long sequence) {
+    return sequence << Byte.SIZE | kind.code();
+  }
+
   static int checksum(byte[] array, int at) {
     return Bytes.getInt(array, at + CHECKSUM);
   }

@@ -13,6 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /// @threads appends under its lane's lock; [#force] under the log's sync lock; [#end] any
 /// @lifetime until [#close]
 final class Segment {
+  /** Of the longest part of a segment that only deletes and the log's own records may use. */
+  private static final int RESERVE_SHARE = 16;
+
+  private static final int RESERVE_BYTES_MAX = 64 << 10;
+
   private final SegmentPlace place;
   private final StoreFile file;
   private final MappedRegion region;
@@ -51,6 +56,16 @@ final class Segment {
   /// lane's writer.
   long remaining() {
     return size - end.getPlain() - RecordHeader.SIZE;
+  }
+
+  /// Returns how many bytes at its end are kept for a full disk.
+  long reserve() {
+    return Math.min(RESERVE_BYTES_MAX, size / RESERVE_SHARE);
+  }
+
+  /// Returns the length of a segment that has `needed` bytes besides its reserve.
+  static long withReserve(long needed) {
+    return needed + Math.min(RESERVE_BYTES_MAX, needed / (RESERVE_SHARE - 1) + 1);
   }
 
   /// No record in it has a greater number.

@@ -34,7 +34,7 @@ public final class SegmentInspection {
       throws IOException {
     StoreId store = envelope.store();
     SegmentPlace place = new SegmentPlace((int) envelope.scope(), envelope.number());
-    try (SegmentScanner scanner = new SegmentScanner(fileSystem, file, place, store.salt())) {
+    try (SegmentScanner scanner = new SegmentScanner(fileSystem, file, place, store)) {
       SegmentHeader header = SegmentHeader.decode(file, scanner.headerBytes(), envelope);
       properties.put("lane", "" + place.lane());
       properties.put("segment", "" + place.number());

@@ -1,5 +1,8 @@
 package dev.varve.log;
 
+import dev.varve.crypto.FileCipher;
+import dev.varve.format.FileKind;
+import dev.varve.format.StoreId;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
@@ -27,6 +30,7 @@ final class SegmentScanner implements AutoCloseable {
   private final Path path;
   private final SegmentPlace place;
   private final int salt;
+  private final @Nullable FileCipher cipher;
   private final StoreFile file;
   private final long fileSize;
   private final CRC32C crc = new CRC32C();
@@ -45,14 +49,20 @@ final class SegmentScanner implements AutoCloseable {
   private int payloadLength;
   private long position;
 
+  /** Whether the current record is encrypted. Its payload then starts {@code plain}. */
+  private boolean decrypted;
+
+  private byte[] plain = {};
+
   /// Opens a segment.
   ///
   /// @throws IOException when it cannot be opened
-  SegmentScanner(FileSystem fileSystem, Path path, SegmentPlace place, int salt)
+  SegmentScanner(FileSystem fileSystem, Path path, SegmentPlace place, StoreId store)
       throws IOException {
     this.path = path;
     this.place = place;
-    this.salt = salt;
+    this.salt = store.salt();
+    this.cipher = store.cipherFor(FileKind.LOG_SEGMENT, place.lane(), place.number());
     this.file = fileSystem.open(path, OpenMode.READ);
     try {
       this.fileSize = file.size();
@@ -117,9 +127,21 @@ final class SegmentScanner implements AutoCloseable {
     } else if (!readLarge(at, length, (int) size)) {
       return false;
     }
+    decrypted = cipher != null && kind().isNumbered();
+    if (cipher != null && decrypted && !decrypt(cipher, at, length)) {
+      return false;
+    }
     position = at;
     payloadLength = length;
     return true;
+  }
+
+  private boolean decrypt(FileCipher with, long at, int length) {
+    if (plain.length < length || plain.length > WINDOW_BYTES) {
+      plain = new byte[length];
+    }
+    long detail = RecordHeader.detail(kind(), sequence());
+    return with.decrypt(at, detail, record, recordAt + RecordHeader.SIZE, length, plain, 0);
   }
 
   private boolean checksOut(int in) {
@@ -249,17 +271,17 @@ final class SegmentScanner implements AutoCloseable {
 
   /// The array that holds the current record's payload.
   byte[] array() {
-    return record;
+    return decrypted ? plain : record;
   }
 
   /// Where the payload begins in [#array].
   int payloadOffset() {
-    return recordAt + RecordHeader.SIZE;
+    return decrypted ? 0 : recordAt + RecordHeader.SIZE;
   }
 
   /// How long the payload is.
   int payloadLength() {
-    return payloadLength;
+    return decrypted ? payloadLength - FileCipher.OVERHEAD : payloadLength;
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FeedOptions;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.ImportSource;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
@@ -58,6 +59,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,6 +78,7 @@ public final class OpenStore implements ImportJournal.Host {
   private final NamedSnapshots namedSnapshots;
   private final AsyncSyncs syncs;
   private final LayerResources resources;
+  private final MasterKey masterKey;
   private final ExpiryTables expiry;
   private final ExpirySweeper sweeper;
   private final long openedNanos;
@@ -91,6 +94,7 @@ public final class OpenStore implements ImportJournal.Host {
     namedSnapshots.load();
     this.syncs = new AsyncSyncs(core);
     this.resources = new LayerResources(core);
+    this.masterKey = new MasterKey(core);
     this.expiry = new ExpiryTables(this, core.clock(), this::awaitDurable);
     this.sweeper = new ExpirySweeper(expiry);
     this.openedNanos = core.clock().nanos();
@@ -274,6 +278,26 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public boolean isReadOnly() {
     return core.isReadOnly();
+  }
+
+  @Override
+  public Optional<KeyProvider> keyProvider() {
+    return Optional.ofNullable(masterKey.provider());
+  }
+
+  @Override
+  public Optional<String> keyId() {
+    return masterKey.id();
+  }
+
+  @Override
+  public String rotateKey() {
+    return masterKey.rotate(null);
+  }
+
+  @Override
+  public String rotateKey(KeyProvider keys) {
+    return masterKey.rotate(Objects.requireNonNull(keys, "keys"));
   }
 
   @Override
@@ -497,7 +521,8 @@ public final class OpenStore implements ImportJournal.Host {
   public ExportReport importFrom(
       InputStream source, Path name, ImportMode mode, ProgressListener listener) {
     core.pipeline().requireUsable();
-    return expiry.paused(() -> new StoreImport(this, name, mode).run(source, listener, core));
+    return expiry.paused(
+        () -> new StoreImport(this, name, mode).run(source, masterKey.provider(), listener, core));
   }
 
   @Override

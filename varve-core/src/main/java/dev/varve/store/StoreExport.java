@@ -1,11 +1,16 @@
 package dev.varve.store;
 
+import dev.varve.crypto.StoreCipher;
+import dev.varve.export.EncryptedExport;
 import dev.varve.export.ExportWriter;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
+import dev.varve.format.WrappedKey;
 import dev.varve.kv.Cursor;
+import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.ExportReport;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreIoException;
@@ -77,8 +82,21 @@ final class StoreExport {
       total += each.keyspace().engine().count();
     }
     Envelope envelope =
-        Envelope.of(FileKind.EXPORT, store.id(), 0, sequence, store.clock().wallMillis());
-    ExportWriter writer = new ExportWriter(target, envelope, listed);
+        Envelope.of(
+            FileKind.EXPORT,
+            store.id().with(StoreCipher.NONE),
+            0,
+            sequence,
+            store.clock().wallMillis());
+    EncryptedExport.Output encrypted = null;
+    KeyProvider keys = owner.keyProvider().orElse(null);
+    if (keys != null) {
+      EncryptionKey master = WrappedKey.currentKey(keys, store.directory());
+      encrypted =
+          EncryptedExport.encrypting(target, envelope, master, store.environment().random());
+    }
+    ExportWriter writer =
+        new ExportWriter(encrypted == null ? target : encrypted, envelope, listed);
     List<ExportReport.Keyspace> reported = new ArrayList<>();
     for (StoreKeyspace each : moment.keyspaces()) {
       long before = done;
@@ -96,7 +114,8 @@ final class StoreExport {
     writer.end();
     total = done;
     report();
-    return new ExportReport(sequence, reported, done, writer.bytes(), elapsed());
+    long bytes = encrypted == null ? writer.bytes() : encrypted.position();
+    return new ExportReport(sequence, reported, done, bytes, elapsed());
   }
 
   private Duration elapsed() {

@@ -1,12 +1,13 @@
 package dev.varve.store;
 
+import dev.varve.crypto.StoreCipher;
 import dev.varve.engine.Engine;
 import dev.varve.events.Recording;
 import dev.varve.events.RecoveryEvent;
+import dev.varve.format.DataKeyFile;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
-import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.LockHeldException;
@@ -21,6 +22,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.StoreOptions;
+import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
 import dev.varve.log.Log;
 import dev.varve.log.LogHistory;
@@ -28,13 +30,16 @@ import dev.varve.log.LogOptions;
 import dev.varve.log.RecoveredLog;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.Catalog;
+import dev.varve.store.state.DataKeys;
 import dev.varve.store.state.KeyspaceState;
+import dev.varve.store.state.StagedFiles;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.state.StoredOptions;
 import dev.varve.store.state.Strays;
 import dev.varve.store.state.ThrottledListener;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.ReadOnlyFileSystemException;
 import java.time.Duration;
@@ -55,6 +60,14 @@ public final class StoreOpener {
   private final Path directory;
   private final ProgressListener listener;
   private final long begun;
+  private final DataKeys keys;
+
+  /**
+   * Whether the directory had a data key, or files of an interrupted encryption, before locking.
+   */
+  private boolean hasDataKey;
+
+  private boolean hasStagedFiles;
 
   private StoreOpener(StoreEnvironment environment, Path directory, ProgressListener listener) {
     this.environment = environment;
@@ -62,6 +75,7 @@ public final class StoreOpener {
     this.directory = directory.toAbsolutePath().normalize();
     this.listener = new ThrottledListener(listener, environment.clock());
     this.begun = environment.clock().nanos();
+    this.keys = new DataKeys(environment, this.directory);
   }
 
   /// Opens the store in a directory.
@@ -146,6 +160,7 @@ public final class StoreOpener {
 
   private OpenStore open(@Nullable StoreOptions options, boolean mayCreate) throws IOException {
     boolean create = prepare(mayCreate);
+    checkKey(create);
     Path lockFile = directory.resolve(StoreFileName.LOCK);
     DirectoryLock lock = environment.readOnly() ? fs.lockShared(lockFile) : fs.lock(lockFile);
     @Nullable StoreCore core = null;
@@ -203,6 +218,7 @@ public final class StoreOpener {
                 + ": there is no such directory. Check the path,"
                 + " or open it with createIfMissing");
       }
+      checkKey(true);
       fs.createDirectories(directory);
       return true;
     }
@@ -212,7 +228,10 @@ public final class StoreOpener {
     }
     @Nullable String foreign = null;
     @Nullable String own = null;
-    for (String name : fs.list(directory)) {
+    List<String> names = fs.list(directory);
+    hasDataKey = names.contains(StoreFileName.DATA_KEY);
+    hasStagedFiles = !StagedFiles.among(names).isEmpty();
+    for (String name : names) {
       switch (StoreFileName.parse(name)) {
         case StoreFileName.Catalog _ -> {
           return false;
@@ -226,6 +245,9 @@ public final class StoreOpener {
             StoreFileName.HeapMap _ ->
             own = name;
         case StoreFileName.Lock _, StoreFileName.Temporary _ -> {}
+        case StoreFileName.DataKey _ ->
+            // A valid one is left from a crash before the first catalog.
+            foreign = DataKeyFile.anyCopy(fs, directory.resolve(name)) == null ? name : foreign;
         case StoreFileName.Foreign _ ->
             foreign = name.equals(NewDirectory.LOST_AND_FOUND) ? foreign : name;
       }
@@ -264,9 +286,13 @@ public final class StoreOpener {
       // Somebody made the store while this one waited for the lock.
       return readCatalog();
     }
+    if (hasDataKey && fs.exists(directory.resolve(StoreFileName.DATA_KEY))) {
+      fs.delete(directory.resolve(StoreFileName.DATA_KEY));
+      fs.syncDirectory(directory);
+    }
     Catalog catalog =
         new Catalog(
-            StoreId.draw(environment.random()),
+            keys.create(),
             1,
             environment.clock().wallMillis(),
             0,
@@ -282,8 +308,35 @@ public final class StoreOpener {
     return catalog;
   }
 
+  private boolean involvesKeys() {
+    return environment.keys() != null || hasDataKey || hasStagedFiles;
+  }
+
+  /** Rejects a wrong or missing key before anything is written, even the lock file. */
+  private void checkKey(boolean create) throws IOException {
+    try {
+      if (create) {
+        var _ = keys.masterKey();
+      } else if (involvesKeys()) {
+        var _ = keys.unlock();
+      }
+    } catch (CorruptionException | NoSuchFileException _) {
+      // The holder of the lock may be replacing files. This is checked again under the lock.
+    }
+  }
+
   private Catalog readCatalog() throws IOException {
-    return Catalog.read(fs, directory.resolve(StoreFileName.CATALOG));
+    StoreCipher cipher = involvesKeys() ? keys.unlock() : StoreCipher.NONE;
+    if (hasStagedFiles && !environment.readOnly()) {
+      StagedFiles.settle(fs, directory);
+    } else if (hasStagedFiles && StagedFiles.isCommitted(fs, directory)) {
+      throw new UsageException(
+          "the encryption of the store in "
+              + directory
+              + " was interrupted in its last step, which a read-only open cannot finish. Run varve"
+              + " encrypt again, or open it for writing once");
+    }
+    return Catalog.read(fs, directory.resolve(StoreFileName.CATALOG), cipher);
   }
 
   private RecoveryReport recover(StoreCore core, Catalog catalog, boolean created)

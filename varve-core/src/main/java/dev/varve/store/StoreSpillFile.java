@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import dev.varve.crypto.FileCipher;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.MapMode;
 import dev.varve.fs.MappedRegion;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// A spill file. Its name is removed at once where the platform allows that, so a crash leaves
 /// nothing behind. Elsewhere it is removed on close, or by the first flush after a crash.
 ///
+/// An encrypted one is written in whole chunks; its incomplete last chunk stays in memory.
+///
 /// @threads one at a time; [#close] any
 final class StoreSpillFile implements SpillFile {
   private static final int BUFFER_BYTES = 16 << 10;
@@ -33,6 +36,7 @@ final class StoreSpillFile implements SpillFile {
   private final List<String> names;
   private final StoreFile file;
   private final boolean unlinked;
+  private final @Nullable EncryptedChunks chunks;
   private final Output output = new Output();
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable MappedRegion mapping;
@@ -40,7 +44,8 @@ final class StoreSpillFile implements SpillFile {
   StoreSpillFile(StoreCore store, Consumer<StoreSpillFile> onClose) {
     this.store = store;
     this.onClose = onClose;
-    this.names = List.of(StoreFileName.spill(store.environment().random().nextLong()));
+    long number = store.environment().random().nextLong();
+    this.names = List.of(StoreFileName.spill(number));
     Path directory =
         store.isReadOnly() ? Path.of(System.getProperty("java.io.tmpdir")) : store.directory();
     Path path = directory.resolve(names.getFirst());
@@ -53,6 +58,8 @@ final class StoreSpillFile implements SpillFile {
       throw new StoreIoException("cannot create the temporary file " + path, e);
     }
     this.unlinked = tryUnlink();
+    FileCipher cipher = store.id().cipher().forFile(EncryptedChunks.KIND, 0, number);
+    this.chunks = cipher == null ? null : new EncryptedChunks(file, cipher, BUFFER_BYTES);
   }
 
   private boolean tryUnlink() {
@@ -82,6 +89,9 @@ final class StoreSpillFile implements SpillFile {
 
   @Override
   public synchronized MemorySegment map() throws IOException {
+    if (chunks != null) {
+      throw new IOException("the spill file of an encrypted store cannot be mapped");
+    }
     if (mapping == null) {
       output.flush();
       mapping = file.map(MapMode.READ_ONLY);
@@ -151,11 +161,15 @@ final class StoreSpillFile implements SpillFile {
 
     @Override
     public void flush() throws IOException {
-      if (buffer.position() > 0) {
+      if (chunks == null && buffer.position() > 0) {
         file.write(written, MemorySegment.ofArray(buffer.array()).asSlice(0, buffer.position()));
-        written += buffer.position();
-        buffer.clear();
+      } else if (chunks != null && !buffer.hasRemaining()) {
+        chunks.write(written, buffer.array());
+      } else {
+        return;
       }
+      written += buffer.position();
+      buffer.clear();
     }
   }
 
@@ -175,7 +189,17 @@ final class StoreSpillFile implements SpillFile {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
       output.flush();
-      int count = file.read(position, MemorySegment.ofArray(bytes).asSlice(offset, length));
+      int count;
+      if (chunks == null) {
+        count = file.read(position, MemorySegment.ofArray(bytes).asSlice(offset, length));
+      } else if (position < output.written) {
+        count = chunks.read(position, bytes, offset, length);
+      } else if (closed.get()) {
+        throw new IOException("the spill file or its store is closed");
+      } else {
+        count = (int) Math.min(length, size() - position);
+        output.buffer.get((int) (position - output.written), bytes, offset, count);
+      }
       position += count;
       return count == 0 && length > 0 ? -1 : count;
     }

@@ -3,6 +3,9 @@ package dev.varve.store;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
+import dev.varve.format.DataKeyFile;
+import dev.varve.format.Envelope;
+import dev.varve.format.FileKind;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.StoreFileName;
 import dev.varve.kv.CorruptionException;
@@ -87,6 +90,7 @@ final class Verifier {
     List<Engine.Hold> holds = moment.keyspaces.stream().map(each -> each.engine().hold()).toList();
     try (Moments.Pin pin = moment.pin) {
       verifyCatalog();
+      verifyDataKey();
       lookForStrays(catalog, moment);
       verifyEngines(catalog, moment);
       verifyLog(moment);
@@ -117,6 +121,24 @@ final class Verifier {
     }
   }
 
+  private void verifyDataKey() throws IOException {
+    if (!store.id().cipher().isOn()) {
+      return;
+    }
+    Path path = store.directory().resolve(StoreFileName.DATA_KEY);
+    files++;
+    try {
+      byte[] found = DataKeyFile.bytes(store.fileSystem(), path);
+      bytes += found.length;
+      Envelope _ =
+          DataKeyFile.decode(path, found)
+              .envelope()
+              .require(path, FileKind.DATA_KEY, store.id(), 0, 0);
+    } catch (VarveException e) {
+      problems.add(e.getMessage() + "; rotating the key rewrites the file while the store is open");
+    }
+  }
+
   private void verifyCatalog() throws IOException {
     if (!store.isEphemeral()) {
       int _ = store.catalogFile().whileStill(this::verifyCatalog);
@@ -127,9 +149,9 @@ final class Verifier {
     Path path = store.directory().resolve(StoreFileName.CATALOG);
     files++;
     try {
-      byte[] found = Catalog.read(store.fileSystem(), path).encode();
-      bytes += found.length;
-      if (!Arrays.equals(found, catalog.encode())) {
+      Catalog found = Catalog.read(store.fileSystem(), path, store.id().cipher());
+      bytes += found.encode().length;
+      if (!found.isSameAs(catalog)) {
         problems.add(path + " is not the catalog that this store wrote last");
       }
     } catch (VarveException | java.nio.file.NoSuchFileException e) {

@@ -77,7 +77,7 @@ final class CopiesCheck {
       require(run.backups().isEmpty(), "the backups are not there");
       return;
     }
-    Backups backups = Varve.backups(fs, RigStore.BACKUPS);
+    Backups backups = Varve.backups(fs, RigStore.BACKUPS, RigStore.key(rigCase.encrypted()));
     List<BackupInfo> found = backups.list();
     List<Long> commits = found.stream().map(BackupInfo::sequenceNumber).toList();
     List<Long> made = run.backups().stream().map(ScriptRun.Copy::commit).toList();

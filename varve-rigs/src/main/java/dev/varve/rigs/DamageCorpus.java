@@ -117,7 +117,8 @@ record DamageCorpus(
             rigCase.lanes(),
             rigCase.seed() + 1,
             rigCase.steps(),
-            rigCase.bug());
+            rigCase.bug(),
+            rigCase.encrypted());
     MemoryFileSystem fs = new MemoryFileSystem();
     new ScriptRun(other, other.level()).run(fs, () -> {});
     return files(fs);
@@ -214,7 +215,8 @@ record DamageCorpus(
   }
 
   private static FileInspection inspect(Map<String, byte[]> files, String name, int itemsMax) {
-    return FileInspector.inspect(fileSystem(files), RigStore.DIRECTORY.resolve(name), itemsMax);
+    return FileInspector.inspect(
+        fileSystem(files), RigStore.DIRECTORY.resolve(name), RigStore.key(true), itemsMax);
   }
 
   /// Whether a segment that the killed process made is as long as it was and another: an older copy

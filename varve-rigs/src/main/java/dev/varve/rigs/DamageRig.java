@@ -51,6 +51,10 @@ final class DamageRig implements AutoCloseable {
 
   private static final int HEADER_BYTES = 128;
   private static final int BLOCK_BYTES = 512;
+
+  /** The polynomial of CRC-32C. XORed into any five bytes, it leaves their checksum unchanged. */
+  private static final byte[] FORGERY = {(byte) 0xF1, 0x76, (byte) 0xEC, 0x05, 0x01};
+
   private static final int ENOUGH = 40;
 
   private final RigCase rigCase;
@@ -92,6 +96,9 @@ final class DamageRig implements AutoCloseable {
         blocks(files, file.getKey(), file.getValue(), clean);
         lengths(files, file.getKey(), file.getValue(), clean);
         wholes(files, file.getKey(), clean);
+        if (rigCase.encrypted()) {
+          forgeries(files, file.getKey(), file.getValue(), clean);
+        }
       }
     }
     for (DamageCorpus store : List.of(corpus, DamageCorpus.withLongLog(rigCase))) {
@@ -146,6 +153,20 @@ final class DamageRig implements AutoCloseable {
               clean && covered.get(at));
           findings.count(covered.get(at) ? "flips" : "flips of what nothing reads", 1);
         }
+      }
+    }
+  }
+
+  /** Changes that only authentication can detect. */
+  private void forgeries(Map<String, byte[]> files, String name, byte[] bytes, boolean clean) {
+    for (int at = 0; at + FORGERY.length <= bytes.length; at++) {
+      if (take(false)) {
+        byte[] forged = bytes.clone();
+        for (int i = 0; i < FORGERY.length; i++) {
+          forged[at + i] ^= FORGERY[i];
+        }
+        attempt(with(files, name, forged), name + ": forged at " + at, clean, false);
+        findings.count("forgeries", 1);
       }
     }
   }

@@ -70,11 +70,15 @@ final class Main {
     @Option(names = "--stride", description = "every how manieth is looked at")
     int stride;
 
+    @Option(names = "--encrypted", description = "encrypts the stores; not for fuzz")
+    boolean encrypted;
+
     List<RigCase> cases() {
       return RigCase.all(seed, steps).stream()
           .filter(one -> engine == null || one.engine() == engine)
           .filter(one -> level == null || one.level() == level)
           .filter(one -> lanes == 0 || one.lanes() == lanes)
+          .map(one -> one.withEncryption(encrypted))
           .toList();
     }
 
@@ -193,6 +197,10 @@ final class Main {
 
     @Override
     public Integer call() {
+      if (cases.encrypted) {
+        System.err.println("fuzz cannot repair authentication tags; use damage --encrypted");
+        return 2;
+      }
       if (decoder != null && only >= 0) {
         DecoderFuzz.targets().stream()
             .filter(target -> target.name().equals(decoder))

@@ -54,7 +54,8 @@ final class MetamorphicLife implements StoreLife {
             this::options,
             options.tuning(),
             bug,
-            options.hasThreads());
+            options.hasThreads(),
+            options.isEncrypted());
     return new RigStore(bug.between(fs), setup, clock);
   }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | `partner` | the engine of keyspace `b`, where the others have another |
 /// | `reopen-lanes` | how many lanes every second opening has |
 /// | `background` | `threads`: background work has threads, and a run does not repeat exactly |
+/// | `encrypted` | `true`: the store is encrypted |
 ///
 /// @param values text by name
 record OptionSet(NavigableMap<String, String> values) {
@@ -85,7 +86,7 @@ record OptionSet(NavigableMap<String, String> values) {
           boolean concerns =
               StoreOptions.names().contains(name)
                   || switch (name) {
-                    case "preset", "reopen-lanes", "background" -> true;
+                    case "preset", "reopen-lanes", "background", "encrypted" -> true;
                     case "partner" -> partner != null;
                     default ->
                         concerns(engine, name, value)
@@ -205,6 +206,10 @@ record OptionSet(NavigableMap<String, String> values) {
   /// Whether each write waits for the flush of the one before: a tree may have no dirty byte.
   boolean hasWritersWait() {
     return "1".equals(value("btree-dirty"));
+  }
+
+  boolean isEncrypted() {
+    return "true".equals(value("encrypted"));
   }
 
   /// Whether background work has threads of its own.

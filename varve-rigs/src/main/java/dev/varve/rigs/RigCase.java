@@ -19,8 +19,15 @@ import java.util.Map;
 /// @param seed of the script, of images and of faults
 /// @param steps how long the script is
 /// @param bug what is wrong with its engines on purpose
+/// @param encrypted whether the store is encrypted
 record RigCase(
-    EngineKind engine, Durability level, int lanes, long seed, int steps, PlantedBug bug) {
+    EngineKind engine,
+    Durability level,
+    int lanes,
+    long seed,
+    int steps,
+    PlantedBug bug,
+    boolean encrypted) {
   /** Tiny limits: segments roll and are recycled, snapshot files are written many times. */
   private static final ByteSize SEGMENT = ByteSize.ofKibibytes(8);
 
@@ -39,6 +46,15 @@ record RigCase(
 
   RigCase(EngineKind engine, Durability level, int lanes, long seed, int steps) {
     this(engine, level, lanes, seed, steps, PlantedBug.NONE);
+  }
+
+  /// A case that is not encrypted.
+  RigCase(EngineKind engine, Durability level, int lanes, long seed, int steps, PlantedBug bug) {
+    this(engine, level, lanes, seed, steps, bug, false);
+  }
+
+  RigCase withEncryption(boolean on) {
+    return new RigCase(engine, level, lanes, seed, steps, bug, on);
   }
 
   /// All engines, all levels, one lane and three.
@@ -82,11 +98,12 @@ record RigCase(
         name -> KeyspaceOptions.of(engine),
         lanes > 1 ? tuning.with(VARIED) : tuning,
         bug,
-        false);
+        false,
+        encrypted);
   }
 
   RigCase withLevel(Durability other) {
-    return new RigCase(engine, other, lanes, seed, steps, bug);
+    return new RigCase(engine, other, lanes, seed, steps, bug, encrypted);
   }
 
   /// As options of the command.
@@ -94,11 +111,12 @@ record RigCase(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "--engine %s --level %s --lanes %d --seed %d --steps %d",
+        "--engine %s --level %s --lanes %d --seed %d --steps %d%s",
         engine.name().toLowerCase(Locale.ROOT),
         level.name().toLowerCase(Locale.ROOT),
         lanes,
         seed,
-        steps);
+        steps,
+        encrypted ? " --encrypted" : "");
   }
 }

@@ -13,10 +13,12 @@ import java.util.function.Function;
 /// @param bug what is wrong with them on purpose
 /// @param threads whether background work has threads and time is the machine's: then a run does
 ///   not repeat exactly
+/// @param encrypted whether the store is encrypted
 record RigSetup(
     long seed,
     StoreOptions options,
     Function<String, KeyspaceOptions> keyspaces,
     EngineTuning tuning,
     PlantedBug bug,
-    boolean threads) {}
+    boolean threads,
+    boolean encrypted) {}

@@ -7,6 +7,7 @@ import dev.varve.fs.FileSystem;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.CheckpointReport;
+import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreIoException;
@@ -42,6 +43,8 @@ final class RigStore {
 
   private static final int THREADS = 2;
 
+  private static final EncryptionKey KEY = EncryptionKey.of(new byte[EncryptionKey.BYTES]);
+
   private final FileSystem fs;
   private final RigSetup setup;
   private final TinyEngines engines;
@@ -71,14 +74,15 @@ final class RigStore {
     this.background = new StepBackground(setup.seed());
     StoreEnvironment environment =
         new StoreEnvironment(
-            fs,
-            setup.threads() ? Clock.SYSTEM : clock,
-            RandomSource.seeded(setup.seed()),
-            setup.threads()
-                ? onFailure -> new BackgroundThreads("varve-background", THREADS, onFailure)
-                : onFailure -> background,
-            engines.engines(),
-            false);
+                fs,
+                setup.threads() ? Clock.SYSTEM : clock,
+                RandomSource.seeded(setup.seed()),
+                setup.threads()
+                    ? onFailure -> new BackgroundThreads("varve-background", THREADS, onFailure)
+                    : onFailure -> background,
+                engines.engines(),
+                false)
+            .withKeys(key(setup.encrypted()));
     this.store = StoreOpener.open(environment, directory, setup.options(), ProgressListener.NONE);
   }
 
@@ -105,6 +109,11 @@ final class RigStore {
       new StoreSteps(store, setup.keyspaces()).perform(step);
     }
     afterStep();
+  }
+
+  /// Returns the master key of all encrypted cases, or null for another case.
+  static @Nullable EncryptionKey key(boolean encrypted) {
+    return encrypted ? KEY : null;
   }
 
   private void checkpoint() {

@@ -297,6 +297,7 @@ final class LsmFiles {
                   StoreFileName.Temporary _,
                   StoreFileName.Lock _,
                   StoreFileName.Catalog _,
+                  StoreFileName.DataKey _,
                   StoreFileName.Segment _,
                   StoreFileName.Heap _,
                   StoreFileName.HeapMap _,

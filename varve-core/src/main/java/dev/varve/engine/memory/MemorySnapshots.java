@@ -172,7 +172,8 @@ final class MemorySnapshots {
   private SnapshotFileReader open(State state) throws IOException {
     Path path = path(state.sequence);
     try {
-      SnapshotFileReader reader = new SnapshotFileReader(context.fileSystem(), path);
+      SnapshotFileReader reader =
+          new SnapshotFileReader(context.fileSystem(), path, context.store().cipher());
       try {
         var _ =
             reader

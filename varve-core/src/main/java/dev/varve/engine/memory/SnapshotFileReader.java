@@ -2,7 +2,10 @@ package dev.varve.engine.memory;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.FileCipher;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.format.Envelope;
+import dev.varve.format.FileKind;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
@@ -42,6 +45,7 @@ public final class SnapshotFileReader implements AutoCloseable {
   private final CRC32C all = new CRC32C();
   private final Envelope envelope;
   private final int salt;
+  private final @Nullable FileCipher cipher;
   private final String name;
   private final String options;
   private long position;
@@ -58,6 +62,14 @@ public final class SnapshotFileReader implements AutoCloseable {
   /// @throws CorruptionException when that is damaged
   /// @throws IOException when the device refuses
   public SnapshotFileReader(FileSystem fileSystem, Path path) throws IOException {
+    this(fileSystem, path, StoreCipher.NONE);
+  }
+
+  /// As the other constructor, for a file that may be encrypted.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public SnapshotFileReader(FileSystem fileSystem, Path path, StoreCipher store)
+      throws IOException {
     this.path = path;
     this.file = fileSystem.open(path, OpenMode.READ);
     try {
@@ -65,19 +77,33 @@ public final class SnapshotFileReader implements AutoCloseable {
       byte[] head = read(0, (int) Math.min(Envelope.SIZE, fileSize));
       this.envelope = Envelope.read(path, head);
       this.salt = Envelope.checksumOf(head);
-      int nameLength = length(Envelope.SIZE, Limits.NAME_BYTES_MAX);
+      this.cipher = store.forFile(FileKind.MEMORY_SNAPSHOT.code(), salt, envelope.number());
+      int nameLength = length(Envelope.SIZE, Limits.NAME_BYTES_MAX + store.overhead());
       int optionsAt = Envelope.SIZE + 4 + nameLength;
       int optionsLength = length(optionsAt, TEXT_BYTES_MAX);
       byte[] texts = read(Envelope.SIZE, 12 + nameLength + optionsLength);
       int checksum = Checksum.of(texts, 0, texts.length - 4) ^ salt;
       requireChecksum(checksum, Bytes.getInt(texts, texts.length - 4), Envelope.SIZE);
-      this.name = new String(texts, 4, nameLength, StandardCharsets.UTF_8);
-      this.options = new String(texts, 8 + nameLength, optionsLength, StandardCharsets.UTF_8);
+      this.name = text(texts, 0, nameLength);
+      this.options = text(texts, 4 + nameLength, optionsLength);
       this.position = (long) Envelope.SIZE + texts.length;
     } catch (Throwable failure) {
       file.close();
       throw failure;
     }
+  }
+
+  /** Decodes the text whose length field is at {@code at}. */
+  private String text(byte[] texts, int at, int length) {
+    if (cipher == null) {
+      return new String(texts, at + 4, length, StandardCharsets.UTF_8);
+    }
+    long offset = (long) Envelope.SIZE + at;
+    byte[] plain = cipher.decrypt(offset, 0, texts, at + 4, length);
+    if (plain == null) {
+      throw CorruptionException.notAuthentic(path, offset);
+    }
+    return new String(plain, StandardCharsets.UTF_8);
   }
 
   private byte[] read(long at, int count) throws IOException {
@@ -146,7 +172,7 @@ public final class SnapshotFileReader implements AutoCloseable {
       return readEnd();
     }
     if (length < 0
-        || length > SnapshotFileWriter.BLOCK_CONTENT_BYTES_MAX
+        || length > SnapshotFileWriter.BLOCK_CONTENT_BYTES_MAX + FileCipher.OVERHEAD
         || length > left - SnapshotFileWriter.BLOCK_HEADER_BYTES - 4) {
       return lost(position, "a block that fits in the file", "a length of " + length);
     }
@@ -166,6 +192,14 @@ public final class SnapshotFileReader implements AutoCloseable {
     }
     if (Bytes.getInt(block, 8) != index) {
       return damaged("block " + index, "block " + Bytes.getInt(block, 8));
+    }
+    if (cipher != null) {
+      byte[] plain = cipher.decrypt(blockPosition, count(), block, begin(), length);
+      if (plain == null) {
+        return damaged("an encrypted block", "one that fails authentication");
+      }
+      System.arraycopy(plain, 0, block, begin(), plain.length);
+      blockEnd -= FileCipher.OVERHEAD;
     }
     entries += count();
     return Found.BLOCK;

@@ -2,6 +2,7 @@ package dev.varve.engine.memory;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.FileCipher;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.format.Envelope;
@@ -12,6 +13,7 @@ import dev.varve.kv.MutationWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the file of an engine in memory; `docs/format/snapshot.md` has the bytes.
 ///
@@ -32,6 +34,8 @@ final class SnapshotFileWriter {
   private final AtomicFile file;
   private final MutationWriter block = new MutationWriter(BLOCK_BYTES + 1024);
   private final CRC32C all = new CRC32C();
+  private @Nullable FileCipher cipher;
+  private byte[] encrypted = {};
   private int salt;
   private int blocks;
   private long entries;
@@ -49,7 +53,8 @@ final class SnapshotFileWriter {
   void begin(long sequence) throws IOException {
     byte[] name = context.name().getBytes(StandardCharsets.UTF_8);
     byte[] options = context.options().toText().getBytes(StandardCharsets.UTF_8);
-    byte[] head = new byte[Envelope.SIZE + 12 + name.length + options.length];
+    int overhead = context.store().cipher().overhead();
+    byte[] head = new byte[Envelope.SIZE + 12 + name.length + options.length + 2 * overhead];
     Envelope.of(
             FileKind.MEMORY_SNAPSHOT,
             context.store(),
@@ -58,15 +63,22 @@ final class SnapshotFileWriter {
             context.clock().wallMillis())
         .write(head);
     salt = Envelope.checksumOf(head);
-    int at = Envelope.SIZE;
-    Bytes.putInt(head, at, name.length);
-    System.arraycopy(name, 0, head, at + 4, name.length);
-    at += 4 + name.length;
-    Bytes.putInt(head, at, options.length);
-    System.arraycopy(options, 0, head, at + 4, options.length);
-    at += 4 + options.length;
+    cipher = context.store().cipherFor(FileKind.MEMORY_SNAPSHOT, salt, sequence);
+    int at = putText(head, putText(head, Envelope.SIZE, name), options);
     Bytes.putInt(head, at, Checksum.of(head, Envelope.SIZE, at - Envelope.SIZE) ^ salt);
     append(head, 0, head.length);
+  }
+
+  /** Writes a length and the text; returns where they end. */
+  private int putText(byte[] head, int at, byte[] text) {
+    int stored = text.length + context.store().cipher().overhead();
+    Bytes.putInt(head, at, stored);
+    if (cipher == null) {
+      System.arraycopy(text, 0, head, at + 4, text.length);
+    } else {
+      cipher.encrypt(at, 0, text, 0, text.length, head, at + 4);
+    }
+    return at + 4 + stored;
   }
 
   /// Writes the entry that a cursor stands on.
@@ -82,12 +94,22 @@ final class SnapshotFileWriter {
 
   private void writeBlock() throws IOException {
     byte[] array = block.array();
-    Bytes.putInt(array, BLOCK_BEGIN, block.byteSize());
+    int end = block.end();
+    if (cipher != null) {
+      end += FileCipher.OVERHEAD;
+      if (encrypted.length < end + 4) {
+        encrypted = new byte[end + 4];
+      }
+      int at = MutationWriter.HEADROOM_BYTES;
+      cipher.encrypt(length, block.count(), array, at, block.byteSize(), encrypted, at);
+      array = encrypted;
+    }
+    Bytes.putInt(array, BLOCK_BEGIN, end - MutationWriter.HEADROOM_BYTES);
     Bytes.putInt(array, BLOCK_BEGIN + 4, block.count());
     Bytes.putInt(array, BLOCK_BEGIN + 8, blocks);
-    int size = block.end() - BLOCK_BEGIN;
+    int size = end - BLOCK_BEGIN;
     int checksum = Checksum.of(array, BLOCK_BEGIN, size) ^ salt;
-    Bytes.putInt(array, block.end(), checksum);
+    Bytes.putInt(array, end, checksum);
     addChecksum(all, checksum);
     append(array, BLOCK_BEGIN, size + 4);
     blocks++;

@@ -128,6 +128,7 @@ public final class ObsoleteFiles {
           !isEngines(inCare, nextId, parsed);
       case StoreFileName.Lock _,
           StoreFileName.Catalog _,
+          StoreFileName.DataKey _,
           StoreFileName.Segment _,
           StoreFileName.Foreign _ ->
           false;
@@ -171,6 +172,7 @@ public final class ObsoleteFiles {
       case StoreFileName.Temporary _,
           StoreFileName.Lock _,
           StoreFileName.Catalog _,
+          StoreFileName.DataKey _,
           StoreFileName.Segment _,
           StoreFileName.Foreign _ ->
           -1;

@@ -1,6 +1,7 @@
 package dev.varve.store.inspect;
 
 import dev.varve.codec.BlockCodecs;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.engine.lsm.blob.BlobReference;
 import dev.varve.engine.lsm.blob.BlobScan;
 import dev.varve.engine.lsm.blob.BlobScan.Found;
@@ -25,6 +26,7 @@ final class BlobInspection {
   static void describe(
       FileSystem fs,
       Path file,
+      StoreCipher cipher,
       int itemsMax,
       Map<String, String> properties,
       List<Item> items,
@@ -33,7 +35,7 @@ final class BlobInspection {
     long records = 0;
     long valueBytes = 0;
     long storedBytes = 0;
-    try (BlobScan scan = BlobScan.open(fs, file)) {
+    try (BlobScan scan = BlobScan.open(fs, file, cipher)) {
       properties.put("keyspace", "" + scan.envelope().scope());
       for (Found found = scan.next(); found != Found.END; found = scan.next()) {
         if (found == Found.DAMAGED) {

@@ -1,5 +1,6 @@
 package dev.varve.store.inspect;
 
+import dev.varve.export.EncryptedExport;
 import dev.varve.export.ExportReader;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.fs.FileSystem;
@@ -7,6 +8,7 @@ import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FileInspection.Item;
+import dev.varve.kv.KeyProvider;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +16,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Describes an export, for people.
 final class ExportInspection {
@@ -22,13 +25,15 @@ final class ExportInspection {
   static void describe(
       FileSystem fs,
       Path path,
+      @Nullable KeyProvider keys,
       int itemsMax,
       Map<String, String> properties,
       List<Item> items,
       List<String> problems)
       throws IOException {
     try (StoreFile file = fs.open(path, OpenMode.READ)) {
-      ExportReader reader = new ExportReader(stream(file), path);
+      ExportReader reader =
+          new ExportReader(EncryptedExport.decrypting(stream(file), path, keys), path);
       properties.put("as of commit", "" + reader.envelope().number());
       properties.put("keyspaces", "" + reader.keyspaces().size());
       for (ExportedKeyspace each : reader.keyspaces()) {

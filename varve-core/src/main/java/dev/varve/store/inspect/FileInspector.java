@@ -1,24 +1,31 @@
 package dev.varve.store.inspect;
 
 import dev.varve.backup.BackupInspection;
+import dev.varve.base.RandomSource;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.engine.btree.heap.HeapInspection;
 import dev.varve.engine.btree.heap.HeapMapInspection;
 import dev.varve.engine.lsm.sstable.SstableInspection;
 import dev.varve.engine.lsm.version.ManifestInspection;
 import dev.varve.engine.memory.SnapshotFileReader;
 import dev.varve.engine.memory.SnapshotFileReader.Found;
+import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
+import dev.varve.format.StoreId;
+import dev.varve.format.WrappedKey;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.LockHeldException;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.EncryptionKeyException;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FileInspection;
 import dev.varve.kv.FileInspection.Item;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreIoException;
 import dev.varve.log.SegmentInspection;
 import dev.varve.store.state.Catalog;
@@ -31,6 +38,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Describes one file of a store, for people, without the store.
 ///
@@ -47,15 +55,22 @@ public final class FileInspector {
   /// @throws CorruptionException when its beginning is damaged
   /// @throws StoreIoException when it cannot be read
   public static FileInspection inspect(FileSystem fileSystem, Path file, int itemsMax) {
+    return inspect(fileSystem, file, null, itemsMax);
+  }
+
+  /// As the other `inspect`, for a file that may be encrypted. The data key is read from the file's
+  /// directory.
+  public static FileInspection inspect(
+      FileSystem fileSystem, Path file, @Nullable KeyProvider keys, int itemsMax) {
     try {
-      return describe(fileSystem, file.toAbsolutePath().normalize(), itemsMax);
+      return describe(fileSystem, file.toAbsolutePath().normalize(), keys, itemsMax);
     } catch (IOException e) {
       throw new StoreIoException(file + " cannot be read", e);
     }
   }
 
-  private static FileInspection describe(FileSystem fs, Path file, int itemsMax)
-      throws IOException {
+  private static FileInspection describe(
+      FileSystem fs, Path file, @Nullable KeyProvider keys, int itemsMax) throws IOException {
     Map<String, String> properties = new LinkedHashMap<>();
     List<Item> items = new ArrayList<>();
     List<String> problems = new ArrayList<>();
@@ -89,7 +104,9 @@ public final class FileInspector {
     }
     if (StoreFileName.parse(name) instanceof StoreFileName.Sstable && !isSound(head)) {
       // Much of it can be told without the envelope.
-      SstableInspection.describe(fs, file, itemsMax, properties, items, problems);
+      StoreId store = unlock(fs, file, keys, properties);
+      StoreCipher cipher = store == null ? StoreCipher.NONE : store.cipher();
+      SstableInspection.describe(fs, file, cipher, itemsMax, properties, items, problems);
       return new FileInspection("" + FileKind.SSTABLE, properties, items, problems);
     }
     Envelope envelope =
@@ -97,27 +114,60 @@ public final class FileInspector {
     properties.put("format version", "" + envelope.version());
     properties.put("store", "" + envelope.store());
     properties.put("made", "" + Instant.ofEpochMilli(envelope.createdMillis()));
+    if (envelope.store().cipher().isOn() && needsDataKey(envelope.kind())) {
+      StoreId store = unlock(fs, file, keys, properties);
+      if (store == null || !store.equals(envelope.store())) {
+        throw new EncryptionKeyException(
+            file, file + " is encrypted, and its directory lacks the DATAKEY file of its store");
+      }
+      envelope = envelope.withStore(store);
+    }
+    StoreCipher cipher = envelope.store().cipher();
     switch (envelope.kind()) {
-      case CATALOG -> describeCatalog(Catalog.read(fs, file), properties, items);
+      case DATA_KEY ->
+          properties.put(
+              "master key", DataKeyFile.decode(file, DataKeyFile.bytes(fs, file)).masterId());
+      case CATALOG -> describeCatalog(Catalog.read(fs, file, cipher), properties, items);
       case LOG_SEGMENT ->
           SegmentInspection.describe(fs, file, envelope, itemsMax, properties, items, problems);
-      case MEMORY_SNAPSHOT -> describeSnapshot(fs, file, itemsMax, properties, items, problems);
+      case MEMORY_SNAPSHOT ->
+          describeSnapshot(fs, file, cipher, itemsMax, properties, items, problems);
       case SSTABLE -> {
         describePlace(file, envelope, properties, problems);
-        SstableInspection.describe(fs, file, itemsMax, properties, items, problems);
+        SstableInspection.describe(fs, file, cipher, itemsMax, properties, items, problems);
       }
       case MANIFEST ->
           ManifestInspection.describe(fs, file, envelope, itemsMax, properties, items, problems);
-      case BLOB -> BlobInspection.describe(fs, file, itemsMax, properties, items, problems);
+      case BLOB -> BlobInspection.describe(fs, file, cipher, itemsMax, properties, items, problems);
       case HEAP ->
           HeapInspection.describe(fs, file, envelope, itemsMax, properties, items, problems);
       case HEAP_MAP ->
           HeapMapInspection.describe(fs, file, envelope, itemsMax, properties, items, problems);
-      case EXPORT -> ExportInspection.describe(fs, file, itemsMax, properties, items, problems);
+      case EXPORT ->
+          ExportInspection.describe(fs, file, keys, itemsMax, properties, items, problems);
       case BACKUP, BACKUP_DATA ->
           BackupInspection.describe(fs, file, envelope, itemsMax, properties, items, problems);
     }
     return new FileInspection("" + envelope.kind(), properties, items, problems);
+  }
+
+  private static boolean needsDataKey(FileKind kind) {
+    return switch (kind) {
+      case EXPORT, BACKUP, BACKUP_DATA, DATA_KEY -> false;
+      default -> true;
+    };
+  }
+
+  /** Returns the identity and data key of the store that the file is in, or null without one. */
+  private static @Nullable StoreId unlock(
+      FileSystem fs, Path file, @Nullable KeyProvider keys, Map<String, String> properties)
+      throws IOException {
+    WrappedKey key = DataKeyFile.anyCopy(fs, file.resolveSibling(StoreFileName.DATA_KEY));
+    if (key == null) {
+      return null;
+    }
+    properties.put("master key", key.masterId());
+    return key.unlock(keys, file.toString(), RandomSource.secure());
   }
 
   private static boolean isSound(byte[] head) {
@@ -168,12 +218,13 @@ public final class FileInspector {
   private static void describeSnapshot(
       FileSystem fs,
       Path file,
+      StoreCipher cipher,
       int itemsMax,
       Map<String, String> properties,
       List<Item> items,
       List<String> problems)
       throws IOException {
-    try (SnapshotFileReader reader = new SnapshotFileReader(fs, file)) {
+    try (SnapshotFileReader reader = new SnapshotFileReader(fs, file, cipher)) {
       properties.put("keyspace", reader.envelope().scope() + " '" + reader.name() + "'");
       properties.put("options", reader.options().strip().replace("\n", " "));
       properties.put("as of commit", "" + reader.envelope().number());

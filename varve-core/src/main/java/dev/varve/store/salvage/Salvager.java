@@ -1,6 +1,7 @@
 package dev.varve.store.salvage;
 
 import dev.varve.base.FailureLatch;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.engine.btree.BtreeSalvage;
 import dev.varve.engine.btree.heap.HeapSalvage;
 import dev.varve.engine.lsm.LsmSalvage;
@@ -89,6 +90,8 @@ public final class Salvager {
   /** The damaged store. */
   private StoreId storeId = new StoreId(0, 0);
 
+  private StoreCipher cipher = StoreCipher.NONE;
+
   private Salvager(StoreEnvironment environment, Path from, ProgressListener listener) {
     this.environment = environment;
     this.fs = environment.fileSystem();
@@ -117,6 +120,7 @@ public final class Salvager {
     if (!fs.isDirectory(from)) {
       throw new FormatException(from, "there is no store in " + from + ": no such directory");
     }
+    cipher = SalvageKey.unlock(environment, from);
     return fs.lock(from.resolve(StoreFileName.LOCK));
   }
 
@@ -158,7 +162,7 @@ public final class Salvager {
       return null;
     }
     try {
-      return Catalog.read(fs, path);
+      return Catalog.read(fs, path, cipher);
     } catch (CorruptionException e) {
       losses.add("the catalog is corrupt: keyspaces are found by their files and in the log");
       return null;
@@ -179,7 +183,7 @@ public final class Salvager {
           byte[] head = new byte[(int) Math.min(Envelope.SIZE, file.size())];
           file.readFully(0, MemorySegment.ofArray(head));
           if (head.length == Envelope.SIZE && Envelope.isSound(head)) {
-            return Envelope.read(from.resolve(name), head).store();
+            return Envelope.read(from.resolve(name), head).store().with(cipher);
           }
         }
       }
@@ -208,6 +212,7 @@ public final class Salvager {
         case StoreFileName.Blob _,
             StoreFileName.Lock _,
             StoreFileName.Catalog _,
+            StoreFileName.DataKey _,
             StoreFileName.Segment _,
             StoreFileName.Temporary _,
             StoreFileName.Foreign _ -> {}
@@ -397,7 +402,7 @@ public final class Salvager {
   private void salvageSnapshot(Store store, StoreId id, int number, String name)
       throws IOException {
     Path path = from.resolve(name);
-    try (SnapshotFileReader reader = new SnapshotFileReader(fs, path)) {
+    try (SnapshotFileReader reader = new SnapshotFileReader(fs, path, cipher)) {
       if (!reader.envelope().store().equals(id)) {
         losses.add(name + " belongs to another store and was skipped");
         return;

@@ -2,6 +2,9 @@ package dev.varve.store.state;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.FileCipher;
+import dev.varve.crypto.StoreCipher;
+import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.FilesNumber;
@@ -26,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// What a store's files hold as of one commit; `docs/format/catalog.md` has the bytes.
 ///
@@ -109,6 +113,14 @@ public record Catalog(
   /// @throws dev.varve.kv.FormatException when it is of another version
   /// @throws IOException when the device refuses
   public static Catalog read(FileSystem fileSystem, Path path) throws IOException {
+    return read(fileSystem, path, StoreCipher.NONE);
+  }
+
+  /// As [#read(FileSystem, Path)], for a store that may be encrypted.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static Catalog read(FileSystem fileSystem, Path path, StoreCipher cipher)
+      throws IOException {
     try (StoreFile file = fileSystem.open(path, OpenMode.READ)) {
       long size = file.size();
       if (size > BYTES_MAX) {
@@ -117,11 +129,30 @@ public record Catalog(
       }
       byte[] bytes = new byte[(int) size];
       file.readFully(0, MemorySegment.ofArray(bytes));
-      return decode(path, bytes);
+      return decode(path, bytes, cipher);
     }
   }
 
+  /// Returns the content of the file. In an encrypted store it differs on each call.
   public byte[] encode() {
+    byte[] plain = plainBytes();
+    int end = plain.length + store.cipher().overhead();
+    byte[] bytes = Arrays.copyOf(plain, end + Integer.BYTES);
+    FileCipher cipher = store.cipherFor(FileKind.CATALOG, 0, edition);
+    if (cipher != null) {
+      int at = Envelope.SIZE;
+      cipher.encrypt(at, 0, plain, at, plain.length - at, bytes, at);
+    }
+    Bytes.putInt(bytes, end, Checksum.of(bytes, 0, end));
+    return bytes;
+  }
+
+  /// Returns whether both catalogs say the same.
+  public boolean isSameAs(Catalog other) {
+    return Arrays.equals(plainBytes(), other.plainBytes());
+  }
+
+  private byte[] plainBytes() {
     Writer writer = new Writer();
     byte[] envelope = new byte[Envelope.SIZE];
     Envelope.of(FileKind.CATALOG, store, 0, edition, createdMillis).write(envelope);
@@ -153,11 +184,11 @@ public record Catalog(
       writer.bytes(entry.name.getBytes(StandardCharsets.UTF_8));
       writer.bytes(entry.options.getBytes(StandardCharsets.UTF_8));
     }
-    writer.putInt(Checksum.of(writer.array, 0, writer.length));
+
     return Arrays.copyOf(writer.array, writer.length);
   }
 
-  static Catalog decode(Path path, byte[] bytes) {
+  private static Catalog decode(Path path, byte[] bytes, StoreCipher cipher) {
     Envelope envelope =
         Envelope.read(path, Arrays.copyOf(bytes, Math.min(bytes.length, Envelope.SIZE)));
     if (envelope.kind() != FileKind.CATALOG) {
@@ -172,7 +203,12 @@ public record Catalog(
           "checksum " + Envelope.hex(checksum),
           end < Envelope.SIZE ? "the file's end" : Envelope.hex(Bytes.getInt(bytes, end)));
     }
-    Reader reader = new Reader(path, bytes, end);
+    if (envelope.store().cipher().isOn() && !cipher.isOn()) {
+      throw DataKeyFile.missing(path.resolveSibling(StoreFileName.DATA_KEY));
+    }
+    StoreId store = envelope.store().with(cipher);
+    Reader reader =
+        reader(path, bytes, end, store.cipherFor(FileKind.CATALOG, 0, envelope.number()));
     long catalogThrough = reader.getLong();
     long durableThrough = reader.getLong();
     int nextKeyspace = reader.getInt();
@@ -207,7 +243,7 @@ public record Catalog(
     }
     reader.requireEnd();
     return new Catalog(
-        envelope.store(),
+        store,
         envelope.number(),
         envelope.createdMillis(),
         catalogThrough,
@@ -219,6 +255,18 @@ public record Catalog(
         consumers,
         dropped,
         keyspaces);
+  }
+
+  private static Reader reader(Path path, byte[] bytes, int end, @Nullable FileCipher cipher) {
+    if (cipher == null) {
+      return new Reader(path, bytes, end);
+    }
+    int at = Envelope.SIZE;
+    byte[] plain = new byte[end];
+    if (!cipher.decrypt(at, 0, bytes, at, end - at, plain, at)) {
+      throw CorruptionException.notAuthentic(path, at);
+    }
+    return new Reader(path, plain, end - FileCipher.OVERHEAD);
   }
 
   /** Appends fields. */

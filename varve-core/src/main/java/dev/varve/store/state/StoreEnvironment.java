@@ -6,10 +6,12 @@ import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
 import dev.varve.engine.EngineRegistry;
 import dev.varve.fs.FileSystem;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreOptions;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// What a store needs of the world.
 ///
@@ -22,6 +24,7 @@ import java.util.function.Function;
 ///   a reopen
 /// @param pools returns the memory, cache and shared threads for a store with these options
 /// @param readOnly whether the store must not change its files
+/// @param keys supplies the master key; null for a store that is not encrypted
 public record StoreEnvironment(
     FileSystem fileSystem,
     Clock clock,
@@ -30,7 +33,8 @@ public record StoreEnvironment(
     EngineRegistry engines,
     boolean ephemeral,
     Function<StoreOptions, ResourcePool> pools,
-    boolean readOnly) {
+    boolean readOnly,
+    @Nullable KeyProvider keys) {
   /**
    * Of each kind of background work: a segment is made while others are synced, a store is flushed
    * while an engine writes what is full, two compactions run.
@@ -53,7 +57,8 @@ public record StoreEnvironment(
         engines,
         ephemeral,
         options -> new ResourcePool(options.memory().bytes()),
-        false);
+        false,
+        null);
   }
 
   /// The real world, but for its files.
@@ -67,13 +72,26 @@ public record StoreEnvironment(
         engines,
         ephemeral,
         ResourcePool::of,
-        false);
+        false,
+        null);
   }
 
   /// Returns a copy whose stores use `pool`.
   public StoreEnvironment withPool(ResourcePool pool) {
     return new StoreEnvironment(
-        fileSystem, clock, random, background, engines, ephemeral, _ -> pool, readOnly);
+        fileSystem, clock, random, background, engines, ephemeral, _ -> pool, readOnly, keys);
+  }
+
+  /// Returns a copy with another key provider.
+  public StoreEnvironment withKeys(@Nullable KeyProvider other) {
+    return new StoreEnvironment(
+        fileSystem, clock, random, background, engines, ephemeral, pools, readOnly, other);
+  }
+
+  /// Returns a copy with another file system.
+  public StoreEnvironment withFileSystem(FileSystem other) {
+    return new StoreEnvironment(
+        other, clock, random, background, engines, ephemeral, pools, readOnly, keys);
   }
 
   /// Returns a copy that opens the store in `directory` read-only.
@@ -86,6 +104,7 @@ public record StoreEnvironment(
         engines,
         ephemeral,
         pools,
-        true);
+        true,
+        keys);
   }
 }

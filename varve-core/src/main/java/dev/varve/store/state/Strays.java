@@ -48,7 +48,10 @@ public record Strays(
             found.add(name, named, isKeyspace.test(keyspace));
         case StoreFileName.HeapMap(int keyspace, long _) ->
             found.add(name, named, isKeyspace.test(keyspace));
-        case StoreFileName.Lock _, StoreFileName.Catalog _, StoreFileName.Segment _ -> {}
+        case StoreFileName.Lock _,
+            StoreFileName.Catalog _,
+            StoreFileName.DataKey _,
+            StoreFileName.Segment _ -> {}
       }
     }
     return found;

@@ -90,7 +90,12 @@ public final class BackupLibrary implements Backups {
         to,
         () ->
             BackupRestore.restore(
-                environment.fileSystem(), directory, point, to, progress(listener)));
+                environment.fileSystem(),
+                directory,
+                point,
+                to,
+                environment.keys(),
+                progress(listener)));
   }
 
   @Override

@@ -1,9 +1,11 @@
 package dev.varve.store.transfer;
 
 import dev.varve.base.Clock;
+import dev.varve.export.EncryptedExport;
 import dev.varve.export.ExportReader;
 import dev.varve.export.ExportedKeyspace;
 import dev.varve.kv.ExportReport;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.StoreIoException;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
 
 /// Goes through an export from its first byte to its last.
 ///
@@ -43,9 +46,10 @@ public final class ExportCheck {
   /// @throws dev.varve.kv.FormatException when it was written by a newer version
   /// @throws StoreIoException when the stream refuses
   /// @throws CancellationException when the listener stopped it
-  public static ExportReport check(InputStream source, Path name, ProgressListener listener) {
+  public static ExportReport check(
+      InputStream source, Path name, @Nullable KeyProvider keys, ProgressListener listener) {
     ExportCheck check = new ExportCheck("check", name, listener, Clock.SYSTEM);
-    return check.run(source, NOTHING);
+    return check.run(source, keys, NOTHING);
   }
 
   /// What is done with what is read.
@@ -73,9 +77,9 @@ public final class ExportCheck {
       };
 
   /// Hands what is read to `receiver`, then checks that the export is whole.
-  ExportReport run(InputStream source, Receiver receiver) {
+  ExportReport run(InputStream source, @Nullable KeyProvider keys, Receiver receiver) {
     try {
-      ExportReader reader = new ExportReader(source, name);
+      ExportReader reader = new ExportReader(EncryptedExport.decrypting(source, name, keys), name);
 
       receiver.begin(reader.keyspaces());
       List<ExportReport.Keyspace> reported = new ArrayList<>();

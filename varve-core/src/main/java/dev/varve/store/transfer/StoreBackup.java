@@ -28,6 +28,9 @@ public final class StoreBackup implements StoreImage.Target {
    * where its newest backup is. If he is not, that backup is of another course that the store took:
    * it was restored to an earlier one, and what the log has since does not lead on from there. */
 
+  /// The start of the consumer name under which a backup directory retains the log.
+  public static final String CONSUMER_PREFIX = "backups in ";
+
   private final StoreCore store;
   private final Path to;
   private final ProgressListener listener;
@@ -46,7 +49,7 @@ public final class StoreBackup implements StoreImage.Target {
     this.options = options;
     this.listener = listener;
     this.progress = new ByteProgress(this::report, store.clock());
-    this.consumer = "backups in " + this.to;
+    this.consumer = CONSUMER_PREFIX + this.to;
   }
 
   private boolean report(Progress done) {

@@ -1,7 +1,9 @@
 package dev.varve.store.transfer;
 
 import dev.varve.engine.EngineImage;
+import dev.varve.format.DataKeyFile;
 import dev.varve.format.FileImage;
+import dev.varve.format.StoreFileName;
 import dev.varve.kv.UsageException;
 import dev.varve.log.Log;
 import dev.varve.log.LogHistory;
@@ -14,6 +16,7 @@ import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.StoredOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -102,6 +105,12 @@ public final class StoreImage {
     List<String> names = files.stream().map(FileImage::name).toList();
     store.copiedFiles().hold(names);
     held.addAll(names);
+    if (store.id().cipher().isOn()) {
+      Path path = store.directory().resolve(StoreFileName.DATA_KEY);
+      byte[] key = DataKeyFile.bytes(store.fileSystem(), path);
+      var _ = DataKeyFile.decode(path, key);
+      files.add(FileImage.made(StoreFileName.DATA_KEY, key));
+    }
     target.begin(length(history) + length(log) + length(files) + catalog.encode().length);
     for (FileImage file : history) {
       target.addHistory(file);

@@ -7,6 +7,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.ImportSource;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
@@ -55,10 +56,11 @@ public final class StoreImport implements ExportCheck.Receiver {
     this.mode = mode;
   }
 
-  public ExportReport run(InputStream source, ProgressListener listener, StoreCore core) {
+  public ExportReport run(
+      InputStream source, @Nullable KeyProvider keys, ProgressListener listener, StoreCore core) {
     progress = listener;
     ExportCheck check = new ExportCheck("import", name, listener, core.clock());
-    return run(() -> check.run(source, this));
+    return run(() -> check.run(source, keys, this));
   }
 
   public ExportReport run(

@@ -93,7 +93,9 @@ public final class Heap implements AutoCloseable {
   public static Heap create(HeapEnvironment environment, HeapOptions options) {
     HeapMemory memory = new HeapMemory(environment.budget());
     ReplacedMaps replaced = new ReplacedMaps(environment);
-    SlabTable table = new SlabTable(new SizeClasses(options.slabBytes()), memory);
+    SlabTable table =
+        new SlabTable(
+            new SizeClasses(options.slabBytes(), environment.store().cipher().overhead()), memory);
     HeapObjects none =
         new HeapObjects(environment.store(), memory, table, new StoredObject[0], Committed.NOTHING);
     return new Heap(
@@ -146,7 +148,8 @@ public final class Heap implements AutoCloseable {
     HeapFile file = HeapFile.open(environment, NUMBER);
     try {
       MapReading reading =
-          new MapReading(HeapMap.path(environment, mapNumber), file.size(), memory);
+          new MapReading(
+              HeapMap.path(environment, mapNumber), file.size(), environment.store(), memory);
       HeapMap map = HeapMap.read(environment, options, replaced, mapNumber, pointer, reading);
       StoredObject[] all = reading.objects();
       file.check(environment, NUMBER, reading.table().classes().slabBytes());

@@ -5,6 +5,7 @@ import dev.varve.format.EditFrames;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
+import dev.varve.format.StoreId;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
@@ -38,6 +39,7 @@ public final class HeapMapInspection {
   private HeapMapInspection(
       Path file,
       long heapBytes,
+      StoreId store,
       int itemsMax,
       Map<String, String> properties,
       List<Item> items,
@@ -47,7 +49,7 @@ public final class HeapMapInspection {
     this.properties = properties;
     this.items = items;
     this.problems = problems;
-    this.reading = new MapReading(file, heapBytes, _ -> {});
+    this.reading = new MapReading(file, heapBytes, store, _ -> {});
   }
 
   /// Adds what is in a map to `properties`, `items` (up to `itemsMax` parts of edits, and as many
@@ -76,7 +78,13 @@ public final class HeapMapInspection {
             fileSystem, file, FileKind.HEAP_MAP, envelope.store(), keyspace, envelope.number());
     HeapMapInspection inspection =
         new HeapMapInspection(
-            file, heapBytes(fileSystem, file, keyspace), itemsMax, properties, items, problems);
+            file,
+            heapBytes(fileSystem, file, keyspace),
+            envelope.store(),
+            itemsMax,
+            properties,
+            items,
+            problems);
     try (EditFrames frames = EditFrames.open(place)) {
       inspection.walk(frames);
     }

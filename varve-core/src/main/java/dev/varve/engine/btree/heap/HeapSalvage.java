@@ -82,7 +82,8 @@ public final class HeapSalvage {
     long number = HeapMap.highest(environment, pointer.number());
     try (HeapFile file = HeapFile.open(environment, Heap.NUMBER);
         ReadBuffers buffers = new ReadBuffers(environment.budget())) {
-      MapReading reading = new MapReading(HeapMap.path(environment, number), file.size(), _ -> {});
+      MapReading reading =
+          new MapReading(HeapMap.path(environment, number), file.size(), source.store, _ -> {});
       var _ = HeapMap.content(environment, number, pointer, reading);
       StoredObject[] objects = reading.objects();
       SlotHeader.Place place =

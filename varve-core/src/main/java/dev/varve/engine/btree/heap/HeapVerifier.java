@@ -49,7 +49,11 @@ final class HeapVerifier {
       return;
     }
     MapReading reading =
-        new MapReading(HeapMap.path(environment, pointer.number()), now.heapBytes(), _ -> {});
+        new MapReading(
+            HeapMap.path(environment, pointer.number()),
+            now.heapBytes(),
+            environment.store(),
+            _ -> {});
     try {
       EditFile.Content content = HeapMap.content(environment, pointer.number(), pointer, reading);
       bytesRead += content.end();

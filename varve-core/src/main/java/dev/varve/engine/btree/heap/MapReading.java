@@ -4,6 +4,7 @@ import dev.varve.base.Bytes;
 import dev.varve.base.Varints;
 import dev.varve.engine.btree.heap.MapEdit.Move;
 import dev.varve.format.EditFile;
+import dev.varve.format.StoreId;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Limits;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ final class MapReading implements EditFile.Visitor {
 
   private final Path path;
   private final long heapBytes;
+  private final int overhead;
   private final LongConsumer memory;
 
   /** Fields of the part that is read. */
@@ -69,7 +71,8 @@ final class MapReading implements EditFile.Visitor {
   /// @param path the map's, for messages
   /// @param heapBytes how long the heap file is
   /// @param memory is told how many bytes the table of slabs takes
-  MapReading(Path path, long heapBytes, LongConsumer memory) {
+  MapReading(Path path, long heapBytes, StoreId store, LongConsumer memory) {
+    this.overhead = store.cipher().overhead();
     this.path = path;
     this.heapBytes = heapBytes;
     this.memory = memory;
@@ -169,7 +172,7 @@ final class MapReading implements EditFile.Visitor {
     if (!HeapOptions.isSlab(slabBytes)) {
       throw corrupt("the size of slabs", slabBytes + " bytes");
     }
-    table = new SlabTable(new SizeClasses((int) slabBytes), memory);
+    table = new SlabTable(new SizeClasses((int) slabBytes, overhead), memory);
   }
 
   private long batch() {

@@ -24,8 +24,17 @@ final class SizeClasses {
   private final int slabBytes;
   private final int[] bytes;
 
+  /** What a slot needs besides its piece: the header and any encryption overhead. */
+  private final int extraBytes;
+
   /// @param slabBytes a power of two, 4 KiB or more
   SizeClasses(int slabBytes) {
+    this(slabBytes, 0);
+  }
+
+  /// @param overhead what encryption adds to each piece
+  SizeClasses(int slabBytes, int overhead) {
+    this.extraBytes = SlotHeader.BYTES + overhead;
     this.slabBytes = slabBytes;
     TreeSet<Integer> sizes = new TreeSet<>();
     for (int scale = 1; slabBytes / (DIVISORS_FROM * scale) >= UNIT_BYTES; scale *= 2) {
@@ -70,7 +79,7 @@ final class SizeClasses {
 
   /// The class of the slot for a piece with so many bytes of the object.
   int ofPiece(int length) {
-    return of(SlotHeader.BYTES + length);
+    return of(extraBytes + length);
   }
 
   /// Into how many pieces an object of so many bytes, name and payload together, is cut.
@@ -86,7 +95,7 @@ final class SizeClasses {
 
   /// How many bytes of the object the first piece of it has, or of what is left of it.
   int first(long rest) {
-    long needed = SlotHeader.BYTES + rest;
+    long needed = extraBytes + rest;
     if (needed <= slabBytes) {
       int own = bytes[of((int) needed)];
       // A larger slot must be filled to seven eighths.
@@ -98,6 +107,6 @@ final class SizeClasses {
     while (size > needed) {
       size /= 2;
     }
-    return size - SlotHeader.BYTES;
+    return size - extraBytes;
   }
 }

@@ -2,8 +2,11 @@ package dev.varve.engine.btree.heap;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.FileCipher;
 import dev.varve.filter.KeyHash;
+import dev.varve.format.FileKind;
 import dev.varve.format.StoreId;
+import org.jspecify.annotations.Nullable;
 
 /// What stands at the begin of a slot; `docs/format/heap.md` has the bytes.
 ///
@@ -32,10 +35,16 @@ record SlotHeader(
   /// Binds the slots of a heap file to it and to their place in it.
   ///
   /// @param key a mixture of the store's identity, the keyspace and the file's number
-  record Place(long key) {
+  /// @param cipher encrypts the pieces; null if the store is not encrypted
+  record Place(long key, @Nullable FileCipher cipher) {
     static Place of(StoreId store, int keyspace, long number) {
       long of = KeyHash.mix((store.salt() & 0xFFFF_FFFFL) << 32 | (keyspace & 0xFFFF_FFFFL));
-      return new Place(KeyHash.mix(of + number));
+      return new Place(KeyHash.mix(of + number), store.cipherFor(FileKind.HEAP, keyspace, number));
+    }
+
+    /// Returns how many bytes encryption adds to a piece.
+    int overhead() {
+      return cipher == null ? 0 : FileCipher.OVERHEAD;
     }
 
     /// What the checksum of the slot at this offset is XORed with.

@@ -1,5 +1,6 @@
 package dev.varve.engine.btree.heap;
 
+import dev.varve.crypto.FileCipher;
 import dev.varve.format.Envelope;
 import dev.varve.kv.CorruptionException;
 import java.io.IOException;
@@ -28,6 +29,10 @@ final class SlotReader {
   /// @throws CorruptionException when a piece is damaged, or another object's
   /// @throws IOException when the device refuses
   byte[] read(StoredObject object) throws IOException {
+    FileCipher cipher = place.cipher();
+    if (cipher != null) {
+      return readEncrypted(cipher, object);
+    }
     byte[] payload = new byte[object.payloadBytes()];
     byte[] buffer = buffers.take(SlotHeader.BYTES + object.objectBytes());
     try {
@@ -41,6 +46,58 @@ final class SlotReader {
       buffers.give(buffer);
     }
     return payload;
+  }
+
+  private byte[] readEncrypted(FileCipher cipher, StoredObject object) throws IOException {
+    byte[] content = new byte[Math.toIntExact(object.objectBytes())];
+    for (int piece = 0, done = 0; piece < object.pieces(); piece++) {
+      int length = classes.first(content.length - (long) done);
+      int used = SlotHeader.BYTES + length + FileCipher.OVERHEAD;
+      byte[] pooled = buffers.take(used);
+      try {
+        byte[] slot = pooled.length < used ? new byte[used] : pooled;
+        readChecked(object, piece, length, slot, used);
+        decrypt(cipher, object, piece, length, slot, content, done);
+      } finally {
+        buffers.give(pooled);
+      }
+      done += length;
+    }
+    return Arrays.copyOfRange(content, object.name().length, content.length);
+  }
+
+  /** Reads the first {@code count} bytes of a slot, at least those in use, and checks them. */
+  private void readChecked(StoredObject object, int piece, int length, byte[] slot, int count)
+      throws IOException {
+    read(object, piece, 0, MemorySegment.ofArray(slot).asSlice(0, count));
+    int sum = SlotHeader.plainChecksum(slot, 0, length + place.overhead());
+    check(object, piece, length, slot, sum ^ place.mask(object.offset(piece)));
+  }
+
+  private void decrypt(
+      FileCipher cipher,
+      StoredObject object,
+      int piece,
+      int length,
+      byte[] slot,
+      byte[] target,
+      int at) {
+    long offset = object.offset(piece);
+    int unitBytes = length + FileCipher.OVERHEAD;
+    if (!cipher.decrypt(
+        offset, object.generation(), slot, SlotHeader.BYTES, unitBytes, target, at)) {
+      throw CorruptionException.notAuthentic(file.path(), offset);
+    }
+  }
+
+  /** Replaces an encrypted piece in its slot with the plain one. */
+  private void decryptInSlot(StoredObject object, int piece, int length, byte[] slot) {
+    FileCipher cipher = place.cipher();
+    if (cipher != null) {
+      byte[] plain = new byte[length];
+      decrypt(cipher, object, piece, length, slot, plain, 0);
+      System.arraycopy(plain, 0, slot, SlotHeader.BYTES, length);
+    }
   }
 
   /** Reads the piece with the object's bytes from `done` on; small ones through the buffer. */
@@ -110,17 +167,16 @@ final class SlotReader {
         file.path(), object.offset(piece), expected(object, piece), found);
   }
 
-  /// Reads the whole slot of a piece, as it is, to the begin of `target`, with zeros behind what is
-  /// in it.
+  /// Reads the whole slot of a piece, decrypted, to the begin of `target`, with zeros behind what
+  /// is in it.
   ///
   /// @param length how many bytes of the object the piece has
   /// @throws CorruptionException when it is damaged, or another object's
   /// @throws IOException when the device refuses
   void readRaw(StoredObject object, int piece, int length, byte[] target) throws IOException {
     int used = SlotHeader.BYTES + length;
-    read(object, piece, 0, MemorySegment.ofArray(target).asSlice(0, used));
-    int sum = SlotHeader.plainChecksum(target, 0, length) ^ place.mask(object.offset(piece));
-    check(object, piece, length, target, sum);
+    readChecked(object, piece, length, target, used + place.overhead());
+    decryptInSlot(object, piece, length, target);
     Arrays.fill(target, used, classes.bytes(classes.ofPiece(length)), (byte) 0);
   }
 
@@ -133,9 +189,8 @@ final class SlotReader {
   void verify(StoredObject object, int piece, long done, int length) throws IOException {
     int slotBytes = classes.bytes(classes.ofPiece(length));
     byte[] slot = new byte[slotBytes];
-    read(object, piece, 0, MemorySegment.ofArray(slot));
-    int sum = SlotHeader.plainChecksum(slot, 0, length) ^ place.mask(object.offset(piece));
-    check(object, piece, length, slot, sum);
+    readChecked(object, piece, length, slot, slotBytes);
+    decryptInSlot(object, piece, length, slot);
     int nameBytes = Math.clamp(object.name().length - done, 0, length);
     if (nameBytes > 0
         && !Arrays.equals(
@@ -148,7 +203,7 @@ final class SlotReader {
       throw new CorruptionException(
           file.path(), object.offset(piece), expected(object, piece), "another name");
     }
-    for (int at = SlotHeader.BYTES + length; at < slotBytes; at++) {
+    for (int at = SlotHeader.BYTES + length + place.overhead(); at < slotBytes; at++) {
       if (slot[at] != 0) {
         throw new CorruptionException(
             file.path(), object.offset(piece) + at, "zeros after a " + object, "another byte");

@@ -1,12 +1,15 @@
 package dev.varve.engine.btree.heap;
 
+import dev.varve.crypto.FileCipher;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
+import dev.varve.kv.CorruptionException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Walks over the sound slots of a heap file, whatever is between them, without a map.
 ///
@@ -70,14 +73,29 @@ final class SlotScan implements AutoCloseable {
   boolean next() throws IOException {
     for (; next + SlotHeader.BYTES <= size; next += SizeClasses.UNIT_BYTES) {
       header = SlotHeader.read(window, load(next, SlotHeader.BYTES));
-      if (header.isPossible(size - next - SlotHeader.BYTES) && isSound(next, header.length())) {
+      if (header.isPossible(size - next - SlotHeader.BYTES - place.overhead())
+          && isSound(next, header.length() + place.overhead())
+          && isAuthentic(next)) {
         offset = next;
-        long used = SlotHeader.BYTES + (long) header.length();
+        long used = SlotHeader.BYTES + (long) header.length() + place.overhead();
         next += (used + SizeClasses.UNIT_BYTES - 1) & -SizeClasses.UNIT_BYTES;
         return true;
       }
     }
     return false;
+  }
+
+  private boolean isAuthentic(long at) throws IOException {
+    FileCipher cipher = place.cipher();
+    return cipher == null || decrypt(cipher, at, header.length()) != null;
+  }
+
+  private byte @Nullable [] decrypt(FileCipher cipher, long at, int length) throws IOException {
+    int unitBytes = length + FileCipher.OVERHEAD;
+    byte[] slot = new byte[SlotHeader.BYTES + unitBytes];
+    file.readFully(at, MemorySegment.ofArray(slot));
+    long generation = SlotHeader.read(slot, 0).generation();
+    return cipher.decrypt(at, generation, slot, SlotHeader.BYTES, unitBytes);
   }
 
   private boolean isSound(long at, int length) throws IOException {
@@ -113,6 +131,14 @@ final class SlotScan implements AutoCloseable {
   ///
   /// @throws IOException when the device refuses
   byte[] content(long slot, int length) throws IOException {
+    FileCipher cipher = place.cipher();
+    if (cipher != null) {
+      byte[] plain = decrypt(cipher, slot, length);
+      if (plain == null) {
+        throw CorruptionException.notAuthentic(file.path(), slot);
+      }
+      return plain;
+    }
     byte[] bytes = new byte[length];
     file.readFully(slot + SlotHeader.BYTES, MemorySegment.ofArray(bytes));
     return bytes;

@@ -1,6 +1,7 @@
 package dev.varve.engine.btree.heap;
 
 import dev.varve.cache.MemoryBudget;
+import dev.varve.crypto.FileCipher;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -102,6 +103,12 @@ final class SlotWriter implements AutoCloseable {
   int write(int unit, SlotHeader header, Content content, long from) throws IOException {
     int length = header.length();
     int slotBytes = classes.bytes(classes.ofPiece(length));
+    if (place.cipher() != null) {
+      byte[] slot = borrow(slotBytes);
+      header.write(slot, 0);
+      content.copy(from, length, slot, SlotHeader.BYTES);
+      return rewrite(unit, unit, slot, slotBytes);
+    }
     int mask = place.mask(StoredObject.offsetOf(unit));
     if (slotBytes > bytesMax / SMALL_SHARE) {
       return writeLarge(unit, header, content, from, slotBytes, mask);
@@ -116,24 +123,38 @@ final class SlotWriter implements AutoCloseable {
     return checksum;
   }
 
-  /// Writes a slot that was read elsewhere, as it is but for its checksum, which is answered.
+  /// Writes a slot that was read elsewhere and returns its new checksum. A plain piece is copied as
+  /// it is; in an encrypted store it is encrypted for its new place.
   ///
   /// @param from where it was
   /// @throws IOException when the device refuses
   int rewrite(int unit, int from, byte[] slot, int slotBytes) throws IOException {
-    int checksum =
-        SlotHeader.checksumAt(slot, 0)
-            ^ place.mask(StoredObject.offsetOf(from))
-            ^ place.mask(StoredObject.offsetOf(unit));
+    long offset = StoredObject.offsetOf(unit);
+    FileCipher cipher = place.cipher();
+    int unbound =
+        cipher == null
+            ? SlotHeader.checksumAt(slot, 0) ^ place.mask(StoredObject.offsetOf(from))
+            : encrypt(cipher, offset, slot, slotBytes);
+    int checksum = unbound ^ place.mask(offset);
     SlotHeader.putChecksum(slot, 0, checksum);
     if (slotBytes > bytesMax / SMALL_SHARE) {
       prepare();
-      put(StoredObject.offsetOf(unit), slot, 0, slotBytes);
+      put(offset, slot, 0, slotBytes);
     } else {
       int at = gather(unit, slotBytes);
       System.arraycopy(slot, 0, gathered, at, slotBytes);
     }
     return checksum;
+  }
+
+  /** Encrypts the piece in place; returns the checksum before it is bound to a place. */
+  private static int encrypt(FileCipher cipher, long offset, byte[] slot, int slotBytes) {
+    SlotHeader header = SlotHeader.read(slot, 0);
+    int at = SlotHeader.BYTES;
+    cipher.encrypt(offset, header.generation(), slot, at, header.length(), slot, at);
+    int stored = header.length() + FileCipher.OVERHEAD;
+    Arrays.fill(slot, at + stored, slotBytes, (byte) 0);
+    return SlotHeader.plainChecksum(slot, 0, stored);
   }
 
   /// Room for a slot that is moved, until the next call.

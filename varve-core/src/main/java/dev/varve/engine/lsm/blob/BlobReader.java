@@ -72,7 +72,13 @@ public final class BlobReader {
             "none");
       }
       return new BlobReader(
-          new BlobSource(path, file, checksum, number, end),
+          new BlobSource(
+              path,
+              file,
+              checksum,
+              number,
+              end,
+              BlobCipher.of(environment.store().cipher(), checksum, number)),
           new BlobInfo(number, size, footer.records(), footer.valueBytes()),
           footer);
     } catch (Throwable failure) {

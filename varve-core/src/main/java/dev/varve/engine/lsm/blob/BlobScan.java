@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.blob;
 
+import dev.varve.crypto.StoreCipher;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.fs.FileSystem;
@@ -45,6 +46,7 @@ public final class BlobScan implements AutoCloseable {
   private long offset;
   private @Nullable BlobHeader header;
   private byte[] key = new byte[0];
+  private byte[] plainKey = key;
   private @Nullable CorruptionException problem;
 
   BlobScan(BlobSource source, @Nullable Envelope envelope, boolean owner) {
@@ -60,6 +62,14 @@ public final class BlobScan implements AutoCloseable {
   /// @throws FormatException when a newer Varve wrote it
   /// @throws IOException when the device refuses or there is no such file
   public static BlobScan open(FileSystem fileSystem, Path path) throws IOException {
+    return open(fileSystem, path, StoreCipher.NONE);
+  }
+
+  /// As [#open(FileSystem, Path)], for a file that may be encrypted.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static BlobScan open(FileSystem fileSystem, Path path, StoreCipher cipher)
+      throws IOException {
     StoreFile file = fileSystem.open(path, OpenMode.READ);
     try {
       long size = file.size();
@@ -72,7 +82,15 @@ public final class BlobScan implements AutoCloseable {
       boolean whole = BlobReader.footer(file, checksum, size) != null;
       long end = whole ? size - BlobFooter.SIZE : size;
       return new BlobScan(
-          new BlobSource(path, file, checksum, envelope.number(), end), envelope, true);
+          new BlobSource(
+              path,
+              file,
+              checksum,
+              envelope.number(),
+              end,
+              BlobCipher.of(cipher, checksum, envelope.number())),
+          envelope,
+          true);
     } catch (Throwable failure) {
       file.close();
       throw failure;
@@ -108,15 +126,25 @@ public final class BlobScan implements AutoCloseable {
       }
       key = new byte[found.keyLength()];
       source.read(offset + BlobHeader.BYTES, key, 0, key.length);
-      header = found;
       at = offset + BlobHeader.BYTES + found.keyLength() + found.storedLength();
-      return Found.RECORD;
+      return take(found);
     } catch (CorruptionException e) {
       // The file became shorter meanwhile.
       at = source.end();
       problem = e;
       return Found.DAMAGED;
     }
+  }
+
+  private Found take(BlobHeader found) throws IOException {
+    try {
+      plainKey = source.key(found, offset, key);
+    } catch (CorruptionException e) {
+      problem = e;
+      return Found.DAMAGED;
+    }
+    header = found;
+    return Found.RECORD;
   }
 
   private @Nullable BlobHeader headerAt(long where) throws IOException {
@@ -157,7 +185,7 @@ public final class BlobScan implements AutoCloseable {
   /// What the record's value belongs to.
   public byte[] key() {
     BlobHeader _ = own();
-    return key.clone();
+    return plainKey.clone();
   }
 
   /// The sequence number of the entry that the record was written for.

@@ -3,6 +3,7 @@ package dev.varve.engine.lsm.blob;
 import dev.varve.base.Checksum;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
+import dev.varve.crypto.FileCipher;
 import dev.varve.format.Envelope;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Brings sound records of one blob file from the device.
 ///
@@ -18,8 +20,15 @@ import java.util.zip.CRC32C;
 /// @param envelopeChecksum the checksum of its envelope, which all its records are bound to
 /// @param number its number
 /// @param end where its records end
+/// @param cipher null if the file is not encrypted
 /// @threads safe
-record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, long end) {
+record BlobSource(
+    Path path,
+    StoreFile file,
+    int envelopeChecksum,
+    long number,
+    long end,
+    @Nullable BlobCipher cipher) {
   private static final int WINDOW_BYTES = 256 << 10;
 
   /// Fills `target` with the bytes of the file from `offset` on.
@@ -58,9 +67,11 @@ record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, 
               + " the store with the version that wrote it");
     }
     boolean plain = header.codec() == BlockCodecs.NONE;
-    if (plain
-        ? header.storedLength() != header.valueLength()
-        : !codec.canHold(header.storedLength(), header.valueLength())) {
+    int length = header.storedLength() - (cipher == null ? 0 : BlobCipher.OVERHEAD);
+    if (length < 0
+        || (plain
+            ? length != header.valueLength()
+            : !codec.canHold(length, header.valueLength()))) {
       throw damaged(
           offset,
           "a value that " + header.storedLength() + " bytes can hold",
@@ -69,6 +80,9 @@ record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, 
     byte[] stored = new byte[header.storedLength()];
     read(offset + BlobHeader.BYTES + key.length, stored, 0, stored.length);
     checkBody(header, offset, Checksum.of(key, 0, key.length, stored, 0, stored.length));
+    if (cipher != null) {
+      stored = authentic(cipher.value(offset, header, stored), offset);
+    }
     if (plain) {
       return stored;
     }
@@ -80,13 +94,36 @@ record BlobSource(Path path, StoreFile file, int envelopeChecksum, long number, 
     return value;
   }
 
+  /// Returns the plain key of the record at `offset`.
+  ///
+  /// @param key the key as it is stored
+  /// @throws CorruptionException if it is not authentic
+  /// @throws IOException if an I/O error occurs
+  byte[] key(BlobHeader header, long offset, byte[] key) throws IOException {
+    if (cipher == null) {
+      return key;
+    }
+    byte[] unit = new byte[key.length + FileCipher.OVERHEAD];
+    read(offset + BlobHeader.BYTES, unit, 0, unit.length);
+    return authentic(cipher.key(offset, header, unit), offset);
+  }
+
+  private byte[] authentic(byte @Nullable [] plain, long offset) {
+    if (plain == null) {
+      throw CorruptionException.notAuthentic(path, offset);
+    }
+    return plain;
+  }
+
   /// Reads the record at `offset` and checks it, a window at a time where it is not compressed.
   ///
   /// @throws CorruptionException when it is damaged
   /// @throws FormatException when its codec is unknown
   /// @throws IOException when the device refuses
   void check(BlobHeader header, long offset, byte[] key) throws IOException {
-    if (header.codec() != BlockCodecs.NONE || header.storedLength() != header.valueLength()) {
+    if (cipher != null
+        || header.codec() != BlockCodecs.NONE
+        || header.storedLength() != header.valueLength()) {
       byte[] _ = value(header, offset, key);
       return;
     }

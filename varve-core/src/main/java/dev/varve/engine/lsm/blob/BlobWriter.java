@@ -9,6 +9,7 @@ import dev.varve.format.StoreFileName;
 import dev.varve.fs.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a blob file, record by record. The file has its name, durably, when [#finish] returns;
 /// until then it stands under a temporary one.
@@ -32,9 +33,11 @@ public final class BlobWriter implements AutoCloseable {
   private final BlockCodec codec;
   private final AtomicFile file;
   private final int envelopeChecksum;
+  private final @Nullable BlobCipher cipher;
   private final byte[] out = new byte[OUT_BYTES];
   private final byte[] header = new byte[BlobHeader.BYTES];
   private byte[] compressed = new byte[0];
+  private byte[] encrypted = new byte[0];
   private int outLength;
   private long written;
   private long records;
@@ -61,6 +64,7 @@ public final class BlobWriter implements AutoCloseable {
         .write(out);
     this.outLength = Envelope.SIZE;
     this.envelopeChecksum = Envelope.checksumOf(out);
+    this.cipher = BlobCipher.of(environment.store().cipher(), envelopeChecksum, number);
     this.file =
         AtomicFile.begin(
             environment.fileSystem(),
@@ -92,13 +96,28 @@ public final class BlobWriter implements AutoCloseable {
       storedLength = smaller;
       codecId = codec.id();
     }
-    int body = Checksum.of(key, keyOffset, keyLength, stored, storedOffset, storedLength);
+    long offset = size();
+    byte[] storedKey = key;
+    int storedKeyOffset = keyOffset;
+    if (cipher != null) {
+      storedLength += BlobCipher.OVERHEAD;
+      int size = keyLength + storedLength;
+      storedKey = size <= OUT_BYTES ? encrypted(size) : new byte[size];
+      storedKeyOffset = 0;
+      BlobHeader fields =
+          new BlobHeader(0, sequence, keyLength, valueLength, storedLength, codecId);
+      cipher.encryptKey(offset, sequence, key, keyOffset, keyLength, storedKey);
+      cipher.encryptValue(offset, fields, stored, storedOffset, storedKey);
+      stored = storedKey;
+      storedOffset = keyLength;
+    }
+    int body =
+        Checksum.of(storedKey, storedKeyOffset, keyLength, stored, storedOffset, storedLength);
     BlobHeader front =
         new BlobHeader(body, sequence, keyLength, valueLength, storedLength, codecId);
-    long offset = size();
     int checksum = front.write(header, envelopeChecksum, offset);
     append(header, 0, header.length);
-    append(key, keyOffset, keyLength);
+    append(storedKey, storedKeyOffset, keyLength);
     append(stored, storedOffset, storedLength);
     records++;
     valueBytes += valueLength;
@@ -106,6 +125,13 @@ public final class BlobWriter implements AutoCloseable {
     smallestSequence = Math.min(smallestSequence, sequence);
     largestSequence = Math.max(largestSequence, sequence);
     return front.reference(number, offset, checksum);
+  }
+
+  private byte[] encrypted(int size) {
+    if (encrypted.length < size) {
+      encrypted = new byte[size];
+    }
+    return encrypted;
   }
 
   /** Compresses a value into {@link #compressed}; answers its length there, or -1. */

@@ -144,10 +144,10 @@ final class BlockScan {
 
   /** Whether codec and length stand before a checksum, `length` bytes behind the block's begin. */
   private boolean isTail(int from, int length) {
-    if (length <= BlockSeal.BYTES - 4) {
+    if (length <= seal.storedBytes() - 4) {
       return false;
     }
-    int payload = length - BlockSeal.BYTES + 4;
+    int payload = length - seal.storedBytes() + 4;
     int codec = buffer[from + length - 5] & 0xFF;
     int plain = Bytes.getInt(buffer, from + length - 4);
     BlockCodec known = BlockCodecs.forReading(codec);

@@ -61,7 +61,7 @@ final class BlockSource {
   /// As [#load], for a data block; where these are compressed, their bytes go through one of
   /// `buffers`.
   byte[] loadData(long offset, long size, ReadBuffers buffers) throws IOException {
-    if (!compressed) {
+    if (!compressed && !seal.isEncrypted()) {
       return load(BlockType.DATA, offset, size);
     }
     int length = length(offset, size);
@@ -93,7 +93,7 @@ final class BlockSource {
       plain = own ? block : Arrays.copyOf(block, size);
     } else {
       plain = new byte[plainLength(block, 0, size) + BlockSeal.BYTES];
-      int _ = decompress(offset, block, 0, size, plain);
+      int _ = decode(type, offset, block, 0, size, plain);
       compressed = true;
     }
     checkContent(type, offset, new EntryBlock(), plain, 0, plain.length - BlockSeal.BYTES);
@@ -127,15 +127,21 @@ final class BlockSource {
     int plainLength = Bytes.getInt(array, end - 8);
     if (plainLength < 0
         || plainLength > Integer.MAX_VALUE - 16 - BlockSeal.BYTES
-        || !known.canHold(size - BlockSeal.BYTES, plainLength)) {
+        || size < seal.storedBytes()
+        || !known.canHold(size - seal.storedBytes(), plainLength)) {
       throw damaged(
           offset, "a length that " + size + " bytes can hold", "a length of " + plainLength);
     }
   }
 
-  /// Whether a block whose seal was checked is not compressed.
-  static boolean isPlain(byte[] array, int at, int size) {
-    return array[at + size - BlockSeal.BYTES] == BlockCodecs.NONE;
+  /// Returns how many bytes follow each payload in the file.
+  int trailerBytes() {
+    return seal.storedBytes();
+  }
+
+  /// Whether a block whose seal was checked is neither compressed nor encrypted.
+  boolean isPlain(byte[] array, int at, int size) {
+    return !seal.isEncrypted() && array[at + size - BlockSeal.BYTES] == BlockCodecs.NONE;
   }
 
   /// The length of a block's payload when decompressed; its seal was checked.
@@ -143,12 +149,26 @@ final class BlockSource {
     return Bytes.getInt(array, at + size - 8);
   }
 
-  /// Decompresses a block whose seal was checked to the begin of `plain`. Answers the length of the
-  /// payload.
-  int decompress(long offset, byte[] array, int at, int size, byte[] plain) {
+  /// Decrypts and decompresses a block whose seal was checked to the start of `plain`. Returns the
+  /// length of the payload.
+  int decode(BlockType type, long offset, byte[] array, int at, int size, byte[] plain) {
     int length = plainLength(array, at, size);
-    BlockCodec codec = BlockCodecs.forReading(array[at + size - BlockSeal.BYTES] & 0xFF);
-    if (codec == null || !codec.decompress(array, at, size - BlockSeal.BYTES, plain, 0, length)) {
+    int codecId = array[at + size - BlockSeal.BYTES] & 0xFF;
+    int storedLength = size - seal.storedBytes();
+    byte[] stored = array;
+    int from = at;
+    if (seal.isEncrypted()) {
+      stored = codecId == BlockCodecs.NONE ? plain : new byte[storedLength];
+      from = 0;
+      if (!seal.decrypt(type, offset, array, at, size, stored)) {
+        throw CorruptionException.notAuthentic(path, offset);
+      }
+      if (codecId == BlockCodecs.NONE) {
+        return length;
+      }
+    }
+    BlockCodec codec = BlockCodecs.forReading(codecId);
+    if (codec == null || !codec.decompress(stored, from, storedLength, plain, 0, length)) {
       throw damaged(offset, "a payload of " + length + " bytes", "bytes that cannot be decoded");
     }
     return length;

@@ -202,7 +202,7 @@ final class CursorBlocks {
       throw source.damaged(offset, "a block", length + " bytes");
     }
     source.checkSeal(BlockType.DATA, offset, ahead, from, length);
-    if (BlockSource.isPlain(ahead, from, length)) {
+    if (source.isPlain(ahead, from, length)) {
       int to = from + length - BlockSeal.BYTES;
       openPayload(ahead, from, to);
       return true;
@@ -212,7 +212,7 @@ final class CursorBlocks {
       budget.use(plainLength - plain.length);
       plain = new byte[plainLength];
     }
-    int to = source.decompress(offset, ahead, from, length, plain);
+    int to = source.decode(BlockType.DATA, offset, ahead, from, length, plain);
     openPayload(plain, 0, to);
     return true;
   }

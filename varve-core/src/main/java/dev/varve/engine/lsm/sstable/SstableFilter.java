@@ -47,7 +47,7 @@ final class SstableFilter {
     long bytes = (long) lines * FilterShape.LINE_BYTES;
     long pages = (lines + (long) PAGE_LINES - 1) / PAGE_LINES;
     long size = footer.tombstones() - footer.filter();
-    if (size != bytes + pages * BlockSeal.BYTES) {
+    if (size != bytes + pages * blocks.source().trailerBytes()) {
       throw blocks
           .source()
           .damaged(footer.filter(), "a filter of " + lines + " lines", size + " bytes");
@@ -60,29 +60,29 @@ final class SstableFilter {
     }
     byte[] all = new byte[(int) bytes];
     for (int page = 0; page < pages; page++) {
-      long offset = pageOffset(footer.filter(), page);
-      byte[] block = blocks.source().load(BlockType.FILTER, offset, pageSize(page, lines));
-      requireSize(blocks, offset, block, pageSize(page, lines));
+      long offset = pageOffset(blocks, footer.filter(), page);
+      byte[] block = blocks.source().load(BlockType.FILTER, offset, pageSize(blocks, page, lines));
+      requireSize(blocks, offset, block, pageSize(blocks, page, lines));
       System.arraycopy(block, 0, all, page * PAGE_BYTES, block.length - BlockSeal.BYTES);
     }
     return new SstableFilter(blocks, footer, properties, all);
   }
 
   private static void requireSize(BlockStore blocks, long offset, byte[] block, long size) {
-    if (block.length != size) {
+    if (block.length - BlockSeal.BYTES != size - blocks.source().trailerBytes()) {
       throw blocks
           .source()
           .damaged(offset, "a page of " + size + " bytes", block.length + " bytes");
     }
   }
 
-  private static long pageOffset(long begin, int page) {
-    return begin + (long) page * (PAGE_BYTES + BlockSeal.BYTES);
+  private static long pageOffset(BlockStore blocks, long begin, int page) {
+    return begin + (long) page * (PAGE_BYTES + blocks.source().trailerBytes());
   }
 
-  private static long pageSize(int page, int lines) {
+  private static long pageSize(BlockStore blocks, int page, int lines) {
     return (long) Math.min(PAGE_LINES, lines - page * PAGE_LINES) * FilterShape.LINE_BYTES
-        + BlockSeal.BYTES;
+        + blocks.source().trailerBytes();
   }
 
   long memoryBytes() {
@@ -102,8 +102,8 @@ final class SstableFilter {
       return FilterShape.mayContain(own, line * FilterShape.LINE_BYTES, hash, probes);
     }
     int page = line / PAGE_LINES;
-    long pageBegin = pageOffset(begin, page);
-    long size = pageSize(page, lines);
+    long pageBegin = pageOffset(blocks, begin, page);
+    long size = pageSize(blocks, page, lines);
     byte[] block = blocks.get(BlockType.FILTER, pageBegin, size, true);
     requireSize(blocks, pageBegin, block, size);
     return FilterShape.mayContain(block, line % PAGE_LINES * FilterShape.LINE_BYTES, hash, probes);

@@ -1,6 +1,7 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.codec.BlockCodecs;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FileInspection.Item;
@@ -54,7 +55,22 @@ public final class SstableInspection {
       List<Item> items,
       List<String> problems)
       throws IOException {
-    try (SstableRemains remains = SstableRemains.open(fileSystem, file, null)) {
+    describe(fileSystem, file, StoreCipher.NONE, itemsMax, properties, items, problems);
+  }
+
+  /// As the other `describe`, for a file that may be encrypted.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static void describe(
+      FileSystem fileSystem,
+      Path file,
+      StoreCipher cipher,
+      int itemsMax,
+      Map<String, String> properties,
+      List<Item> items,
+      List<String> problems)
+      throws IOException {
+    try (SstableRemains remains = SstableRemains.open(fileSystem, file, null, cipher)) {
       new SstableInspection(remains, properties, items, problems).run(itemsMax);
     } catch (CorruptionException e) {
       problems.add(String.valueOf(e.getMessage()));

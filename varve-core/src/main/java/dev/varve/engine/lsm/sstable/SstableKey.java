@@ -2,6 +2,7 @@ package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Checksum;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.format.Envelope;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
@@ -26,9 +27,9 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
   /** Looked through for a first block that checks out. */
   private static final long TRIAL_EFFORT = 1L << 27;
 
-  private record Candidate(int checksum, long seed) {
+  private record Candidate(int checksum, long seed, StoreCipher cipher) {
     BlockSeal seal() {
-      return new BlockSeal(seed, checksum);
+      return new BlockSeal(seed, checksum, cipher);
     }
   }
 
@@ -36,7 +37,7 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
   ///
   /// @throws CorruptionException when nothing in it checks out
   /// @throws IOException when the device refuses
-  static SstableKey find(Path path, StoreFile file) throws IOException {
+  static SstableKey find(Path path, StoreFile file, StoreCipher cipher) throws IOException {
     long size = file.size();
     byte[] head = new byte[SstableFooter.DATA];
     int headLength = file.read(0, MemorySegment.ofArray(head));
@@ -46,7 +47,7 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
       int _ = file.read(size - tail.length, MemorySegment.ofArray(tail));
     }
     boolean sound = headLength == head.length && Envelope.isSound(head);
-    Set<Candidate> candidates = candidates(head, tail, sound, hasTail);
+    Set<Candidate> candidates = candidates(head, tail, sound, hasTail, cipher);
     for (Candidate candidate : candidates) {
       SstableFooter footer = hasTail ? footer(path, tail, candidate, size) : null;
       if (footer != null && (sound || hasProperties(file, candidate.seal(), footer))) {
@@ -68,7 +69,7 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
   }
 
   private static Set<Candidate> candidates(
-      byte[] head, byte[] tail, boolean sound, boolean hasTail) {
+      byte[] head, byte[] tail, boolean sound, boolean hasTail, StoreCipher cipher) {
     Set<Integer> checksums = new LinkedHashSet<>();
     checksums.add(Envelope.checksumOf(head));
     if (!sound) {
@@ -77,11 +78,11 @@ record SstableKey(BlockSeal seal, long seed, @Nullable SstableFooter footer, boo
     }
     Set<Candidate> candidates = new LinkedHashSet<>();
     for (int checksum : checksums) {
-      candidates.add(new Candidate(checksum, front(head)));
+      candidates.add(new Candidate(checksum, front(head), cipher));
     }
     for (int checksum : checksums) {
       if (hasTail) {
-        candidates.add(new Candidate(checksum, Bytes.getLong(tail, 0)));
+        candidates.add(new Candidate(checksum, Bytes.getLong(tail, 0), cipher));
       }
     }
     return candidates;

@@ -119,7 +119,11 @@ public final class SstableReader {
             path, SstableFooter.FRONT_SEED, "the seed of the footer", "another");
       }
       BlockSource source =
-          new BlockSource(path, file, new BlockSeal(footer.seed(), checksum), size);
+          new BlockSource(
+              path,
+              file,
+              new BlockSeal(footer.seed(), checksum, environment.store().cipher()),
+              size);
       blocks = new BlockStore(source, environment.cache());
       SstableProperties properties = readProperties(source, footer);
       if (ingestedAt != 0) {

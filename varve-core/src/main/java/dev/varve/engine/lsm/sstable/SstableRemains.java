@@ -1,7 +1,7 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Varints;
-import dev.varve.codec.BlockCodecs;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreId;
@@ -74,6 +74,12 @@ public final class SstableRemains implements AutoCloseable {
   /// @throws IOException when the device refuses
   public static SstableRemains open(FileSystem fileSystem, Path path, @Nullable Owner owner)
       throws IOException {
+    return open(fileSystem, path, owner, owner == null ? StoreCipher.NONE : owner.store.cipher());
+  }
+
+  static SstableRemains open(
+      FileSystem fileSystem, Path path, @Nullable Owner owner, StoreCipher cipher)
+      throws IOException {
     StoreFile file = fileSystem.open(path, OpenMode.READ);
     try {
       long size = file.size();
@@ -86,7 +92,7 @@ public final class SstableRemains implements AutoCloseable {
               envelope.require(path, FileKind.SSTABLE, owner.store, owner.keyspace, owner.number);
         }
       }
-      SstableKey found = SstableKey.find(path, file);
+      SstableKey found = SstableKey.find(path, file, cipher);
       SstableRemains remains = new SstableRemains(path, file, found, size);
       if (!found.soundHead()) {
         remains.problems.add(
@@ -301,7 +307,7 @@ public final class SstableRemains implements AutoCloseable {
   private void checkFilter(SstableFooter own) throws IOException {
     long page =
         (long) SstableWriter.FILTER_PAGE_LINES * dev.varve.filter.FilterShape.LINE_BYTES
-            + BlockSeal.BYTES;
+            + source.trailerBytes();
     for (long begin = own.filter(); begin < own.tombstones(); begin += page) {
       byte[] _ = load(BlockType.FILTER, begin, Math.min(page, own.tombstones() - begin));
     }
@@ -317,9 +323,9 @@ public final class SstableRemains implements AutoCloseable {
       source.read(offset, bytes, 0, bytes.length);
       source.checkSeal(type, offset, bytes, 0, bytes.length);
       codec = bytes[bytes.length - BlockSeal.BYTES];
-      if (codec != BlockCodecs.NONE) {
+      if (!source.isPlain(bytes, 0, bytes.length)) {
         byte[] plain = new byte[BlockSource.plainLength(bytes, 0, bytes.length) + BlockSeal.BYTES];
-        int _ = source.decompress(offset, bytes, 0, bytes.length, plain);
+        int _ = source.decode(type, offset, bytes, 0, bytes.length, plain);
         bytes = plain;
       }
       source.checkContent(type, offset, block, bytes, 0, bytes.length - BlockSeal.BYTES);

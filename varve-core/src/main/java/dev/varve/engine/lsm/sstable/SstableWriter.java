@@ -106,7 +106,7 @@ public final class SstableWriter implements AutoCloseable {
     Bytes.putLong(out, SstableFooter.FRONT_SEED, seed);
     this.outLength = SstableFooter.DATA;
     this.envelopeChecksum = Envelope.checksumOf(out);
-    this.seal = new BlockSeal(seed, envelopeChecksum);
+    this.seal = new BlockSeal(seed, envelopeChecksum, environment.store().cipher());
     this.file =
         AtomicFile.begin(
             environment.fileSystem(),
@@ -286,9 +286,9 @@ public final class SstableWriter implements AutoCloseable {
 
   /** Makes room for a block of this many bytes and its seal. */
   private void reserve(int length) throws IOException {
-    if (out.length - outLength < (long) length + BlockSeal.BYTES) {
+    if (out.length - outLength < (long) length + seal.storedBytes()) {
       flushOut(1);
-      out = EntryBlockBuilder.ensure(out, 0, Math.addExact(length, BlockSeal.BYTES));
+      out = EntryBlockBuilder.ensure(out, 0, Math.addExact(length, seal.storedBytes()));
     }
   }
 
@@ -296,7 +296,7 @@ public final class SstableWriter implements AutoCloseable {
   private void seal(BlockType type, int length, int codecId, int plainLength) {
     int end = outLength + length;
     seal.write(out, outLength, end, codecId, plainLength, type, written + outLength);
-    outLength = end + BlockSeal.BYTES;
+    outLength = end + seal.storedBytes();
   }
 
   private void flushOut(int from) throws IOException {
@@ -380,7 +380,7 @@ public final class SstableWriter implements AutoCloseable {
     byte[] key = new byte[Limits.KEY_BYTES_MAX];
     for (int i = 0; i < leaves.size(); i++) {
       byte[] block = leaves.get(i);
-      int length = position(written + outLength, (long) block.length + BlockSeal.BYTES);
+      int length = position(written + outLength, (long) block.length + seal.storedBytes());
       appendBlock(BlockType.INDEX_LEAF, block, 0, block.length);
       gathered.copyKey(i, key);
       placed.add(key, 0, gathered.keyLength(i), gathered.stamp(i), position, 0, length);

@@ -78,7 +78,7 @@ final class HeapCodecTest {
   }
 
   private static MapReading read(List<List<byte[]>> edits) {
-    MapReading reading = new MapReading(MAP, 1L << 26, _ -> {});
+    MapReading reading = new MapReading(MAP, 1L << 26, new StoreId(1, 2), _ -> {});
     long position = 88;
     for (List<byte[]> edit : edits) {
       for (int i = 0; i < edit.size(); i++) {

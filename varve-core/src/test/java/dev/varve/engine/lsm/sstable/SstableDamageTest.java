@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.base.Bytes;
 import dev.varve.base.Expect;
 import dev.varve.codec.BlockCodecs;
+import dev.varve.crypto.StoreCipher;
 import dev.varve.engine.lsm.sstable.SstableFixture.Content;
 import dev.varve.engine.lsm.sstable.SstableFixture.Revision;
 import dev.varve.format.Envelope;
@@ -259,7 +260,9 @@ final class SstableDamageTest {
     int size = (int) blockSize(1);
     BlockSeal seal =
         new BlockSeal(
-            Bytes.getLong(bytes, bytes.length - SstableFooter.SIZE), Envelope.checksumOf(bytes));
+            Bytes.getLong(bytes, bytes.length - SstableFooter.SIZE),
+            Envelope.checksumOf(bytes),
+            StoreCipher.NONE);
     int payload = size - BlockSeal.BYTES;
     int end = DATA + payload;
     seal.write(bytes, DATA, end, BlockCodecs.ZSTD, payload, BlockType.DATA, DATA);
@@ -293,7 +296,9 @@ final class SstableDamageTest {
     SplittableRandom random = new SplittableRandom(8);
     BlockSeal seal =
         new BlockSeal(
-            Bytes.getLong(whole, whole.length - SstableFooter.SIZE), Envelope.checksumOf(whole));
+            Bytes.getLong(whole, whole.length - SstableFooter.SIZE),
+            Envelope.checksumOf(whole),
+            StoreCipher.NONE);
     int end = DATA + size - BlockSeal.BYTES;
     int refused = 0;
     for (int i = 0; i < 40_000; i++) {
