@@ -8,6 +8,7 @@ import dev.varve.log.RecoveredLog.RecoveredLane;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -295,9 +296,7 @@ final class Lane {
     RecordHeader.write(array, payloadLength, kind, segment.place(), assigned, durableThrough);
     int checksum = RecordHeader.seal(array, payloadLength, salt, crc);
     int size = (int) RecordHeader.size(payloadLength);
-    for (int at = RecordHeader.SIZE + payloadLength; at < size; at++) {
-      array[at] = 0;
-    }
+    Arrays.fill(array, RecordHeader.SIZE + payloadLength, size, (byte) 0);
     segment.append(array, size, assigned, through);
     lastChecksum = checksum;
     records++;
