@@ -30,7 +30,7 @@ public final class SearchExtension implements Extension {
   @Override
   public void install(SqlStore tables, FunctionRegistry functions) {
     Resources resources = new Resources();
-    tables.register(new TextKind(resources));
+    tables.register(new TextKind(resources, new PluginAnalyzers()));
     tables.register(new VectorKind(resources));
     functions.register("match", match(SqlType.DOUBLE, a -> (double) score(a)));
     functions.register(Scalar.Call.MATCHES, match(SqlType.BOOLEAN, a -> score(a) > 0));

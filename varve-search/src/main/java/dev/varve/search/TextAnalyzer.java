@@ -1,10 +1,13 @@
 package dev.varve.search;
 
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.analysis.DelegatingAnalyzerWrapper;
 import org.apache.lucene.analysis.LowerCaseFilter;
 import org.apache.lucene.analysis.StopFilter;
 import org.apache.lucene.analysis.TokenStream;
@@ -20,6 +23,8 @@ import org.apache.lucene.analysis.standard.StandardTokenizer;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.util.UnicodeUtil;
 
 /// Splits text into terms. Stored indexes depend on these rules, so a change needs a new name.
 final class TextAnalyzer extends Analyzer {
@@ -27,7 +32,8 @@ final class TextAnalyzer extends Analyzer {
     STANDARD,
     ENGLISH,
     NGRAM,
-    CJK
+    CJK,
+    PLUGIN
   }
 
   static final int GRAM = 3;
@@ -44,8 +50,32 @@ final class TextAnalyzer extends Analyzer {
 
   final Mode mode;
 
+  /// The analyzer to give to Lucene: this one, or a plugin's.
+  final Analyzer lucene;
+
+  private final String name;
+
   private TextAnalyzer(Mode mode) {
     this.mode = mode;
+    name = mode.name();
+    lucene = this;
+  }
+
+  TextAnalyzer(String name, Analyzer plugin) {
+    mode = Mode.PLUGIN;
+    this.name = name;
+    lucene =
+        new DelegatingAnalyzerWrapper(GLOBAL_REUSE_STRATEGY) {
+          @Override
+          protected Analyzer getWrappedAnalyzer(String field) {
+            return plugin;
+          }
+
+          @Override
+          public int getPositionIncrementGap(String field) {
+            return COLUMN_GAP;
+          }
+        };
   }
 
   static TextAnalyzer of(Mode mode) {
@@ -59,7 +89,7 @@ final class TextAnalyzer extends Analyzer {
 
   /// Reports the terms of a text, and returns the number of positions that have one.
   int analyze(String text, Sink sink) {
-    try (TokenStream tokens = tokenStream(Layout.VALUE, text)) {
+    try (TokenStream tokens = lucene.tokenStream(Layout.VALUE, text)) {
       CharTermAttribute term = tokens.addAttribute(CharTermAttribute.class);
       PositionIncrementAttribute step = tokens.addAttribute(PositionIncrementAttribute.class);
       OffsetAttribute offsets = tokens.addAttribute(OffsetAttribute.class);
@@ -74,7 +104,32 @@ final class TextAnalyzer extends Analyzer {
       return length;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (RuntimeException | LinkageError e) {
+      if (mode != Mode.PLUGIN || e instanceof SqlException) {
+        throw e;
+      }
+      throw new SqlException(
+          SqlState.EXTERNAL_ROUTINE_EXCEPTION, "the analyzer " + name + " failed: " + e, e);
     }
+  }
+
+  /// Throws if a plugin fails on a text, or produces terms that Lucene would reject.
+  void check(String text) {
+    if (mode != Mode.PLUGIN) {
+      return;
+    }
+    int[] lastStart = {0};
+    analyze(
+        text,
+        (term, position, offsets) -> {
+          if (position < 0
+              || offsets.startOffset() < lastStart[0]
+              || UnicodeUtil.calcUTF16toUTF8Length(term, 0, term.length())
+                  > IndexWriter.MAX_TERM_LENGTH) {
+            throw new IllegalStateException("a term is out of order or exceeds 32,766 bytes");
+          }
+          lastStart[0] = offsets.startOffset();
+        });
   }
 
   @Override
@@ -85,7 +140,7 @@ final class TextAnalyzer extends Analyzer {
     return new TokenStreamComponents(
         source,
         switch (mode) {
-          case STANDARD, NGRAM -> terms;
+          case STANDARD, NGRAM, PLUGIN -> terms;
           case ENGLISH ->
               new PorterStemFilter(
                   new StopFilter(
@@ -104,7 +159,7 @@ final class TextAnalyzer extends Analyzer {
   @Override
   protected TokenStream normalize(String field, TokenStream in) {
     return switch (mode) {
-      case STANDARD, ENGLISH -> new LowerCaseFilter(new ASCIIFoldingFilter(in));
+      case STANDARD, ENGLISH, PLUGIN -> new LowerCaseFilter(new ASCIIFoldingFilter(in));
       case NGRAM -> new LowerCaseFilter(in);
       case CJK -> new LowerCaseFilter(new CJKWidthFilter(in));
     };

@@ -11,9 +11,10 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE TEXT INDEX`: an inverted index on one or more text columns.
-record TextKind(Resources resources) implements DerivedKind {
+record TextKind(Resources resources, PluginAnalyzers plugins) implements DerivedKind {
   static final String NAME = "text";
 
   @Override
@@ -34,7 +35,21 @@ record TextKind(Resources resources) implements DerivedKind {
                 + column.type());
       }
     }
-    var _ = TextLayout.of(index);
+    var _ = TextLayout.of(index, plugins);
+  }
+
+  @Override
+  public void requireAvailable(Index index) {
+    if (TextLayout.usesPlugin(index)) {
+      var _ = TextLayout.of(index, plugins);
+    }
+  }
+
+  @Override
+  public void check(Index index, @Nullable Object[] values) {
+    if (TextLayout.usesPlugin(index)) {
+      var _ = TextLayout.of(index, plugins).fields(values);
+    }
   }
 
   @Override
@@ -49,6 +64,6 @@ record TextKind(Resources resources) implements DerivedKind {
 
   @Override
   public DerivedIndex open(Table table, Index index, DerivedStorage storage) {
-    return new LuceneIndex<>(index.name(), TextLayout.of(index), storage, resources);
+    return new LuceneIndex<>(index.name(), TextLayout.of(index, plugins), storage, resources);
   }
 }

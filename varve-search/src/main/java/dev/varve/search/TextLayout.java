@@ -18,9 +18,13 @@ record TextLayout(TextAnalyzer analyzer) implements Layout<TextDocument> {
   /// A merge needs little heap, mainly to renumber documents.
   private static final int SEGMENT_BYTES_PER_HEAP_BYTE = 32;
 
-  static TextLayout of(Index index) {
+  static TextLayout of(Index index, PluginAnalyzers plugins) {
     IndexOptions options = new IndexOptions(index);
     options.allowOnly("analyzer");
+    if (usesPlugin(index)) {
+      return new TextLayout(
+          plugins.get(index.name(), index.options().getOrDefault("analyzer", "")));
+    }
     return new TextLayout(
         TextAnalyzer.of(
             TextAnalyzer.Mode.valueOf(
@@ -29,11 +33,16 @@ record TextLayout(TextAnalyzer analyzer) implements Layout<TextDocument> {
                     .toUpperCase(Locale.ROOT))));
   }
 
+  static boolean usesPlugin(Index index) {
+    return index.options().getOrDefault("analyzer", "").contains(".");
+  }
+
   @Override
   public List<IndexableField> fields(@Nullable Object[] values) {
     List<IndexableField> fields = new ArrayList<>();
     for (Object value : values) {
       if (value instanceof String text) {
+        analyzer.check(text);
         fields.add(new TextField(VALUE, analyzer.stored(text), Field.Store.NO));
       }
     }
@@ -53,7 +62,7 @@ record TextLayout(TextAnalyzer analyzer) implements Layout<TextDocument> {
 
   @Override
   public IndexWriterConfig config(BooleanSupplier bulk) {
-    return new IndexWriterConfig(analyzer);
+    return new IndexWriterConfig(analyzer.lucene);
   }
 
   @Override

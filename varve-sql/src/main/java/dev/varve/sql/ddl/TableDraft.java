@@ -194,7 +194,8 @@ final class TableDraft {
   }
 
   void setDefault(Name column, Ddl.@Nullable Source source) {
-    change(column, c -> c.withDefault(source == null ? null : source.text()));
+    String sql = source == null ? null : ddl.functions().withPluginNotes(source.text());
+    change(column, c -> c.withDefault(sql));
     if (source != null) {
       Column changed = columns.get(position(column));
       if (changed.autoIncrement()) {
@@ -233,7 +234,7 @@ final class TableDraft {
             new Check(
                 constraintName(
                     check.name(), used.size() == 1 ? List.copyOf(used) : List.of(), "check"),
-                check.condition().text()));
+                ddl.functions().withPluginNotes(check.condition().text())));
       }
       case Ddl.ForeignKey key -> addForeignKey(key);
     }

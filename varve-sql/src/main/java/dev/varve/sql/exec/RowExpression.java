@@ -39,6 +39,7 @@ public final class RowExpression {
   /// Parses and binds an expression that may read the given columns.
   public static RowExpression compile(
       String sql, List<Column> columns, FunctionRegistry functions) {
+    functions.requirePlugins(sql);
     List<Var> layout =
         columns.stream().map(column -> new Var(column.name(), column.type())).toList();
     return new RowExpression(

@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -11,9 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionRegistry {
   private static final long IMPOSSIBLE = Integer.MAX_VALUE;
 
+  private static final Pattern PLUGIN_NOTE =
+      Pattern.compile(" /\\* (\\w+) is from the plugin ([a-z0-9_-]+) \\*/");
+
   private final Map<String, List<ScalarFunction>> added = new ConcurrentHashMap<>();
+  private final Map<String, String> pluginOf = new ConcurrentHashMap<>();
 
   /// Creates a registry of the built-in functions.
   public FunctionRegistry() {}
@@ -47,15 +56,85 @@ public final class FunctionRegistry {
     added.put(key, List.copyOf(overloads));
   }
 
-  private static @Nullable Object guarded(
-      String name, ScalarFunction function, Arguments arguments) {
+  /// Adds the functions of every [FunctionPlugin] that the service loader finds.
+  public void addPlugins() {
+    try {
+      ServiceLoader.load(FunctionPlugin.class).forEach(this::addPlugin);
+    } catch (ServiceConfigurationError | LinkageError e) {
+      throw new SqlException(
+          SqlState.EXTERNAL_ROUTINE_EXCEPTION, "a function plugin cannot be loaded: " + e, e);
+    }
+  }
+
+  /// Adds a plugin's functions, and returns their sorted names. A name must be new, so that
+  /// installing or removing a plugin never changes which overload a statement calls.
+  public synchronized Set<String> addPlugin(FunctionPlugin plugin) {
+    String owner = plugin.name();
+    Set<String> names = new TreeSet<>();
+    try {
+      checkName(owner, "[a-z0-9_-]+");
+      plugin.addFunctions(
+          (name, function) -> {
+            checkName(name, "[a-z_][a-z0-9_]*");
+            if (names.add(name) && contains(name)) {
+              throw new SqlException(
+                  SqlState.DUPLICATE_FUNCTION, "function " + name + " already exists");
+            }
+            register(name, function);
+            pluginOf.put(name, owner);
+          });
+    } catch (RuntimeException | LinkageError e) {
+      throw new SqlException(
+          SqlState.EXTERNAL_ROUTINE_EXCEPTION,
+          "plugin %s cannot add its functions: %s"
+              .formatted(owner, e instanceof SqlException ? e.getMessage() : e),
+          e);
+    }
+    return names;
+  }
+
+  private static void checkName(String name, String pattern) {
+    if (!name.matches(pattern)) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE, "the name '" + name + "' must match " + pattern);
+    }
+  }
+
+  /// Prepares SQL for the catalog: a comment names the plugin of each function that has one.
+  public String withPluginNotes(String sql) {
+    StringBuilder noted = new StringBuilder(sql);
+    for (String name : pluginOf.isEmpty() ? Set.<String>of() : Identifiers.calls(sql)) {
+      if (pluginOf.containsKey(name)) {
+        noted.append(" /* %s is from the plugin %s */".formatted(name, pluginOf.get(name)));
+      }
+    }
+    return noted.toString();
+  }
+
+  /// Throws if the result of [#withPluginNotes] needs a plugin that is missing now.
+  public void requirePlugins(String storedSql) {
+    if (!storedSql.endsWith("*/")) {
+      return;
+    }
+    for (Matcher note = PLUGIN_NOTE.matcher(storedSql); note.find(); ) {
+      if (!contains(note.group(1))) {
+        throw new SqlException(
+            SqlState.UNDEFINED_FUNCTION,
+            "a constraint, default or view needs the function %s of the plugin %s, which is not installed; install it, or drop what needs it"
+                .formatted(note.group(1), Names.quote(note.group(2))));
+      }
+    }
+  }
+
+  private @Nullable Object guarded(String name, ScalarFunction function, Arguments arguments) {
     try {
       return Casts.assign(Values.of(function.body().apply(arguments)), arguments.resultType());
     } catch (SqlException e) {
       throw e;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
+      String origin = pluginOf.containsKey(name) ? " of plugin " + pluginOf.get(name) : "";
       throw new SqlException(
-          SqlState.EXTERNAL_ROUTINE_EXCEPTION, "function " + name + " failed: " + e, e);
+          SqlState.EXTERNAL_ROUTINE_EXCEPTION, "function " + name + origin + " failed: " + e, e);
     }
   }
 

@@ -21,6 +21,9 @@ public interface DerivedKind extends IndexKind {
   /// query)`.
   boolean ranks(Index index, String function, boolean descending);
 
+  /// Throws `SqlException` if [#open] would fail, as it does when a plugin is missing.
+  default void requireAvailable(Index index) {}
+
   /// Throws `SqlException` if the values cannot be indexed. Runs before the commit.
   default void check(Index index, @Nullable Object[] values) {}
 

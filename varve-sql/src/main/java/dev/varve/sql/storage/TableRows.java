@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction's access to a table: locks keys, and writes rows with their index entries.
@@ -134,6 +135,7 @@ final class TableRows {
   }
 
   private void recordChange(Index index, byte[] rowKey) {
+    Objects.requireNonNull(derivedKind(index)).requireAvailable(index);
     WriteSet set = writes(index);
     transaction.write(
         set.space.lock(set, DerivedStorage.changeKey(index.space(), rowKey), 0), rowKey, 0);

@@ -59,8 +59,8 @@ public final class TableVerifier {
 
   private boolean isCheckable(Index index) {
     try {
-      if (!index.isOrdered()) {
-        context.indexKind(index);
+      if (!index.isOrdered() && context.indexKind(index) instanceof DerivedKind derived) {
+        derived.requireAvailable(index);
       }
       return true;
     } catch (SqlException e) {
