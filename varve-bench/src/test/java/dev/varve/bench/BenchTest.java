@@ -105,7 +105,11 @@ class BenchTest {
     int status =
         Bench.commandLine()
             .setOut(new PrintWriter(out))
-            .execute("array", "--rounds=1", "--work=" + directory, "--flags=-XX:+NoSuchFlag");
+            .execute(
+                "array",
+                "--rounds=1",
+                "--work=" + directory,
+                "--flags=-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -Xmx1k");
     assertEquals(1, status);
     assertTrue(out.toString().contains("failed: the JVM of row array, process varve ARRAY"));
   }

@@ -2,11 +2,13 @@ package dev.varve.rigs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import picocli.CommandLine;
 
 /// Every rig at length: `mvn -Psoak verify`.
+@Tag("soak")
 final class LongRunTest {
   @Test
   @EnabledIfSystemProperty(named = "varve.soak.minutes", matches = "\\d+")
