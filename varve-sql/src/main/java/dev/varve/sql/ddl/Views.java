@@ -48,7 +48,7 @@ record Views(DdlContext ddl) {
     if (query.dependencies().contains(name)) {
       throw error(SqlState.INVALID_RECURSION, "view", create.name(), "cannot refer to itself");
     }
-    put(name, columns, create.query().text(), query);
+    put(name, columns, ddl.functions().withPluginNotes(create.query().text()), query);
     recheck(name, false);
   }
 
@@ -113,6 +113,7 @@ record Views(DdlContext ddl) {
   }
 
   private boolean refresh(View view) {
+    ddl.functions().requirePlugins(view.sql());
     Prepared query;
     try {
       query = ddl.prepare(view.sql());

@@ -41,6 +41,7 @@ public final class Database implements AutoCloseable {
               storage, (sql, columns) -> RowExpression.compile(sql, columns, functions)::evaluate);
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
+      functions.addPlugins();
       try {
         new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
       } catch (UsageException | DiskFullException _) {

@@ -107,6 +107,7 @@ final class FromBinder {
     String enclosing = binder.view;
     binder.view = view.name();
     try {
+      binder.functions.requirePlugins(view.sql());
       Relation rows =
           binder.queries().bind((Query) Parser.parse(view.sql()).statement(), Scope.empty());
       int width = view.columns().size();
