@@ -4,6 +4,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.client.RemoteSql;
 import dev.varve.server.client.RemoteStore;
 import dev.varve.server.client.RespClient;
 import java.io.UncheckedIOException;
@@ -63,6 +64,11 @@ final class ServerChoice {
   /// Connects to a node of a cluster with the given login and TLS options.
   RemoteCluster cluster(Console console, String node) {
     return new RemoteCluster(connect(node), user, password(console));
+  }
+
+  /// Opens a SQL session on the server.
+  RemoteSql sql(Console console) {
+    return new RemoteSql(() -> connect(address), user, password(console));
   }
 
   private static String password(Console console) {

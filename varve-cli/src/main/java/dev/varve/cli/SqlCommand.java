@@ -6,6 +6,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.sql.ResultPrinter.Format;
 import dev.varve.cli.sql.ScriptRunner;
 import dev.varve.cli.sql.SqlPrompt;
+import dev.varve.cli.sql.SqlTarget;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.type.SqlState;
@@ -62,13 +63,24 @@ final class SqlCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console console = root.console();
     Format format = format(console);
-    try (BufferedReader script = script(console);
-        StoreAccess.Lease lease = root.access().existingOrNew();
-        Database database = Database.on(lease.store());
-        ScriptRunner runner = new ScriptRunner(database, console, format)) {
+    try (BufferedReader script = script(console)) {
+      if (root.server().isGiven()) {
+        return run(new SqlTarget.Remote(root.server().sql(console)), script, format);
+      }
+      try (StoreAccess.Lease lease = root.access().existingOrNew();
+          Database database = Database.on(lease.store())) {
+        return run(new SqlTarget.Local(database, database.session()), script, format);
+      }
+    }
+  }
+
+  private int run(SqlTarget session, @Nullable BufferedReader script, Format format)
+      throws IOException {
+    Console console = root.console();
+    try (ScriptRunner runner = new ScriptRunner(session, console, format)) {
       SqlState failure = null;
       if (script == null) {
-        new SqlPrompt(database, runner, console).run();
+        new SqlPrompt(runner, console).run();
       } else {
         failure = runner.run(script);
       }
@@ -114,7 +126,13 @@ final class SqlCommand implements Callable<Integer> {
 
   static int exitCode(SqlState state) {
     return switch (state) {
-      case DISK_FULL, IO_ERROR, DATA_CORRUPTED, INTERNAL_ERROR -> ExitCode.FAILED;
+      case DISK_FULL,
+          IO_ERROR,
+          DATA_CORRUPTED,
+          INTERNAL_ERROR,
+          ADMIN_SHUTDOWN,
+          STATEMENT_COMPLETION_UNKNOWN ->
+          ExitCode.FAILED;
       default -> ExitCode.USAGE;
     };
   }

@@ -4,10 +4,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Command;
-import dev.varve.sql.session.Database;
-import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
@@ -23,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptRunner implements AutoCloseable {
   private static final int EXCERPT = 60;
 
-  final Session session;
+  final SqlTarget session;
   private final Console console;
   private final ResultPrinter.Format format;
   private final ScheduledExecutorService watcher =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
 
-  /// Opens a session.
-  public ScriptRunner(Database database, Console console, ResultPrinter.Format format) {
-    session = database.session();
+  /// Takes ownership of a session.
+  public ScriptRunner(SqlTarget session, Console console, ResultPrinter.Format format) {
+    this.session = session;
     this.console = console;
     this.format = format;
     var _ = watcher.scheduleWithFixedDelay(this::cancelIfAsked, 50, 50, TimeUnit.MILLISECONDS);
@@ -98,8 +95,8 @@ public final class ScriptRunner implements AutoCloseable {
     if (console.interruption().isAsked()) {
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
     }
-    Command command = session.prepare(sql);
-    try (SqlResult result = session.execute(command, new Object[0], new Cancellation(0), null)) {
+    Command command = Command.parse(sql);
+    try (SqlResult result = session.execute(command)) {
       if (command.returnsRows()) {
         new ResultPrinter(console, result).print(format);
       } else if (format == ResultPrinter.Format.TABLE) {

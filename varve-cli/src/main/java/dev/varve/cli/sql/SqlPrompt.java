@@ -2,10 +2,10 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
-import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -24,7 +24,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /// The interactive SQL shell, with multi-line editing, history, completion and timing.
-public record SqlPrompt(Database database, ScriptRunner runner, Console console) {
+public record SqlPrompt(ScriptRunner runner, Console console) {
   private static final Pattern SHORTCUT = Pattern.compile("(?i)\\s*(\\\\.*|exit|quit|help)[\\s;]*");
   private static final String HELP =
       "End statements with a semicolon. Tab completes, \\d lists tables, \\d NAME describes one,"
@@ -85,12 +85,13 @@ public record SqlPrompt(Database database, ScriptRunner runner, Console console)
 
   private Set<String> words() {
     Set<String> words = new TreeSet<>(Parser.keywords());
-    words.addAll(database.functions().names());
-    Schema schema = runner.session.schema();
-    schema.views().forEach(view -> words.add(view.name()));
-    for (Table table : schema.tables()) {
-      words.add(table.name());
-      table.columns().forEach(column -> words.add(column.name()));
+    words.addAll(runner.session.functions());
+    try (SqlResult names =
+        runner.session.execute(
+            Command.parse("SELECT table_name, column_name FROM information_schema.columns"))) {
+      names.toList().forEach(row -> row.forEach(name -> words.add(String.valueOf(name))));
+    } catch (SqlException _) {
+      // An aborted transaction reads nothing, so only keywords and functions are completed.
     }
     words.removeIf(word -> !word.matches("(?U)\\w+"));
     return words;

@@ -38,21 +38,25 @@ record Requests(RespClient client) {
 
   /// @param words byte arrays, or values that are sent as text
   Reply call(Object... words) {
-    Reply reply;
+    return succeeded(send(words));
+  }
+
+  /// Like [#call], but returns error replies.
+  Reply send(Object... words) {
     try {
-      reply =
-          client.call(
-              new Args(
-                  Arrays.stream(words)
-                      .map(
-                          word ->
-                              word instanceof byte[] raw ? raw : word.toString().getBytes(UTF_8))
-                      .toArray(byte[][]::new)));
+      return client.call(
+          new Args(
+              Arrays.stream(words)
+                  .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(UTF_8))
+                  .toArray(byte[][]::new)));
     } catch (UncheckedIOException e) {
       throw new StoreIoException(
           "the connection failed (check that both sides agree on TLS)",
           Objects.requireNonNull(e.getCause()));
     }
+  }
+
+  static Reply succeeded(Reply reply) {
     if (reply instanceof Reply.Failure failure) {
       throw exception(new String(failure.text().getBytes(ISO_8859_1), UTF_8));
     }

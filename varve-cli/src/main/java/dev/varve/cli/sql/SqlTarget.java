@@ -1,0 +1,84 @@
+package dev.varve.cli.sql;
+
+import dev.varve.server.client.RemoteSql;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
+import java.util.Set;
+
+/// The session in which the `sql` command runs statements.
+public interface SqlTarget extends AutoCloseable {
+  /// Runs a statement without parameters.
+  SqlResult execute(Command command);
+
+  /// Cancels the running statement. Any thread may call this.
+  void cancel();
+
+  /// Returns whether a transaction is open.
+  boolean inTransaction();
+
+  /// Returns the names of the functions, for completion.
+  Set<String> functions();
+
+  @Override
+  void close();
+
+  /// A session in this process.
+  record Local(Database database, Session session) implements SqlTarget {
+    @Override
+    public SqlResult execute(Command command) {
+      return session.execute(command, new Object[0], new Cancellation(0), null);
+    }
+
+    @Override
+    public void cancel() {
+      session.cancel();
+    }
+
+    @Override
+    public boolean inTransaction() {
+      return session.inTransaction();
+    }
+
+    @Override
+    public Set<String> functions() {
+      return database.functions().names();
+    }
+
+    @Override
+    public void close() {
+      session.close();
+    }
+  }
+
+  /// A session on a server.
+  record Remote(RemoteSql session) implements SqlTarget {
+    @Override
+    public SqlResult execute(Command command) {
+      return session.execute(command.sql());
+    }
+
+    @Override
+    public void cancel() {
+      session.cancel();
+    }
+
+    @Override
+    public boolean inTransaction() {
+      return session.inTransaction();
+    }
+
+    @Override
+    public Set<String> functions() {
+      return new FunctionRegistry().names();
+    }
+
+    @Override
+    public void close() {
+      session.close();
+    }
+  }
+}
