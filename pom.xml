@@ -322,6 +322,8 @@
             <useModulePath>false</useModulePath>
             <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.testArgs}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- The default order depends on the file system, and so differs between clones. -->
+            <runOrder>alphabetical</runOrder>
             <!-- Statistics that tests print go to target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <failIfNoTests>false</failIfNoTests>
