@@ -2,6 +2,7 @@ package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
+import dev.varve.server.command.CommandPlugin;
 import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.data.DataCommands;
@@ -41,8 +42,12 @@ public final class CommandTable {
 
   private record Spelling(byte[] name, Entry entry) {}
 
-  /// Creates the table of all built-in commands.
+  /// Creates the table of the built-in commands and those of all plugins.
   public CommandTable() {
+    this(true);
+  }
+
+  private CommandTable(boolean plugins) {
     for (Command<Handler> command : DataCommands.all()) {
       register(command, command.handler()::run, Output.OnFailure.REPLACE);
     }
@@ -59,6 +64,19 @@ public final class CommandTable {
     for (String container : List.copyOf(containers.keySet())) {
       add(container + "|help", 2, "", "Lists the subcommands.", (_, _) -> help(container));
     }
+    if (plugins) {
+      PluginCommands.addTo(this);
+    }
+  }
+
+  /// Returns a table without plugins.
+  public static CommandTable builtIn() {
+    return new CommandTable(false);
+  }
+
+  /// Adds a plugin's commands, or throws a `UsageException` that names it.
+  public void addPlugin(CommandPlugin plugin) {
+    PluginCommands.add(this, plugin);
   }
 
   /// Adds a command whose reply is valid even if its batch fails. See [Command#of].
@@ -75,7 +93,7 @@ public final class CommandTable {
         Command.of(usage, arity, traits, keys, summary, action), action, Output.OnFailure.REPLACE);
   }
 
-  private void register(Command<?> command, Action action, Output.OnFailure onFailure) {
+  void register(Command<?> command, Action action, Output.OnFailure onFailure) {
     Entry entry = new Entry(command, action, onFailure, new CommandStats(command.name()));
     if (entries.put(command.name(), entry) != null) {
       throw new IllegalArgumentException("duplicate command " + command.name());
