@@ -13,6 +13,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.sql.storage.Storage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -131,7 +132,12 @@ public final class ShardStore implements AutoCloseable {
     }
     // The server creates its tables at startup, but does not run during an offline recovery.
     String[] parts = name.substring(LAYER_PREFIX.length()).split(":", 2);
-    return store.layerKeyspace(parts[0], parts[1], KeyspaceOptions.of(EngineKind.LSM));
+    return store.layerKeyspace(
+        parts[0],
+        parts[1],
+        parts[0].equals(Storage.LAYER)
+            ? Storage.options(parts[1])
+            : KeyspaceOptions.of(EngineKind.LSM));
   }
 
   /// Starts computing a checksum of the replicated data as it is now.

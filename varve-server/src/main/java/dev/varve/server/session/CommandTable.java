@@ -60,6 +60,7 @@ public final class CommandTable {
     Introspection.addTo(this);
     PlainCommands.addTo(this);
     StoreCommands.addTo(this);
+    SqlCommands.addTo(this);
     ClusterCommands.addTo(this);
     for (String container : List.copyOf(containers.keySet())) {
       add(container + "|help", 2, "", "Lists the subcommands.", (_, _) -> help(container));

@@ -76,6 +76,7 @@ final class ConnectionCommands {
   private static Reply reset(Session session) {
     session.service.transactions.discard(session);
     session.service.pubSub.unsubscribeAll(session);
+    SqlCommands.close(session);
     session.database = 0;
     session.resp3 = false;
     session.staleReads = false;
@@ -124,14 +125,14 @@ final class ConnectionCommands {
   }
 
   /// Returns whether a credential was withdrawn while the password was being checked.
-  private static boolean isRevoked(@Nullable User checked, @Nullable User now) {
+  static boolean isRevoked(@Nullable User checked, @Nullable User now) {
     return checked == null
         || now == null
         || !now.flags().equals(checked.flags())
         || !now.passwordHashes().containsAll(checked.passwordHashes());
   }
 
-  private static Reply refuse(Session session, String name, boolean limited) {
+  static Reply refuse(Session session, String name, boolean limited) {
     Service service = session.service;
     service.stats().failedLogins.increment();
     service.denials.add(session, "auth", "AUTH", name);

@@ -16,6 +16,7 @@ import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.sql.SqlService;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class Service implements AutoCloseable {
   final Users users;
   final Logins logins;
   final AuditLog audit;
+  final SqlService sql;
   final Buffers buffers;
   final @Nullable Routing routing;
   final CommandTable commands = new CommandTable();
@@ -84,6 +86,7 @@ public final class Service implements AutoCloseable {
     }
     maintenance = new Maintenance(store, config);
     audit = new AuditLog(config);
+    sql = new SqlService(store, config, cluster);
     buffers = new Buffers(clientBytes, config.number(Setting.MAX_TOTAL_BUFFER));
     shard =
         new Shard(
@@ -117,6 +120,7 @@ public final class Service implements AutoCloseable {
     housekeeping.start();
     shard.start();
     maintenance.start();
+    sql.start();
   }
 
   /// Opens a session.
@@ -167,6 +171,10 @@ public final class Service implements AutoCloseable {
 
   public ServerStats stats() {
     return stats;
+  }
+
+  public SqlService sql() {
+    return sql;
   }
 
   public Maintenance maintenance() {
@@ -222,6 +230,7 @@ public final class Service implements AutoCloseable {
   @Override
   public void close() {
     drain();
+    sql.close();
     maintenance.close();
     passwordWorker.close();
     readWorkers.close();

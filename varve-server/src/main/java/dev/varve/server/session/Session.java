@@ -4,6 +4,7 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
+import dev.varve.server.sql.ScriptSession;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
@@ -59,6 +60,7 @@ public final class Session {
   Transactions.@Nullable Multi multi;
   Blocking.@Nullable Wait blocked;
   @Nullable Pager pager;
+  @Nullable ScriptSession sql;
   int subscriptions;
 
   /// Whether the current command continues on a worker thread.
@@ -336,6 +338,7 @@ public final class Session {
     service.transactions.discard(this);
     service.blocking.cancel(this);
     service.pubSub.unsubscribeAll(this);
+    SqlCommands.close(this);
     closePager();
   }
 

@@ -1,0 +1,132 @@
+package dev.varve.server.session;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.auth.Logins;
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.config.Setting;
+import dev.varve.server.sql.Principal;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A client whose statements run outside the shard. It still counts toward the server's limits and
+/// statistics, appears in `CLIENT LIST`, and is closed by `CLIENT KILL` and `ACL DELUSER`.
+///
+/// @threads one at a time; methods may block
+public final class ExternalSession implements AutoCloseable {
+  private final Service service;
+  private final Session session;
+  private final CommandTable.Entry entry;
+
+  /// Opens a session, or throws `CommandException` if there are `max-clients` already.
+  ///
+  /// @param stop asks the connection to close after its current reply; must not block
+  /// @param abort closes it at once; must not block
+  public ExternalSession(
+      Service service,
+      InetSocketAddress remote,
+      InetSocketAddress local,
+      Runnable stop,
+      Runnable abort) {
+    this.service = service;
+    entry = requireNonNull(service.commands.named(SqlCommands.RUN));
+    session =
+        service.open(
+            new Transport() {
+              @Override
+              public void send(Output output) {
+                if (output.isLast()) {
+                  stop.run();
+                }
+              }
+
+              @Override
+              public void resumeInput() {}
+
+              @Override
+              public void abort() {
+                abort.run();
+              }
+            },
+            remote,
+            local);
+    // The connection enforces the timeouts itself, since only it knows when it is idle.
+    service.shard.execute(() -> session.offloaded = true);
+  }
+
+  /// Returns the user with this name, which holds one byte per character, or null.
+  public @Nullable User findUser(String name) {
+    return service
+        .shard
+        .call(() -> Optional.ofNullable(service.users.find(name)))
+        .join()
+        .orElse(null);
+  }
+
+  /// Checks credentials under the limit on failed logins, and records the outcome.
+  ///
+  /// @param user the result of [#findUser]; a login fails if its credentials have changed since
+  public Logins.Outcome logIn(String name, @Nullable User user, BooleanSupplier check) {
+    Logins.Outcome checked =
+        CompletableFuture.supplyAsync(
+                () -> service.logins.attempt(session.remote.getAddress(), name, check),
+                service.passwordWorker)
+            .join();
+    return service
+        .shard
+        .call(
+            () -> {
+              if (checked != Logins.Outcome.ACCEPTED
+                  || ConnectionCommands.isRevoked(user, service.users.find(name))) {
+                var _ =
+                    ConnectionCommands.refuse(
+                        session,
+                        user == null ? "(unknown)" : name,
+                        checked == Logins.Outcome.LIMITED);
+                return checked == Logins.Outcome.LIMITED ? checked : Logins.Outcome.REJECTED;
+              }
+              session.user = name;
+              session.loggedIn = true;
+              session.lastCommand = entry.name();
+              session.libraryName = "postgresql";
+              session.audit("login", "postgresql", "ok");
+              return checked;
+            })
+        .join();
+  }
+
+  /// Returns the user after a login.
+  public Principal principal() {
+    return new SqlPrincipal(session, session.user);
+  }
+
+  /// Counts memory toward `max-client-buffer` and `max-total-buffer`.
+  public void charge(long bytes) {
+    session.account.add(bytes);
+  }
+
+  /// Records a statement that began at this `System.nanoTime`.
+  public void record(String sql, long began, boolean failed) {
+    long now = System.nanoTime();
+    session.activeAt = now;
+    synchronized (entry.stats()) {
+      entry.stats().record(now - began, failed);
+    }
+    service.stats().latency().record(now - began, 1);
+    long threshold = service.config().number(Setting.SLOWLOG_LOG_SLOWER_THAN);
+    if (threshold >= 0 && now - began >= threshold * 1000) {
+      Args args = Args.of("SQL", "RUN", Texts.truncate(sql, 1024));
+      service.shard.execute(
+          () -> service.slowLog.offer(new Call(session, entry, args), now - began));
+    }
+  }
+
+  @Override
+  public void close() {
+    session.disconnected();
+  }
+}

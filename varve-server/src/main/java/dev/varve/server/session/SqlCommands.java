@@ -1,0 +1,70 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.sql.ScriptSession;
+
+/// The subcommands of `SQL`, which the command line and the admin page use.
+final class SqlCommands {
+  static final String RUN = "sql|run";
+
+  private SqlCommands() {}
+
+  static void addTo(CommandTable table) {
+    table.add(
+        RUN + " statements",
+        3,
+        "no_multi",
+        "Runs SQL and returns the first rows of the last result.",
+        (call, args) -> {
+          ScriptSession script = script(call);
+          return call.offload(call.service.sql.workers(), () -> script.run(args.get(2)));
+        });
+    table.add(
+        "sql|next",
+        2,
+        "no_multi",
+        "Returns the next rows of that result.",
+        (call, _) -> call.offload(call.service.sql.workers(), script(call)::next));
+    table.add(
+        "sql|id",
+        2,
+        "",
+        "Returns the connection's id for SQL CANCEL.",
+        (call, _) -> Reply.of(call.session.id));
+    table.add(
+        "sql|cancel id",
+        3,
+        "",
+        "Cancels a statement on another connection of this user.",
+        SqlCommands::cancel);
+  }
+
+  private static ScriptSession script(Call call) {
+    Session session = call.session;
+    if (session.sql != null && !Texts.wire(session.sql.user()).equals(session.user)) {
+      close(session);
+    }
+    if (session.sql == null) {
+      session.sql = new ScriptSession(call.service.sql, new SqlPrincipal(session, session.user));
+    }
+    return session.sql;
+  }
+
+  private static Reply cancel(Call call, Args args) {
+    Session target = call.service.sessions.get(args.integer(2));
+    if (target == null || target.sql == null || !target.user.equals(call.session.user)) {
+      return Reply.ZERO;
+    }
+    target.sql.cancel();
+    return Reply.ONE;
+  }
+
+  /// Ends the connection's SQL session, which rolls back its transaction.
+  static void close(Session session) {
+    if (session.sql != null) {
+      session.sql.close();
+      session.sql = null;
+    }
+  }
+}

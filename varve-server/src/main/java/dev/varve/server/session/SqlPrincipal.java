@@ -1,0 +1,69 @@
+package dev.varve.server.session;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
+import dev.varve.server.sql.Principal;
+import org.jspecify.annotations.Nullable;
+
+/// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
+/// obtain any privilege anyway, and is an administrator.
+final class SqlPrincipal implements Principal {
+  private final Session session;
+  private final String storedName;
+  private final String name;
+  private @Nullable User checked;
+  private Role role = Role.NONE;
+
+  SqlPrincipal(Session session, String storedName) {
+    this.session = session;
+    this.storedName = storedName;
+    name = new String(storedName.getBytes(ISO_8859_1), UTF_8);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Role role() {
+    User user = session.service.users.cached(storedName);
+    if (user != checked) {
+      checked = user;
+      role =
+          user == null || !may(user, SqlCommands.RUN)
+              ? Role.NONE
+              : may(user, "acl|setuser") ? Role.ADMINISTRATOR : Role.USER;
+    }
+    return role;
+  }
+
+  private boolean may(User user, String command) {
+    return user.check(
+            requireNonNull(session.service.commands.named(command)).command(),
+            Args.of(command.split("\\|", -1)))
+        == null;
+  }
+
+  @Override
+  public boolean knows(String user) {
+    return session.service.users.cached(Texts.wire(user)) != null;
+  }
+
+  @Override
+  public void audit(String event, String detail, String outcome) {
+    if (event.equals("denied")) {
+      session.service.stats().deniedCommands.increment();
+    }
+    session.service.audit.record(
+        event,
+        storedName,
+        Texts.address(session.remote),
+        Texts.wire(Texts.truncate(detail, 512)),
+        outcome);
+  }
+}
