@@ -124,6 +124,7 @@ final class Rows {
         BtreeBudgetRow.orders(),
         new CounterRow(),
         new EmbeddedApiRow(),
+        new EncryptionRow(),
         new ChangeFeedRow(),
         new HashGrowthRow(),
         new TransactionRow(),

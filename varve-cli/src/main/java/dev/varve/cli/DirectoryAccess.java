@@ -1,9 +1,11 @@
 package dev.varve.cli;
 
+import dev.varve.StoreBuilder;
 import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.kv.FormatException;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
@@ -18,9 +20,16 @@ final class DirectoryAccess implements StoreAccess {
   private final Console console;
   private final @Nullable Path directory;
 
-  DirectoryAccess(Console console, @Nullable Path directory) {
+  private final @Nullable KeyProvider keys;
+
+  DirectoryAccess(Console console, @Nullable Path directory, @Nullable KeyProvider keys) {
+    this.keys = keys;
     this.console = console;
     this.directory = directory;
+  }
+
+  static StoreBuilder builder(Path directory, @Nullable KeyProvider keys) {
+    return keys == null ? Varve.builder(directory) : Varve.builder(directory).key(keys);
   }
 
   private Path directory() {
@@ -35,7 +44,7 @@ final class DirectoryAccess implements StoreAccess {
     Path wanted = directory();
     requireSomething(wanted);
     try (Meter meter = console.meter()) {
-      return new Lease(Varve.openExisting(wanted, meter), true);
+      return new Lease(builder(wanted, keys).mustExist().progress(meter).open(), true);
     }
   }
 
@@ -44,7 +53,7 @@ final class DirectoryAccess implements StoreAccess {
     Path wanted = directory();
     requireSomething(wanted);
     try (Meter meter = console.meter()) {
-      return new Lease(Varve.builder(wanted).readOnly().progress(meter).open(), true);
+      return new Lease(builder(wanted, keys).readOnly().progress(meter).open(), true);
     } catch (UsageException | LimitException needsRecovery) {
       console.note("opening the store for writing to finish its recovery");
       return existing();
@@ -77,9 +86,9 @@ final class DirectoryAccess implements StoreAccess {
 
   @Override
   public Lease existingOrNew() {
-    Store store = Varve.open(directory());
+    Store store = builder(directory(), keys).open();
     if (store.recovery().created()) {
-      console.note("created a new store in " + directory);
+      console.note("created a new " + (keys == null ? "" : "encrypted ") + "store in " + directory);
     }
     return new Lease(store, true);
   }

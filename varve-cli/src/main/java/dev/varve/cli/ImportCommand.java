@@ -1,5 +1,6 @@
 package dev.varve.cli;
 
+import dev.varve.KeyFile;
 import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
@@ -42,6 +43,12 @@ final class ImportCommand implements Callable<Integer> {
       names = "--overwrite",
       description = "Replace the contents of existing keyspaces. Not with standard input.")
   private boolean overwrite;
+
+  @Option(
+      names = "--export-key-file",
+      paramLabel = "FILE",
+      description = "The key of an encrypted export, if it is not the store's.")
+  private @Nullable Path exportKeyFile;
 
   @Mixin private ForeignImport foreign = new ForeignImport();
 
@@ -154,7 +161,7 @@ final class ImportCommand implements Callable<Integer> {
     if (Files.isRegularFile(path)) {
       try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(path))) {
         listener = Inputs.isGzip(raw) ? meter : ofFile(meter, Files.size(path));
-        ExportReport _ = Varve.checkExport(Inputs.decompress(raw), path, listener);
+        ExportReport _ = Varve.checkExport(decrypt(Inputs.decompress(raw), path), path, listener);
       }
     }
     try (InputStream raw = Inputs.open(path)) {
@@ -172,9 +179,15 @@ final class ImportCommand implements Callable<Integer> {
 
   private ExportReport take(
       StoreAccess access, InputStream in, Path name, ProgressListener listener) {
+    InputStream plain = decrypt(in, name);
     try (StoreAccess.Lease lease = access.existingOrNew()) {
       ImportMode mode = overwrite ? ImportMode.OVERWRITE : ImportMode.INTO_EMPTY;
-      return lease.store().importFrom(in, name, mode, listener);
+      return lease.store().importFrom(plain, name, mode, listener);
     }
+  }
+
+  private InputStream decrypt(InputStream in, Path name) {
+    return Varve.decryptExport(
+        in, name, exportKeyFile == null ? root.storeKeys() : KeyFile.at(exportKeyFile));
   }
 }

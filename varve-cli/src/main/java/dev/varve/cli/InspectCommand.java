@@ -42,7 +42,7 @@ final class InspectCommand implements Callable<Integer> {
       throw new UsageException("--limit must be at least 0, not " + limit);
     }
     Console console = root.console();
-    FileInspection found = Varve.inspect(resolved(file), limit);
+    FileInspection found = Varve.inspect(resolved(file), root.keys().provider(), limit);
     if (console.isJson()) {
       console.json(
           new JsonLine()

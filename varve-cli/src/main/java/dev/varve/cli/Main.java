@@ -3,6 +3,7 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Interruption;
 import dev.varve.cli.console.Streams;
+import dev.varve.kv.UsageException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -53,7 +54,11 @@ public final class Main {
     line.setExecutionExceptionHandler((failure, _, _) -> errors.onFailure(failure));
     line.setExecutionStrategy(
         parsed -> {
-          root.configure();
+          try {
+            root.configure();
+          } catch (UsageException e) {
+            return errors.onFailure(e);
+          }
           return execute(parsed);
         });
     int code;

@@ -4,6 +4,7 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
+import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.UsageException;
@@ -89,7 +90,9 @@ final class RestoreCommand implements Callable<Integer> {
     }
     BackupReport report;
     try (Meter meter = console.meter()) {
-      report = Varve.restore(from, to, point.chosen(), meter);
+      report =
+          Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider())
+              .restore(point.chosen(), to, meter);
     }
     if (console.isJson()) {
       console.json(

@@ -39,7 +39,7 @@ final class SalvageCommand implements Callable<Integer> {
     DirectoryAccess.requireSomething(from);
     SalvageReport report;
     try (Meter meter = console.meter()) {
-      report = Varve.salvage(from, to, meter);
+      report = Varve.salvage(from, to, root.keys().provider(), meter);
     }
     if (console.isJson()) {
       console.json(

@@ -1,6 +1,5 @@
 package dev.varve.cli;
 
-import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.kv.Store;
@@ -65,7 +64,7 @@ final class ServeCommand implements Callable<Integer> {
       return store;
     }
     store.close();
-    return Varve.open(directory, wanted);
+    return DirectoryAccess.builder(directory, root.keys().provider()).options(wanted).open();
   }
 
   private void announce(Path directory, ServerConfig config, VarveServer server) {

@@ -18,7 +18,7 @@ import picocli.CommandLine;
 final class Shell {
   /** Commands that need no prompt or another store. */
   static final List<String> ELSEWHERE =
-      List.of("shell", "quickstart", "bench", "salvage", WriterCommand.NAME);
+      List.of("shell", "quickstart", "bench", "salvage", "encrypt", WriterCommand.NAME);
 
   private final Console console;
   private final SharedAccess access;

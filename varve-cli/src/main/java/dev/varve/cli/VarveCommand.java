@@ -1,6 +1,7 @@
 package dev.varve.cli;
 
 import dev.varve.cli.console.Console;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
@@ -66,6 +68,8 @@ final class VarveCommand implements Runnable {
 
   @Mixin private ServerChoice server = new ServerChoice();
 
+  @Mixin private KeyChoice keys = new KeyChoice();
+
   @Spec private @Nullable CommandSpec spec;
 
   /// @param shared the open store of a prompt, or null to open the one that is named
@@ -87,7 +91,27 @@ final class VarveCommand implements Runnable {
       throw new UsageException("the shell already has a store open; omit -d");
     }
     server.check(shared != null || directory != null);
+    keys.check(commandName(), shared != null || server.isGiven());
     console.configure(json, quiet);
+  }
+
+  private String commandName() {
+    ParseResult command = spec == null ? null : spec.commandLine().getParseResult().subcommand();
+    return command == null ? "" : command.commandSpec().name();
+  }
+
+  /// Returns the key provider of the shell's store, or else the one given on the command line.
+  @Nullable KeyProvider storeKeys() {
+    if (shared == null) {
+      return keys.provider();
+    }
+    try (StoreAccess.Lease lease = shared.existingOrNew()) {
+      return lease.store().keyProvider().orElse(null);
+    }
+  }
+
+  KeyChoice keys() {
+    return keys;
   }
 
   ServerChoice server() {
@@ -127,7 +151,7 @@ final class VarveCommand implements Runnable {
     if (shared != null || directory != null || server.isGiven()) {
       throw new UsageException("the store is already specified; omit the argument " + named);
     }
-    return new DirectoryAccess(console, named);
+    return new DirectoryAccess(console, named, keys.provider());
   }
 
   /// How the store is come by.
@@ -135,6 +159,6 @@ final class VarveCommand implements Runnable {
     if (server.isGiven()) {
       return server.access(console);
     }
-    return shared != null ? shared : new DirectoryAccess(console, directory);
+    return shared != null ? shared : new DirectoryAccess(console, directory, keys.provider());
   }
 }

@@ -61,6 +61,8 @@ public final class FileCipher {
     private final byte[] salt = store.newSalt();
     private final SecretKey key = store.fileKey(salt);
     private final Cipher cipher = newCipher();
+    private final byte[] nonce = new byte[NONCE_BYTES];
+    private final byte[] binding = new byte[BINDING_BYTES];
     private int counter;
     private long usedBytes;
   }
@@ -84,8 +86,8 @@ public final class FileCipher {
     int counter = own.counter++;
     own.usedBytes += (long) length + BINDING_BYTES;
     try {
-      own.cipher.init(Cipher.ENCRYPT_MODE, own.key, nonce(counter));
-      own.cipher.updateAAD(binding(offset, detail));
+      own.cipher.init(Cipher.ENCRYPT_MODE, own.key, nonce(own.nonce, counter));
+      own.cipher.updateAAD(binding(own.binding, offset, detail));
       int _ = own.cipher.doFinal(source, from, length, target, at);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM encryption failed", e);
@@ -95,8 +97,8 @@ public final class FileCipher {
     Bytes.putInt(target, saltAt + SALT_BYTES, counter);
   }
 
-  /// Decrypts a unit of `unitBytes` into another array. Returns false if it is not what [#encrypt]
-  /// wrote for this file, `offset` and `detail`.
+  /// Decrypts a unit of `unitBytes` to `target`, which may be the same place. Returns false if it
+  /// is not what [#encrypt] wrote for this file, `offset` and `detail`.
   public boolean decrypt(
       long offset, long detail, byte[] source, int from, int unitBytes, byte[] target, int at) {
     if (unitBytes < OVERHEAD) {
@@ -108,8 +110,11 @@ public final class FileCipher {
     Cipher idle = key.idle.getAndSet(slot, null);
     Cipher cipher = idle == null ? newCipher() : idle;
     try {
-      cipher.init(Cipher.DECRYPT_MODE, key.key, nonce(Bytes.getInt(source, saltAt + SALT_BYTES)));
-      cipher.updateAAD(binding(offset, detail));
+      cipher.init(
+          Cipher.DECRYPT_MODE,
+          key.key,
+          nonce(new byte[NONCE_BYTES], Bytes.getInt(source, saltAt + SALT_BYTES)));
+      cipher.updateAAD(binding(new byte[BINDING_BYTES], offset, detail));
       int _ = cipher.doFinal(source, from, saltAt - from, target, at);
       key.idle.setRelease(slot, cipher);
       return true;
@@ -143,14 +148,12 @@ public final class FileCipher {
     return more[0];
   }
 
-  private static GCMParameterSpec nonce(int counter) {
-    byte[] nonce = new byte[NONCE_BYTES];
+  private static GCMParameterSpec nonce(byte[] nonce, int counter) {
     Bytes.putInt(nonce, 0, counter);
     return new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce);
   }
 
-  private byte[] binding(long offset, long detail) {
-    byte[] bytes = new byte[BINDING_BYTES];
+  private byte[] binding(byte[] bytes, long offset, long detail) {
     Bytes.putLong(bytes, 0, kindAndScope);
     Bytes.putLong(bytes, 8, number);
     Bytes.putLong(bytes, 16, offset);

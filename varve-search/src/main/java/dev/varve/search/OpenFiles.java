@@ -6,7 +6,6 @@ import dev.varve.kv.VarveException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file is first read block by block from the store, so a short process copies nothing. Once that
 /// has cost more than a copy would, the file is copied to contiguous memory: to a native buffer if
-/// it is small, otherwise to a mapped spill file, which the operating system can page out.
+/// it is small, otherwise to a mapped spill file, which the operating system can page out. An
+/// encrypted store has only buffers, so its files stay in blocks once the memory is used up.
 final class OpenFiles {
   private static final int BUFFER_BYTES_MAX = 512 << 10;
 
@@ -78,7 +78,12 @@ final class OpenFiles {
 
     synchronized void copy(Source source) {
       try {
-        if (memory == null && (file.length() > BUFFER_BYTES_MAX || !copyToBuffer(source))) {
+        if (memory != null) {
+          return;
+        }
+        if (store.keyProvider().isPresent()) {
+          boolean _ = copyToBuffer(source);
+        } else if (file.length() > BUFFER_BYTES_MAX || !copyToBuffer(source)) {
           copyToSpillFile(source);
         }
       } catch (IOException | VarveException _) {
@@ -92,9 +97,11 @@ final class OpenFiles {
       }
       try {
         MemorySegment buffer = Arena.ofAuto().allocate(file.length(), 64);
-        ByteBuffer out = buffer.asByteBuffer();
+
         for (int i = 0; i < file.blocks(); i++) {
-          out.put(read(source, i));
+          buffer
+              .asSlice((long) i * Manifest.BLOCK_BYTES)
+              .copyFrom(MemorySegment.ofArray(read(source, i)));
         }
         free = () -> resources.release(file.length());
         memory = buffer;

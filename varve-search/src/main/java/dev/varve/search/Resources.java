@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class Resources {
   private static final int BUDGET_SHARE = 8;
 
+  /// An encrypted store cannot map its index files, so it keeps more of them in memory.
+  private static final int ENCRYPTED_BUDGET_SHARE = 2;
+
   private @Nullable ScheduledThreadPoolExecutor executor;
   private @Nullable MemoryReservation memory;
 
@@ -32,7 +35,8 @@ final class Resources {
     if (memory == null) {
       memory = store.memoryReservation();
     }
-    return memory.bytes() + bytes <= store.options().memory().bytes() / BUDGET_SHARE
+    int share = store.keyProvider().isPresent() ? ENCRYPTED_BUDGET_SHARE : BUDGET_SHARE;
+    return memory.bytes() + bytes <= store.options().memory().bytes() / share
         && memory.tryReserve(bytes);
   }
 

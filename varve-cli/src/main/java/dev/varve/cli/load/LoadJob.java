@@ -93,7 +93,7 @@ public final class LoadJob {
     if (isBulk(source, start)) {
       return runAtOnce(source, begun);
     }
-    try (UniqueRows unique = new UniqueRows(source.rows())) {
+    try (UniqueRows unique = new UniqueRows(source.rows(), () -> store.keyId().isPresent())) {
       return runInBatches(source, settings.isStrict() ? unique : source.rows(), start, begun);
     }
   }

@@ -1,9 +1,11 @@
 package dev.varve.cli.load;
 
+import dev.varve.StoreBuilder;
 import dev.varve.Varve;
 import dev.varve.cli.console.TemporaryDirectory;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Durability;
+import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Rejects rows whose key appeared earlier in the same input. Keys that do not fit in a small map
@@ -20,13 +23,16 @@ final class UniqueRows implements RowReader, AutoCloseable {
   private static final int ENTRY_OVERHEAD_BYTES = 128;
 
   private final RowReader rows;
+  private final BooleanSupplier isSecret;
   private final Map<ByteBuffer, Long> firstLines = new HashMap<>();
   private long bytes;
   private @Nullable TemporaryDirectory directory;
   private @Nullable Store store;
   private @Nullable Keyspace overflow;
 
-  UniqueRows(RowReader rows) {
+  /// @param isSecret whether the temporary store must be encrypted, like the load's target
+  UniqueRows(RowReader rows, BooleanSupplier isSecret) {
+    this.isSecret = isSecret;
     this.rows = rows;
   }
 
@@ -57,15 +63,21 @@ final class UniqueRows implements RowReader, AutoCloseable {
 
   private Keyspace overflow() throws IOException {
     if (overflow == null) {
+
       directory = TemporaryDirectory.make("varve-keys");
+      StoreBuilder builder = Varve.builder(directory.path());
+      if (isSecret.getAsBoolean()) {
+        builder.key(EncryptionKey.generate());
+      }
       store =
-          Varve.open(
-              directory.path(),
-              StoreOptions.defaults()
-                  .withDurability(Durability.NONE)
-                  .withMemory(
-                      ByteSize.ofBytes(
-                          Math.max(MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 8))));
+          builder
+              .options(
+                  StoreOptions.defaults()
+                      .withDurability(Durability.NONE)
+                      .withMemory(
+                          ByteSize.ofBytes(
+                              Math.max(MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 8))))
+              .open();
       overflow = store.keyspace("keys");
     }
     return overflow;

@@ -194,11 +194,10 @@ public final class SnapshotFileReader implements AutoCloseable {
       return damaged("block " + index, "block " + Bytes.getInt(block, 8));
     }
     if (cipher != null) {
-      byte[] plain = cipher.decrypt(blockPosition, count(), block, begin(), length);
-      if (plain == null) {
+      if (!cipher.decrypt(blockPosition, count(), block, begin(), length, block, begin())) {
         return damaged("an encrypted block", "one that fails authentication");
       }
-      System.arraycopy(plain, 0, block, begin(), plain.length);
+
       blockEnd -= FileCipher.OVERHEAD;
     }
     entries += count();

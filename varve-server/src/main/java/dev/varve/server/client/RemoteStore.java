@@ -136,6 +136,16 @@ public final class RemoteStore {
     return requests.json(BackupReport.class, words.toArray());
   }
 
+  public String rotateKey() {
+    return Requests.text(requests.call("VARVE", "ROTATEKEY"));
+  }
+
+  public Optional<String> keyId() {
+    return Optional.of(requests.call("VARVE", "KEYID"))
+        .filter(Reply.Bulk.class::isInstance)
+        .map(Requests::text);
+  }
+
   public List<FeedConsumer> feedConsumers() {
     return List.of(requests.json(FeedConsumer[].class, "VARVE", "CONSUMERS"));
   }

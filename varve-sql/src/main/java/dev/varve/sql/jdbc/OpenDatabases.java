@@ -1,6 +1,10 @@
 package dev.varve.sql.jdbc;
 
+import dev.varve.KeyFile;
+import dev.varve.KeyProviders;
+import dev.varve.StoreBuilder;
 import dev.varve.Varve;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
@@ -20,14 +24,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The stores that the driver has opened. Connections to one location share a store, which closes
 /// with the last of them.
 final class OpenDatabases {
   private static final String KEEP_OPEN = "keep-open";
+  private static final String KEY_FILE = "key-file";
+  private static final String KEY_PROVIDER = "key-provider";
   private static final String MEMORY = "mem:";
   static final List<String> OPTIONS =
-      Stream.concat(StoreOptions.names().stream(), Stream.of(KEEP_OPEN)).toList();
+      Stream.concat(StoreOptions.names().stream(), Stream.of(KEEP_OPEN, KEY_FILE, KEY_PROVIDER))
+          .toList();
 
   private static final Map<Object, Shared> OPEN = new HashMap<>();
 
@@ -49,14 +57,19 @@ final class OpenDatabases {
       Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties);
       Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
       Object location = locate(parts[0]);
+      KeyProvider keys = keys(options.remove(KEY_FILE), options.remove(KEY_PROVIDER));
       Shared known = OPEN.get(location);
+      if (known != null) {
+        requireKey(known.database.store(), keys);
+      }
       if (known != null
           && !apply(options, known.database.store().options())
               .equals(known.database.store().options())) {
         throw new UsageException("the store is already open with other options");
       }
       Shared shared =
-          OPEN.computeIfAbsent(location, _ -> new Shared(Database.owning(open(location, options))));
+          OPEN.computeIfAbsent(
+              location, _ -> new Shared(Database.owning(open(location, options, keys))));
       Connection connection =
           new JdbcConnection(shared.database, url, () -> release(location, shared));
       shared.connections++;
@@ -111,12 +124,39 @@ final class OpenDatabases {
     return Path.of(location).toFile().getCanonicalFile().toPath();
   }
 
-  private static Store open(Object location, Map<String, String> options) {
+  private static @Nullable KeyProvider keys(@Nullable String file, @Nullable String provider) {
+    if (file != null && provider != null) {
+      throw new UsageException("give either " + KEY_FILE + " or " + KEY_PROVIDER);
+    }
+    return file != null
+        ? KeyFile.at(Path.of(file))
+        : provider != null ? KeyProviders.named(provider) : null;
+  }
+
+  /// A connection needs the same key whether or not another one has the store open.
+  private static void requireKey(Store store, @Nullable KeyProvider keys) {
+    String id = store.keyId().orElse(null);
+    if (id == null && keys != null) {
+      throw new UsageException("a key was given, but the store is not encrypted");
+    }
+    if (id != null && (keys == null || keys.findKey(id).isEmpty())) {
+      throw new UsageException(
+          "the store is encrypted with key " + id + "; give it with " + KEY_FILE + "=FILE");
+    }
+  }
+
+  private static Store open(
+      Object location, Map<String, String> options, @Nullable KeyProvider keys) {
     StoreOptions requested = apply(options, StoreOptions.defaults());
     if (!(location instanceof Path directory)) {
+      if (keys != null) {
+        throw new UsageException("a memory database has no files to encrypt; omit the key");
+      }
       return Varve.inMemory(requested);
     }
-    return options.isEmpty() ? Varve.builder(directory).open() : Varve.open(directory, requested);
+    StoreBuilder builder =
+        keys == null ? Varve.builder(directory) : Varve.builder(directory).key(keys);
+    return (options.isEmpty() ? builder : builder.options(requested)).open();
   }
 
   private static StoreOptions apply(Map<String, String> options, StoreOptions base) {

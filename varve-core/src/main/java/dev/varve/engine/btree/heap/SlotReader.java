@@ -49,21 +49,26 @@ final class SlotReader {
   }
 
   private byte[] readEncrypted(FileCipher cipher, StoredObject object) throws IOException {
-    byte[] content = new byte[Math.toIntExact(object.objectBytes())];
-    for (int piece = 0, done = 0; piece < object.pieces(); piece++) {
-      int length = classes.first(content.length - (long) done);
+    byte[] payload = new byte[object.payloadBytes()];
+    long done = 0;
+    for (int piece = 0; piece < object.pieces(); piece++) {
+      int length = classes.first(object.objectBytes() - done);
       int used = SlotHeader.BYTES + length + FileCipher.OVERHEAD;
       byte[] pooled = buffers.take(used);
       try {
         byte[] slot = pooled.length < used ? new byte[used] : pooled;
         readChecked(object, piece, length, slot, used);
-        decrypt(cipher, object, piece, length, slot, content, done);
+        // In place, so that only the payload is allocated and the name is skipped.
+        decrypt(cipher, object, piece, length, slot);
+        int skipped = Math.clamp(object.name().length - done, 0, length);
+        int at = (int) Math.max(0, done - object.name().length);
+        System.arraycopy(slot, SlotHeader.BYTES + skipped, payload, at, length - skipped);
       } finally {
         buffers.give(pooled);
       }
       done += length;
     }
-    return Arrays.copyOfRange(content, object.name().length, content.length);
+    return payload;
   }
 
   /** Reads the first {@code count} bytes of a slot, at least those in use, and checks them. */
@@ -74,18 +79,11 @@ final class SlotReader {
     check(object, piece, length, slot, sum ^ place.mask(object.offset(piece)));
   }
 
-  private void decrypt(
-      FileCipher cipher,
-      StoredObject object,
-      int piece,
-      int length,
-      byte[] slot,
-      byte[] target,
-      int at) {
+  private void decrypt(FileCipher cipher, StoredObject object, int piece, int length, byte[] slot) {
     long offset = object.offset(piece);
     int unitBytes = length + FileCipher.OVERHEAD;
     if (!cipher.decrypt(
-        offset, object.generation(), slot, SlotHeader.BYTES, unitBytes, target, at)) {
+        offset, object.generation(), slot, SlotHeader.BYTES, unitBytes, slot, SlotHeader.BYTES)) {
       throw CorruptionException.notAuthentic(file.path(), offset);
     }
   }
@@ -94,9 +92,7 @@ final class SlotReader {
   private void decryptInSlot(StoredObject object, int piece, int length, byte[] slot) {
     FileCipher cipher = place.cipher();
     if (cipher != null) {
-      byte[] plain = new byte[length];
-      decrypt(cipher, object, piece, length, slot, plain, 0);
-      System.arraycopy(plain, 0, slot, SlotHeader.BYTES, length);
+      decrypt(cipher, object, piece, length, slot);
     }
   }
 

@@ -1,0 +1,62 @@
+package dev.varve.cli;
+
+import dev.varve.StoreBuilder;
+import dev.varve.Varve;
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.console.Meter;
+import dev.varve.kv.KeyProvider;
+import dev.varve.kv.UsageException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Encrypts an existing store.
+@Command(
+    name = "encrypt",
+    header = "Encrypt an existing store.",
+    description =
+        "The store must be closed, and the disk needs room for a second copy. The copy is verified"
+            + " and then replaces the store atomically, so an interruption loses nothing. Existing"
+            + " backups and exports stay as they are.")
+final class EncryptCommand implements Callable<Integer> {
+  private final VarveCommand root;
+
+  @Option(names = "--again", description = "Rewrite an encrypted store under a new data key.")
+  private boolean again;
+
+  EncryptCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() {
+    Path directory = root.directory();
+    KeyProvider keys = root.keys().provider();
+    if (directory == null || keys == null) {
+      throw new UsageException(
+          "encrypt needs a closed store and a key. Run: varve -d DIR --key-file FILE encrypt");
+    }
+    DirectoryAccess.requireSomething(directory);
+    Console console = root.console();
+    boolean rewritten = true;
+    try (Meter meter = console.meter()) {
+      StoreBuilder builder = Varve.builder(directory).key(keys).progress(meter);
+      if (again) {
+        builder.reencrypt();
+      } else {
+        rewritten = builder.encrypt();
+      }
+    }
+    if (console.isJson()) {
+      console.json(new JsonLine().put("rewritten", rewritten));
+    } else {
+      console.line(rewritten ? "encrypted " + directory : directory + " is already encrypted");
+    }
+    if (rewritten) {
+      console.note("earlier backups and exports are unchanged; back up to a new directory");
+    }
+    return ExitCode.DONE;
+  }
+}
