@@ -73,7 +73,11 @@ final class TableDraft {
 
   /// Saves the table with empty spaces for its rows and indexes.
   Table saveEmpty(EngineKind engine) {
-    long last = ddl.editor().lastAutoIncrement(space);
+    return saveEmpty(engine, false);
+  }
+
+  Table saveEmpty(EngineKind engine, boolean restartCounter) {
+    long last = restartCounter ? 0 : ddl.editor().lastAutoIncrement(space);
     space = ddl.editor().newSpace(engine, space.columnar());
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(

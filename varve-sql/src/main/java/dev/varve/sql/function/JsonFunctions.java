@@ -15,16 +15,25 @@ final class JsonFunctions {
   private JsonFunctions() {}
 
   static void addTo(Builtins f) {
-    f.add("-> json_extract_path(json, any) json", JsonFunctions::path, VARIADIC);
+    f.add("-> json_extract_path jsonb_extract_path(json, any) json", JsonFunctions::path, VARIADIC);
     f.add(
-        "->> json_extract_path_text(json, any) text",
+        "->> json_extract_path_text jsonb_extract_path_text(json, any) text",
         a -> Optional.ofNullable(path(a)).map(Json::unquoted).orElse(null),
         VARIADIC);
-    f.add("json_typeof(json) text", JsonFunctions::typeOf);
-    f.add("json_array_length(json) int", JsonFunctions::length);
-    f.add("to_json(any) json", a -> Json.of(a.get(0)));
-    f.add("json_build_array(any?) json", a -> build(a, false), VARIADIC, ACCEPTS_NULL);
-    f.add("json_build_object(any?) json", a -> build(a, true), VARIADIC, ACCEPTS_NULL);
+    f.add("json_typeof jsonb_typeof(json) text", JsonFunctions::typeOf);
+    f.add("json_array_length jsonb_array_length(json) int", JsonFunctions::length);
+    f.add("to_json to_jsonb(any) json", a -> Json.of(a.get(0)));
+    f.add(
+        "json_build_array jsonb_build_array(any?) json",
+        a -> build(a, false),
+        VARIADIC,
+        ACCEPTS_NULL);
+    f.add(
+        "json_build_object jsonb_build_object(any?) json",
+        a -> build(a, true),
+        VARIADIC,
+        ACCEPTS_NULL);
+    JsonEdits.addTo(f);
   }
 
   private static @Nullable Json path(Arguments a) {
@@ -38,7 +47,7 @@ final class JsonFunctions {
     return json;
   }
 
-  private static @Nullable Json element(List<Json> elements, long index) {
+  static @Nullable Json element(List<Json> elements, long index) {
     return index >= -elements.size() && index < elements.size()
         ? elements.get(Math.floorMod(index, elements.size()))
         : null;

@@ -20,6 +20,13 @@ final class RegexFunctions {
     f.add("!~(text, text) bool", a -> !matcher(a, "").find());
     f.add("!~*(text, text) bool", a -> !matcher(a, "i").find());
     f.add("regexp_replace(text, text, text, text?) text", RegexFunctions::replace);
+    f.add("regexp_substr(text, text) text", a -> first(a, false));
+    f.add("substring(text, text) text", a -> first(a, true));
+  }
+
+  private static @Nullable String first(Arguments a, boolean prefersGroup) {
+    Matcher matcher = matcher(a, "");
+    return matcher.find() ? matcher.group(prefersGroup && matcher.groupCount() > 0 ? 1 : 0) : null;
   }
 
   private static Matcher matcher(Arguments a, String flags) {

@@ -12,8 +12,10 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -55,6 +57,8 @@ final class TextFunctions {
                     : a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)) + 1)));
     f.add("starts_with(text, text) bool", a -> a.text(0).startsWith(a.text(1)));
     f.add("split_part(text, text, int) text", TextFunctions::splitPart);
+    f.add("initcap(text) text", a -> capitalize(a.text(0)));
+    f.add("translate(text, text, text) text", TextFunctions::translate);
     f.add("ascii(text) int", a -> a.text(0).isEmpty() ? 0L : a.text(0).codePointAt(0));
     f.add("chr(int) text", a -> character((int) a.integer(0)));
     f.add("md5(text) text", a -> HexFormat.of().formatHex(digest("MD5", a)));
@@ -73,6 +77,31 @@ final class TextFunctions {
 
   private static long length(String text) {
     return text.codePointCount(0, text.length());
+  }
+
+  private static String capitalize(String text) {
+    int[] points = text.codePoints().toArray();
+    for (int i = 0; i < points.length; i++) {
+      boolean inWord = i > 0 && Character.isLetterOrDigit(points[i - 1]);
+      points[i] = inWord ? Character.toLowerCase(points[i]) : Character.toUpperCase(points[i]);
+    }
+    return new String(points, 0, points.length);
+  }
+
+  private static String translate(Arguments a) {
+    int[] from = a.text(1).codePoints().toArray();
+    int[] to = a.text(2).codePoints().toArray();
+    Map<Integer, Integer> replacements = new HashMap<>();
+    for (int i = 0; i < from.length; i++) {
+      replacements.putIfAbsent(from[i], i < to.length ? to[i] : -1);
+    }
+    int[] points =
+        a.text(0)
+            .codePoints()
+            .map(c -> replacements.getOrDefault(c, c))
+            .filter(c -> c >= 0)
+            .toArray();
+    return new String(points, 0, points.length);
   }
 
   private static long kept(Arguments a) {

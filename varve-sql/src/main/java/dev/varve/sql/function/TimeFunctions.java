@@ -118,6 +118,7 @@ final class TimeFunctions {
       f.add("time_bucket(interval, T) T".replace("T", type), a -> bucket((Interval) a.get(0), a));
       f.add("date_trunc(text, T) T".replace("T", type), a -> bucket(unit(field(a)), a));
     }
+    CalendarFunctions.addTo(f);
   }
 
   private static long times(long value, long factor) {

@@ -94,7 +94,26 @@ final class QueryParser {
       in.acceptAny("row", "rows");
       limit = limit == null ? limit() : limit;
     }
-    return new Query(with, body, order, limit, offset, in.accept("for", "update"));
+    return new Query(with, body, order, limit, offset, locking());
+  }
+
+  /// Every form locks the rows of all tables exclusively, which is at least what it asks for.
+  private boolean locking() {
+    if (!in.accept("for")) {
+      return false;
+    }
+    if (in.accept("no", "key")) {
+      in.expect("update");
+    } else if (!in.acceptAny("update", "share") && !in.accept("key", "share")) {
+      throw in.expected("UPDATE or SHARE");
+    }
+    if (in.accept("of")) {
+      var _ = in.list(in::name);
+    }
+    if (in.at("nowait") || in.at("skip")) {
+      throw in.unsupported("NOWAIT or SKIP LOCKED");
+    }
+    return true;
   }
 
   private @Nullable Expr limit() {

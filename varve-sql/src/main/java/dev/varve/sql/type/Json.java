@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON document, held and compared as compact text with members in their original order.
@@ -27,6 +28,11 @@ public record Json(String text) {
   public @Nullable Json member(String name) {
     List<Json> found = text.startsWith("{") ? JsonText.children(text, name) : List.of();
     return found.isEmpty() ? null : found.getLast();
+  }
+
+  /// Returns a new map of an object's members, in order; it is empty for any other document.
+  public Map<String, Json> members() {
+    return JsonText.members(text.startsWith("{") ? text : "{}");
   }
 
   /// Returns an array's elements, or an empty list for any other document.

@@ -2,7 +2,9 @@ package dev.varve.sql.type;
 
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -46,6 +48,17 @@ final class JsonText {
       }
     }
     return children;
+  }
+
+  static Map<String, Json> members(String text) {
+    Map<String, Json> members = new LinkedHashMap<>();
+    try (JsonParser parser = parser(text)) {
+      parser.nextToken();
+      while (!parser.nextValue().isStructEnd()) {
+        members.put(parser.currentName(), new Json(copy(parser)));
+      }
+    }
+    return members;
   }
 
   static String quote(String value) {

@@ -126,7 +126,11 @@ final class ExprBinder {
       case "+", "-", "*", "/", "%" ->
           operands.size() == 1
               ? signed(operator, bind(first))
-              : types.arithmetic(Op.of(operator), bind(first), bind(operands.get(1)));
+              : arithmetic(operator, bindAll(operands));
+      case "||" -> {
+        List<Scalar> parts = bindAll(operands);
+        yield function(JsonCalls.merges(parts) ? "jsonb_concat" : operator, parts);
+      }
       case "!~", "!~*" -> Scalars.not(function(operator.substring(1), bindAll(operands)));
       case "row" ->
           throw new SqlException(
@@ -134,6 +138,12 @@ final class ExprBinder {
               "a row value is allowed only in a comparison or with IN");
       default -> function(operator, bindAll(operands));
     };
+  }
+
+  private Scalar arithmetic(String operator, List<Scalar> operands) {
+    return operator.equals("-") && JsonCalls.isJson(operands.getFirst())
+        ? function("jsonb_delete", operands)
+        : types.arithmetic(Op.of(operator), operands.getFirst(), operands.get(1));
   }
 
   private Scalar text(Expr expr) {
@@ -273,6 +283,9 @@ final class ExprBinder {
     SetFunction setFunction = SetFunction.named(name);
     if (setFunction != null) {
       return new SetCallBinder(binder, scope, call, setFunction).bind();
+    }
+    if (JsonCalls.isAggregate(name)) {
+      return bind(JsonCalls.aggregate(call));
     }
     boolean star = arguments.size() == 1 && arguments.getFirst() instanceof Expr.Star;
     if (star
