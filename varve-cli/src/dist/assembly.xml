@@ -36,11 +36,20 @@
         <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>docs/**</include>
+        <include>examples/**</include>
       </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+        <exclude>**/node_modules/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>src/dist/share</directory>
       <outputDirectory>share</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>src/dist/plugins</directory>
+      <outputDirectory>plugins</outputDirectory>
     </fileSet>
   </fileSets>
   <dependencySets>

@@ -10,5 +10,6 @@ echo varve: JDK 25 or newer is required; install one and set JAVA_HOME to it 1>&
 exit /b 3
 
 :run
-"%JAVA%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dvarve.terminals=detect %VARVE_OPTS% -cp "%~dp0..\lib\*;%~dp0..\lib\import\*" dev.varve.cli.Main %*
+if not defined VARVE_PLUGINS set "VARVE_PLUGINS=%~dp0..\plugins"
+"%JAVA%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dvarve.terminals=detect "-Dvarve.plugins=%VARVE_PLUGINS%" %VARVE_OPTS% -cp "%~dp0..\lib\*;%~dp0..\lib\import\*;%VARVE_PLUGINS%\*" dev.varve.cli.Main %*
 exit /b %ERRORLEVEL%

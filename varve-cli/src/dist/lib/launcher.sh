@@ -120,7 +120,8 @@ wants_simd() {
 }
 
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
-# The caller sets $base (the parent of lib), $jar, $classpath, $flags and $subcommand.
+# The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,
+# the default plugin directory.
 launch() {
   how=$1
   shift
@@ -151,13 +152,19 @@ launch() {
     off:* | *:serve | *:cluster | *:bench | *:load | *:quickstart) ;;
     *) find_cache 2> /dev/null ;;
   esac
+  # Plugins come last: they cannot replace Varve's classes, and the start-up cache stays valid.
+  installed=${VARVE_PLUGINS:-}
+  for candidate in "$plugins"/*.jar "$plugins"/*.JAR; do
+    [ ! -e "$candidate" ] && [ ! -h "$candidate" ] || installed=${installed:-$plugins}
+  done
   # The option lists are split at spaces but not expanded as file names.
   set -f
   # shellcheck disable=SC2086
   set -- --enable-native-access=ALL-UNNAMED $gc $tuning $flags \
     -Xlog:disable '-Xlog:all=warning,aot*=off,cds*=off:stderr' ${aot:+"$aot"} \
     "-Dvarve.command=$0" "-Dvarve.terminals=$terminals" ${VARVE_OPTS:-} \
-    -cp "$classpath" dev.varve.cli.Main "$@"
+    ${installed:+"-Dvarve.plugins=$installed"} \
+    -cp "$classpath${installed:+:$installed/*}" dev.varve.cli.Main "$@"
   set +f
   "$how" "$jdk/bin/java" "$@"
 }
