@@ -86,7 +86,8 @@ final class PluginJars {
           .map(new PluginJars()::inspect)
           .toList();
     } catch (IOException e) {
-      throw new UsageException("the plugin directory " + directory + " is missing or unreadable", e);
+      throw new UsageException(
+          "the plugin directory " + directory + " is missing or unreadable", e);
     }
   }
 

@@ -5,7 +5,6 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.sql.ResultPrinter;
 import dev.varve.kv.UsageException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -27,9 +27,10 @@ final class JsonCalls {
   }
 
   private static boolean isDocument(Scalar value) {
-    return value instanceof Scalar.Constant(String text, SqlType _) && Coercion.isUntyped(value)
-        ? text.matches("(?s)\\s*(\\{.*}|\\[.*])\\s*")
-        : isJson(value) || Coercion.isUntyped(value);
+    if (value instanceof Scalar.Constant(String text, SqlType _)) {
+      return text.matches("(?s)\\s*(\\{.*}|\\[.*])\\s*");
+    }
+    return isJson(value) || Coercion.isUntyped(value);
   }
 
   static boolean isAggregate(String name) {
