@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,16 @@ class BenchTest {
   @TestFactory
   Stream<DynamicTest> everyRowRuns() {
     return Rows.all().stream()
+        .filter(row -> !row.name().equals("peers"))
         .map(row -> DynamicTest.dynamicTest(row.name(), () -> runAndCheck(row)));
+  }
+
+  /// This row waits for each engine's files to stop changing, which takes seconds at any size.
+  @Test
+  @Tag("soak")
+  void theComparisonOfAllEnginesRuns() throws Exception {
+    runAndCheck(
+        Rows.all().stream().filter(row -> row.name().equals("peers")).findAny().orElseThrow());
   }
 
   private void runAndCheck(Row row) throws Exception {
