@@ -18,6 +18,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,11 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time, except for [#cancel] and [#abort]
 public final class SqlClient implements Caller, AutoCloseable {
   private static final Object[] NO_VALUES = {};
+  private static final int CACHED_COMMANDS = 32;
+  private static final int CACHED_LENGTH = 2048;
 
   private final SqlService service;
   private final Principal principal;
   private final Settings settings = new Settings(this::apply);
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final LinkedHashMap<String, Command> commands = new LinkedHashMap<>(16, 0.75f, true);
 
   /// Both are null until the first statement that needs tables, so a follower accepts connections.
   private SqlService.@Nullable Tables tables;
@@ -123,10 +127,17 @@ public final class SqlClient implements Caller, AutoCloseable {
         .close();
   }
 
-  /// Parses one statement.
+  /// Parses one statement, or finds it among those used recently.
   public Command prepare(String sql) {
     try {
-      return session == null || session.isClosed() ? Command.parse(sql) : session.prepare(sql);
+      Command command =
+          sql.length() > CACHED_LENGTH
+              ? Command.parse(sql)
+              : commands.computeIfAbsent(sql, Command::parse);
+      if (commands.size() > CACHED_COMMANDS) {
+        commands.pollFirstEntry();
+      }
+      return command;
     } catch (SqlException e) {
       String rewritten = ToolQueries.rewrite(sql);
       if (rewritten.equals(sql)) {

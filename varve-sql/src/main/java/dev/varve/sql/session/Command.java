@@ -22,6 +22,7 @@ public final class Command {
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
   private @Nullable Described described;
+  private boolean narrow;
 
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
@@ -43,6 +44,14 @@ public final class Command {
     } catch (RuntimeException | StackOverflowError e) {
       throw Failures.translate(e).in(sql);
     }
+  }
+
+  /// Parses a statement whose parameters stand for literals of the type `integer`, and have that
+  /// type rather than `bigint`.
+  public static Command template(String sql) {
+    Command command = parse(sql);
+    command.narrow = true;
+    return command;
   }
 
   /// Returns the text.
@@ -81,7 +90,7 @@ public final class Command {
     for (int i = 0; i < parameters.length; i++) {
       if (parameters[i] != null || plan == null) {
         plannedClasses[i] = parameters[i] == null ? Void.class : parameters[i].getClass();
-        plannedTypes[i] = Values.typeOf(parameters[i]);
+        plannedTypes[i] = narrow ? SqlType.INTEGER : Values.typeOf(parameters[i]);
       }
     }
     plan = null;

@@ -1,0 +1,534 @@
+package dev.varve.server.pg;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.config.Setting;
+import dev.varve.server.session.ExternalSession;
+import dev.varve.server.session.Service;
+import dev.varve.server.sql.SqlClient;
+import dev.varve.server.sql.Tags;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Failures;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Answers a client's messages after the login, with PostgreSQL's rules for transactions.
+///
+/// The statements of one Query message, or those before one Sync, share an implicit transaction.
+/// After an error in an explicit one, only its rollback is accepted.
+final class Backend {
+  private static final System.Logger LOG = System.getLogger(Backend.class.getName());
+  private static final Object[] NO_VALUES = {};
+  private static final List<String> REPORTED =
+      List.of(
+          "application_name",
+          "client_encoding",
+          "DateStyle",
+          "IntervalStyle",
+          "TimeZone",
+          "integer_datetimes",
+          "server_encoding",
+          "server_version",
+          "standard_conforming_strings");
+
+  private final Service service;
+  private final ExternalSession session;
+  private final SqlClient client;
+  private final MessageReader in;
+  private final MessageWriter out;
+  private final Map<String, PreparedQuery> statements = new HashMap<>();
+  private final Map<String, Portal> portals = new HashMap<>();
+  private final Map<String, String> reported = new HashMap<>();
+  private final Templates templates = new Templates();
+  private int reportedVersion = -1;
+  private boolean implicit;
+  private boolean failed;
+
+  /// Whether messages are ignored until the next Sync.
+  private boolean skipping;
+
+  /// The text that an error's position refers to, and the current statement's offset in it.
+  private String text = "";
+
+  private int offset;
+
+  Backend(
+      Service service,
+      ExternalSession session,
+      SqlClient client,
+      MessageReader in,
+      MessageWriter out) {
+    this.service = service;
+    this.session = session;
+    this.client = client;
+    this.in = in;
+    this.out = out;
+  }
+
+  /// Returns when the client says goodbye.
+  void run() throws IOException {
+    ready();
+    for (char type = in.next(); type != 'X'; type = in.next()) {
+      if (skipping && type != 'S') {
+        continue;
+      }
+      try {
+        handle(type);
+      } catch (RuntimeException | StackOverflowError e) {
+        fail(Failures.translate(e));
+        skipping = type != 'Q' && type != 'S' && type != 'F';
+        if (skipping) {
+          out.flush();
+        }
+      }
+      text = "";
+      if (type == 'Q' || type == 'S' || type == 'F') {
+        ready();
+      } else {
+        out.flushIfFull();
+      }
+    }
+  }
+
+  private void handle(char type) throws IOException {
+    switch (type) {
+      case 'Q' -> simpleQuery();
+      case 'P' -> parse();
+      case 'B' -> bind();
+      case 'D' -> describe();
+      case 'E' -> execute();
+      case 'C' -> close();
+      case 'H' -> out.flush();
+      case 'S' -> {
+        skipping = false;
+        commitImplicit();
+      }
+      // The rest of a COPY that has failed.
+      case 'd', 'c', 'f' -> {}
+      case 'F' ->
+          throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED, "function calls and large objects are not supported");
+      default ->
+          throw new FatalException(
+              SqlState.PROTOCOL_VIOLATION, "unknown message type " + (int) type);
+    }
+  }
+
+  private void fail(SqlException error) throws FatalException {
+    service.stats().errorReplies.increment();
+    if (client.isBroken()) {
+      throw new FatalException(
+          error.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN ? error : client.brokenReason(),
+          false);
+    }
+    if (error.state() == SqlState.INTERNAL_ERROR) {
+      LOG.log(System.Logger.Level.ERROR, "A statement failed unexpectedly", error);
+    }
+    int position = offset + error.position();
+    out.error(
+        "ERROR",
+        error,
+        error.position() < 0 || position > text.length()
+            ? 0
+            : text.codePointCount(0, position) + 1);
+    if (implicit) {
+      implicit = false;
+      client.rollback();
+    }
+    failed = client.inTransaction();
+  }
+
+  private void ready() throws IOException {
+    client.pause();
+    boolean open = client.inTransaction();
+    if (!open) {
+      closePortals();
+    }
+    if (reportedVersion != client.configuration().version()) {
+      report();
+    }
+    out.begin('Z').int8(failed ? 'E' : open ? 'T' : 'I').end();
+    out.flush();
+  }
+
+  /// A multi-host connection string finds the leader by the last two.
+  private void report() {
+    reportedVersion = client.configuration().version();
+    Map<String, String> settings = client.settings();
+    boolean follower = !client.isLeader();
+    REPORTED.forEach(name -> report(name, requireNonNull(settings.get(name))));
+    report("session_authorization", client.user());
+    report("in_hot_standby", follower ? "on" : "off");
+    report(
+        "default_transaction_read_only",
+        follower
+                || requireNonNull(settings.get("default_transaction_read_only"))
+                    .matches("(?i)on|true")
+            ? "on"
+            : "off");
+  }
+
+  private void report(String name, String value) {
+    if (!value.equals(reported.put(name, value))) {
+      out.begin('S').string(name).string(value).end();
+    }
+  }
+
+  /// Skips the lexer for the usual single statement.
+  private static List<String> split(String sql) {
+    int semicolon = sql.indexOf(';');
+    return !sql.isEmpty()
+            && sql.charAt(0) < 128
+            && Character.isLetter(sql.charAt(0))
+            && (semicolon < 0 || sql.substring(semicolon + 1).isBlank())
+        ? List.of(sql)
+        : Parser.split(sql);
+  }
+
+  private void simpleQuery() throws IOException {
+    text = in.string();
+    in.finish();
+    forget("");
+    List<String> parts = split(text);
+    if (parts.isEmpty()) {
+      requireSession();
+      out.begin('I').end();
+    }
+    for (int i = 0, end = 0; i < parts.size(); i++) {
+      String sql = parts.get(i);
+      offset = parts.size() == 1 && sql.length() == text.length() ? 0 : text.indexOf(sql, end);
+      end = offset + sql.length();
+      long began = System.nanoTime();
+      boolean succeeded = false;
+      try {
+        simpleStatement(sql, i == parts.size() - 1);
+        succeeded = true;
+      } finally {
+        session.record(sql, began, !succeeded);
+      }
+    }
+  }
+
+  private void simpleStatement(String sql, boolean last) throws IOException {
+    Templates.Call shared = templates.find(sql);
+    try {
+      simpleStatement(
+          shared == null ? client.prepare(sql) : shared.command(),
+          shared == null ? NO_VALUES : shared.values(),
+          last);
+    } catch (SqlException e) {
+      if (shared == null || e.position() < 0) {
+        throw e;
+      }
+      // Planning failed. The client's own text gives the error its true position.
+      simpleStatement(client.prepare(sql), NO_VALUES, last);
+    }
+  }
+
+  private void simpleStatement(Command command, Object[] values, boolean last) throws IOException {
+    requireUsable(command);
+    client.start();
+    String tag;
+    if (command.returnsRows()) {
+      try (SqlResult result = start(command, values, last)) {
+        RowFormat format = RowFormat.of(result.columns(), false);
+        format.describe(out);
+        tag = tag(command.statement(), sendRows(result, format, 0));
+      }
+    } else {
+      tag = runWithoutRows(command, values, last);
+    }
+    if (last) {
+      commitImplicit();
+    }
+    out.begin('C').string(tag).end();
+    out.flushIfFull();
+  }
+
+  /// Pools test a connection with an empty query, which must fail on a former leader.
+  private void requireSession() {
+    if (client.isBroken()) {
+      throw client.brokenReason();
+    }
+  }
+
+  private void requireUsable(@Nullable Command command) {
+    requireSession();
+    if (failed
+        && command != null
+        && !(command.statement() instanceof Statement.Rollback
+            || command.statement() instanceof Statement.Commit)) {
+      throw new SqlException(
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          "current transaction is aborted, commands ignored until end of transaction block");
+    }
+  }
+
+  /// @param last whether the implicit transaction would end after this statement
+  private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
+    Statement statement = command.statement();
+    boolean local = statement instanceof Statement.SetOption set && set.local();
+    if (!last
+        && (local
+            || statement instanceof Statement.SetTransaction
+            || !(statement instanceof Statement.Control))) {
+      beginImplicit();
+    }
+    return client.execute(command, values);
+  }
+
+  private void beginImplicit() {
+    if (!client.inTransaction()) {
+      client.begin();
+      implicit = true;
+    }
+  }
+
+  private void commitImplicit() {
+    if (implicit) {
+      implicit = false;
+      client.commit();
+    }
+  }
+
+  /// Returns the statement's tag.
+  private String runWithoutRows(Command command, @Nullable Object[] values, boolean last)
+      throws IOException {
+    Statement statement = command.statement();
+    long count = 0;
+    switch (statement) {
+      case Statement.Copy copy -> {
+        beginImplicit();
+        count =
+            new Copy(client, in, out, service.config().number(Setting.MAX_REQUEST), session::charge)
+                .run(copy);
+      }
+      case Statement.Deallocate deallocate -> deallocate(deallocate.name());
+      case Statement.Commit _ when failed -> {
+        client.rollback();
+        statement = new Statement.Rollback(null);
+      }
+      default -> {
+        try (SqlResult result = start(command, values, last)) {
+          count = result.updateCount();
+        }
+      }
+    }
+    if (statement instanceof Statement.Discard) {
+      deallocate(null);
+    }
+    if (statement instanceof Statement.Begin
+        || statement instanceof Statement.Commit
+        || statement instanceof Statement.Rollback) {
+      implicit &= statement instanceof Statement.Rollback rollback && rollback.savepoint() != null;
+      failed = false;
+      if (!client.inTransaction()) {
+        closePortals();
+      }
+    }
+    return tag(statement, count);
+  }
+
+  private static String tag(Statement statement, long count) {
+    if (statement instanceof Ddl.CreateTable create && create.asQuery() != null) {
+      return "SELECT " + count;
+    }
+    boolean counts =
+        statement instanceof Query
+            || statement instanceof Statement.Dml
+            || statement instanceof Statement.Copy;
+    return counts ? Tags.of(statement) + " " + count : Tags.of(statement);
+  }
+
+  /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
+  private long sendRows(SqlResult result, RowFormat format, int limit) throws IOException {
+    long count = 0;
+    for (; limit <= 0 || count < limit; count++) {
+      Object[] row = result.next();
+      if (row == null) {
+        break;
+      }
+      format.write(out.begin('D'), result.columns(), row);
+      out.end();
+      out.flushIfFull();
+    }
+    return count;
+  }
+
+  private void parse() {
+    String name = in.string();
+    text = in.string();
+    offset = 0;
+    if (name.isEmpty()) {
+      forget(name);
+    } else if (statements.containsKey(name)) {
+      throw new SqlException(
+          SqlState.DUPLICATE_PREPARED_STATEMENT,
+          "prepared statement " + Names.quote(name) + " already exists");
+    }
+    Command command = split(text).isEmpty() ? null : client.prepare(text);
+    requireUsable(command);
+    PreparedQuery query = PreparedQuery.read(in, client, text, command);
+    session.charge(query.bytes() + name.length());
+    statements.put(name, query);
+    out.begin('1').end();
+  }
+
+  private void bind() {
+    String name = in.string();
+    PreparedQuery query = statement(in.string());
+    requireUsable(query.command());
+    if (!name.isEmpty() && portals.containsKey(name)) {
+      throw new SqlException(
+          SqlState.DUPLICATE_CURSOR, "portal " + Names.quote(name) + " already exists");
+    }
+    closePortal(name);
+    Portal portal = new Portal(query, in);
+    if (query.command() != null && query.command().returnsRows()) {
+      portal.checkColumns(client.describe(query.command(), query.declared()));
+    }
+    session.charge(portal.bytes + query.bytes() + name.length());
+    portals.put(name, portal);
+    out.begin('2').end();
+  }
+
+  private void describe() {
+    if (namesPortal()) {
+      portal(in.string()).format.describe(out);
+      return;
+    }
+    PreparedQuery query = statement(in.string());
+    out.begin('t').int16(query.parameters().size());
+    query.parameters().forEach(type -> out.int32(type.oid()));
+    out.end();
+    RowFormat.of(query.description().columns(), false).describe(out);
+  }
+
+  private boolean namesPortal() {
+    int kind = in.unsignedByte();
+    if (kind != 'P' && kind != 'S') {
+      throw new SqlException(SqlState.PROTOCOL_VIOLATION, "expected a statement or a portal");
+    }
+    return kind == 'P';
+  }
+
+  private void execute() throws IOException {
+    Portal portal = portal(in.string());
+    int limit = in.integer();
+    in.finish();
+    Command command = portal.query.command();
+    requireUsable(command);
+    if (command == null) {
+      out.begin('I').end();
+      return;
+    }
+    text = portal.query.sql();
+    offset = 0;
+    // A statement that is alone commits by itself, which lets CREATE INDEX build online.
+    boolean last = !client.inTransaction() && in.peek() == 'S';
+    long began = System.nanoTime();
+    boolean succeeded = false;
+    try {
+      run(portal, command, limit, last);
+      succeeded = true;
+    } finally {
+      session.record(command.sql(), began, !succeeded);
+    }
+  }
+
+  private void run(Portal portal, Command command, int limit, boolean last) throws IOException {
+    boolean first = !portal.started;
+    portal.started = true;
+    portal.cancellation =
+        portal.cancellation == null ? client.start() : client.resume(portal.cancellation);
+    if (!command.returnsRows()) {
+      if (!first) {
+        throw new SqlException(
+            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the portal has already run");
+      }
+      String tag = runWithoutRows(command, portal.values, last);
+      out.begin('C').string(tag).end();
+      return;
+    }
+    if (first) {
+      portal.result = start(command, portal.values, last);
+    }
+    long count = portal.result == null ? 0 : sendRows(portal.result, portal.format, limit);
+    if (limit > 0 && count == limit) {
+      out.begin('s').end();
+    } else {
+      portal.close();
+      out.begin('C').string(tag(command.statement(), count)).end();
+    }
+  }
+
+  private void close() {
+    if (namesPortal()) {
+      closePortal(in.string());
+    } else {
+      forget(in.string());
+    }
+    out.begin('3').end();
+  }
+
+  private PreparedQuery statement(String name) {
+    PreparedQuery query = statements.get(name);
+    if (query == null) {
+      throw new SqlException(
+          SqlState.INVALID_SQL_STATEMENT_NAME,
+          "prepared statement " + Names.quote(name) + " does not exist");
+    }
+    return query;
+  }
+
+  private Portal portal(String name) {
+    Portal portal = portals.get(name);
+    if (portal == null) {
+      throw new SqlException(
+          SqlState.INVALID_CURSOR_NAME, "portal " + Names.quote(name) + " does not exist");
+    }
+    return portal;
+  }
+
+  private void deallocate(@Nullable Name name) {
+    if (name == null) {
+      List.copyOf(statements.keySet()).forEach(this::forget);
+    } else {
+      var _ = statement(name.text());
+      forget(name.text());
+    }
+  }
+
+  private void forget(String name) {
+    PreparedQuery query = statements.remove(name);
+    if (query != null) {
+      session.charge(-query.bytes() - name.length());
+    }
+  }
+
+  private void closePortal(String name) {
+    Portal portal = portals.remove(name);
+    if (portal != null) {
+      portal.close();
+      session.charge(-portal.bytes - portal.query.bytes() - name.length());
+    }
+  }
+
+  private void closePortals() {
+    if (!portals.isEmpty()) {
+      List.copyOf(portals.keySet()).forEach(this::closePortal);
+    }
+  }
+}

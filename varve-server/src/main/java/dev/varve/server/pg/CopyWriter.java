@@ -1,0 +1,93 @@
+package dev.varve.server.pg;
+
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.SqlResult;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the rows of `COPY TO STDOUT`, one message each.
+record CopyWriter(MessageWriter out, CopyOptions options) {
+  private static final byte[] END_MARKER = {'\\', '.'};
+
+  /// Returns the number of rows.
+  long write(SqlResult result) throws IOException {
+    List<ResultColumn> columns = result.columns();
+    boolean binary = options.format() == CopyOptions.Format.BINARY;
+    RowFormat format = RowFormat.of(columns, binary);
+    if (options.header()) {
+      textRow(columns.stream().map(ResultColumn::name).toArray(), columns);
+    }
+    long count = 0;
+    for (Object[] row = result.next(); row != null; row = result.next(), count++) {
+      if (binary) {
+        format.write(binaryMessage(count), columns, row);
+        out.end();
+      } else {
+        textRow(row, columns);
+      }
+      out.flushIfFull();
+    }
+    if (binary) {
+      binaryMessage(count).int16(-1).end();
+    }
+    out.begin('c').end();
+    return count;
+  }
+
+  /// Clients expect the header in the same message as the first row.
+  private MessageWriter binaryMessage(long rowsBefore) {
+    return rowsBefore == 0
+        ? out.begin('d').bytes(CopyOptions.SIGNATURE).int32(0).int32(0)
+        : out.begin('d');
+  }
+
+  private void textRow(@Nullable Object[] row, List<ResultColumn> columns) {
+    out.begin('d');
+    for (int i = 0; i < row.length; i++) {
+      Object value = row[i];
+      if (value == null) {
+        out.bytes(options.nullText());
+      } else if (options.format() == CopyOptions.Format.CSV) {
+        csv(TextFormat.encode(value, columns.get(i).type()));
+      } else {
+        escaped(TextFormat.encode(value, columns.get(i).type()));
+      }
+      out.int8(i == row.length - 1 ? '\n' : options.delimiter());
+    }
+    out.end();
+  }
+
+  private void escaped(byte[] text) {
+    ByteBuffer buffer = out.reserve(2 * text.length);
+    for (byte next : text) {
+      int control = next >= ' ' ? -1 : "\b\f\n\r\t\013".indexOf(next);
+      if (control >= 0 || next == '\\' || next == options.delimiter()) {
+        buffer.put((byte) '\\');
+      }
+      buffer.put(control >= 0 ? (byte) "bfnrtv".charAt(control) : next);
+    }
+  }
+
+  private void csv(byte[] text) {
+    boolean quotes = Arrays.equals(text, options.nullText()) || Arrays.equals(text, END_MARKER);
+    for (byte next : text) {
+      quotes |=
+          next == options.delimiter() || next == options.quote() || next == '\n' || next == '\r';
+    }
+    if (!quotes) {
+      out.bytes(text);
+      return;
+    }
+    ByteBuffer buffer = out.reserve(2 * text.length + 2).put(options.quote());
+    for (byte next : text) {
+      if (next == options.quote() || next == options.escape()) {
+        buffer.put(options.escape());
+      }
+      buffer.put(next);
+    }
+    buffer.put(options.quote());
+  }
+}

@@ -1,0 +1,130 @@
+package dev.varve.server.pg;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.auth.Logins;
+import dev.varve.server.auth.Scram;
+import dev.varve.server.auth.User;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.session.ExternalSession;
+import dev.varve.server.sql.Settings;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The parameters of a startup message, and the authentication that follows it.
+final class Login {
+  private static final int VERSION = 3;
+  private static final Pattern OPTION =
+      Pattern.compile("(?:-c ?|--)([^= ]+)=((?:\\\\.|[^\\\\ ])*+) *");
+
+  private final MessageReader in;
+  private final MessageWriter out;
+  private final Map<String, String> parameters = new LinkedHashMap<>();
+
+  /// Reads the rest of a startup message, and tells a newer client which version it gets.
+  Login(int version, MessageReader in, MessageWriter out) throws FatalException {
+    this.in = in;
+    this.out = out;
+    if (version >>> 16 != VERSION) {
+      throw new FatalException(
+          SqlState.FEATURE_NOT_SUPPORTED, "this port speaks version 3 of the PostgreSQL protocol");
+    }
+    for (String name = in.string(); !name.isEmpty(); name = in.string()) {
+      parameters.put(name, in.string());
+    }
+    List<String> extensions =
+        parameters.keySet().stream().filter(name -> name.startsWith("_pq_.")).toList();
+    if (version != VERSION << 16 || !extensions.isEmpty()) {
+      out.begin('v').int32(VERSION << 16).int32(extensions.size());
+      extensions.forEach(out::string);
+      extensions.forEach(parameters::remove);
+      out.end();
+    }
+  }
+
+  /// Returns once the client has proved who it is.
+  void authenticate(ExternalSession session, ServerConfig config, byte @Nullable [] certificateHash)
+      throws IOException {
+    String given = parameters.getOrDefault("user", "");
+    String name = new String(given.getBytes(UTF_8), ISO_8859_1);
+    User user = session.findUser(name);
+    if (user == null && requireNonNull(session.findUser(User.DEFAULT)).isOpen()) {
+      // Anyone may log in here, so there is nothing to hide.
+      throw new FatalException(
+          SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+          "user "
+              + Names.quote(given)
+              + " does not exist; connect as the user \"default\", or create it with ACL SETUSER");
+    }
+    boolean open = user != null && user.isOpen();
+    String signature = open ? null : exchange(new Scram(name, user, config, certificateHash));
+    Logins.Outcome outcome = session.logIn(name, user, () -> open || signature != null);
+    if (outcome != Logins.Outcome.ACCEPTED) {
+      throw new FatalException(
+          SqlState.INVALID_PASSWORD,
+          outcome == Logins.Outcome.LIMITED
+              ? "too many failed logins; try again in a minute"
+              : "password authentication failed for user " + Names.quote(given));
+    }
+    if (signature != null) {
+      out.begin('R').int32(12).bytes(signature.getBytes(ISO_8859_1)).end();
+    }
+    out.begin('R').int32(0).end();
+  }
+
+  private @Nullable String exchange(Scram scram) throws IOException {
+    try {
+      out.begin('R').int32(10);
+      scram.mechanisms().forEach(out::string);
+      out.int8(0).end();
+      awaitResponse();
+      String challenge = scram.challenge(in.string(), in.latin1(in.integer()));
+      out.begin('R').int32(11).bytes(challenge.getBytes(ISO_8859_1)).end();
+      awaitResponse();
+      return scram.verify(in.latin1(in.remaining()));
+    } catch (IllegalArgumentException _) {
+      throw new FatalException(
+          SqlState.PROTOCOL_VIOLATION, "invalid SCRAM message or channel binding");
+    }
+  }
+
+  private void awaitResponse() throws IOException {
+    out.flush();
+    if (in.next() != 'p') {
+      throw new FatalException(SqlState.PROTOCOL_VIOLATION, "expected a SCRAM response");
+    }
+  }
+
+  /// Applies the remaining parameters. Any database name selects the only database.
+  void configure(Settings settings) {
+    parameters.forEach(
+        (name, value) -> {
+          switch (name) {
+            case "user", "database" -> {}
+            case "options" -> applyOptions(value.strip(), settings);
+            default -> settings.start(name, value);
+          }
+        });
+  }
+
+  private static void applyOptions(String options, Settings settings) {
+    Matcher option = OPTION.matcher(options);
+    for (int at = 0; at < options.length(); at = option.end()) {
+      if (!option.region(at, options.length()).lookingAt()) {
+        throw new SqlException(SqlState.SYNTAX_ERROR, "options must have the form -c name=value");
+      }
+      settings.start(
+          option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"));
+    }
+  }
+}

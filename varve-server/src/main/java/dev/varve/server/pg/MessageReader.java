@@ -1,0 +1,178 @@
+package dev.varve.server.pg;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.varve.server.sql.Utf8;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+
+/// Splits a stream into messages and reads their fields. A field that does not fit its message
+/// causes a [SqlException], and a bad length a [FatalException].
+///
+/// The buffer grows only as bytes arrive, whatever length a message claims.
+final class MessageReader {
+  /// The limit on a message before the login.
+  static final int LOGIN_BYTES_MAX = 10_000;
+
+  private static final int BUFFER_BYTES = 8192;
+  private static final int BYTES_MAX = 1 << 30;
+
+  private final InputStream input;
+  private LongConsumer memory = _ -> {};
+  private long messageBytesMax = LOGIN_BYTES_MAX;
+  private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+
+  /// The offsets of the next field, of the current message's end and of the buffered input's end.
+  private int at;
+
+  private int end;
+  private int filled;
+
+  MessageReader(InputStream input) {
+    this.input = input;
+  }
+
+  /// Raises the limit on a message, and reports changes of the buffer's size from now on.
+  void allow(long bytesMax, LongConsumer memory) {
+    messageBytesMax = Math.min(bytesMax, BYTES_MAX);
+    this.memory = memory;
+  }
+
+  /// Reads a message that has no type, as a connection's first do.
+  void nextUntyped() throws IOException {
+    at = end;
+    body();
+  }
+
+  /// Reads a message and returns its type.
+  char next() throws IOException {
+    char type = peek();
+    at++;
+    body();
+    return type;
+  }
+
+  /// Leaves the current message, and waits for the type of the next.
+  char peek() throws IOException {
+    at = end;
+    if (buffer.capacity() > 16 * BUFFER_BYTES && filled - at <= BUFFER_BYTES) {
+      move(BUFFER_BYTES);
+    }
+    require(1);
+    return (char) (buffer.get(at) & 0xff);
+  }
+
+  /// Returns whether input follows the current message in the buffer.
+  boolean hasBuffered() {
+    return filled > end;
+  }
+
+  private void body() throws IOException {
+    require(Integer.BYTES);
+    int length = buffer.getInt(at);
+    if (length < Integer.BYTES) {
+      throw new FatalException(SqlState.PROTOCOL_VIOLATION, "invalid message length " + length);
+    }
+    if (length > messageBytesMax) {
+      throw new FatalException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a message of "
+              + length
+              + " bytes exceeds the limit of "
+              + messageBytesMax
+              + " (max-request after the login)");
+    }
+    require(length);
+    end = at + length;
+    at += Integer.BYTES;
+  }
+
+  private void require(int bytes) throws IOException {
+    while (filled - at < bytes) {
+      if (at > 0 && (at == filled || filled == buffer.capacity())) {
+        move(buffer.capacity());
+      } else if (filled == buffer.capacity()) {
+        move((int) Math.min(bytes, 2L * filled));
+      }
+      int count = input.read(buffer.array(), filled, buffer.capacity() - filled);
+      if (count < 0) {
+        throw new EOFException();
+      }
+      filled += count;
+    }
+  }
+
+  /// Moves the unread bytes to the start of a buffer of this size.
+  private void move(int capacity) {
+    byte[] old = array();
+    if (capacity != old.length) {
+      memory.accept((long) capacity - old.length);
+      buffer = ByteBuffer.allocate(capacity);
+    }
+    System.arraycopy(old, at, buffer.array(), 0, filled - at);
+    filled -= at;
+    at = 0;
+    end = 0;
+  }
+
+  /// Returns the number of unread bytes in the message.
+  int remaining() {
+    return end - at;
+  }
+
+  /// Skips a field and returns its offset in [#array].
+  int take(int bytes) {
+    if (bytes < 0 || bytes > remaining()) {
+      throw malformed();
+    }
+    at += bytes;
+    return at - bytes;
+  }
+
+  byte[] array() {
+    return buffer.array();
+  }
+
+  int unsignedByte() {
+    return buffer.get(take(1)) & 0xff;
+  }
+
+  int unsignedShort() {
+    return buffer.getChar(take(2));
+  }
+
+  int integer() {
+    return buffer.getInt(take(4));
+  }
+
+  /// Reads UTF-8 text that ends in a zero byte.
+  String string() {
+    int length = 0;
+    byte[] bytes = buffer.array();
+    while (length < remaining() && bytes[at + length] != 0) {
+      length++;
+    }
+    return Utf8.decode(bytes, take(length + 1), length);
+  }
+
+  /// Reads bytes as one character each.
+  String latin1(int length) {
+    return new String(array(), take(length), length, ISO_8859_1);
+  }
+
+  /// Checks that the message has no more fields.
+  void finish() {
+    if (remaining() > 0) {
+      throw malformed();
+    }
+  }
+
+  private static SqlException malformed() {
+    return new SqlException(SqlState.PROTOCOL_VIOLATION, "invalid message format");
+  }
+}

@@ -1,0 +1,154 @@
+package dev.varve.server.pg;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Collects messages until they are flushed.
+final class MessageWriter {
+  private static final int BUFFER_BYTES = 4096;
+  private static final int FLUSH_BYTES = 64 << 10;
+  private static final int ERROR_CHARS_MAX = 8192;
+
+  /// Runs before bytes leave, and throws if they must not.
+  interface Barrier {
+    void pass() throws FatalException;
+  }
+
+  private final OutputStream output;
+  private Barrier barrier = () -> {};
+  private LongConsumer memory = _ -> {};
+  private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+
+  /// The end of the last complete message.
+  private int complete;
+
+  MessageWriter(OutputStream output) {
+    this.output = output;
+  }
+
+  void guard(Barrier barrier, LongConsumer memory) {
+    this.barrier = barrier;
+    this.memory = memory;
+  }
+
+  /// Starts a message, and drops any that was left incomplete.
+  MessageWriter begin(char type) {
+    buffer.position(complete);
+    reserve(5).put((byte) type).putInt(0);
+    return this;
+  }
+
+  void end() {
+    buffer.putInt(complete + 1, buffer.position() - complete - 1);
+    complete = buffer.position();
+  }
+
+  /// Returns the buffer, with space for this many more bytes.
+  ByteBuffer reserve(int bytes) {
+    if (buffer.remaining() < bytes) {
+      long capacity = (long) buffer.position() + bytes + Math.min(buffer.capacity(), 1 << 20);
+      if (capacity > 1 << 30) {
+        throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "a row exceeds the limit of 1 GiB");
+      }
+      memory.accept(capacity - buffer.capacity());
+      buffer = ByteBuffer.allocate((int) capacity).put(buffer.flip());
+    }
+    return buffer;
+  }
+
+  MessageWriter int8(int value) {
+    reserve(1).put((byte) value);
+    return this;
+  }
+
+  MessageWriter int16(int value) {
+    reserve(2).putShort((short) value);
+    return this;
+  }
+
+  MessageWriter int32(int value) {
+    reserve(4).putInt(value);
+    return this;
+  }
+
+  MessageWriter bytes(byte[] value) {
+    reserve(value.length).put(value);
+    return this;
+  }
+
+  /// Adds text and a zero byte, which the text itself therefore cannot contain.
+  MessageWriter string(String value) {
+    return bytes(value.replace('\0', ' ').getBytes(UTF_8)).int8(0);
+  }
+
+  /// Adds a value with its length.
+  void field(byte @Nullable [] value) {
+    if (value == null) {
+      int32(-1);
+    } else {
+      int32(value.length).bytes(value);
+    }
+  }
+
+  /// Adds an error. `position` counts characters from 1, and is 0 if it is unknown.
+  void error(String severity, SqlException error, int position) {
+    String reason = error.reason();
+    begin('E')
+        .int8('S')
+        .string(severity)
+        .int8('V')
+        .string(severity)
+        .int8('C')
+        .string(error.state().code());
+    int8('M').string(reason.substring(0, Math.min(reason.length(), ERROR_CHARS_MAX)));
+    if (position > 0) {
+      int8('P').string(Integer.toString(position));
+    }
+    if (reason.equals(Portal.STALE)) {
+      // pgJDBC recognizes this routine, and prepares the statement again.
+      int8('R').string("RevalidateCachedQuery");
+    }
+    int8(0).end();
+  }
+
+  /// Sends the error that ends the connection.
+  void fatal(FatalException cause) throws IOException {
+    try {
+      if (!cause.discardsOutput) {
+        flush();
+      }
+    } catch (FatalException _) {
+      // The barrier holds the replies back.
+    }
+    barrier = () -> {};
+    complete = 0;
+    error("FATAL", cause.error, 0);
+    flush();
+  }
+
+  void flushIfFull() throws IOException {
+    if (complete >= FLUSH_BYTES) {
+      flush();
+    }
+  }
+
+  void flush() throws IOException {
+    if (complete > 0) {
+      barrier.pass();
+      output.write(buffer.array(), 0, complete);
+      complete = 0;
+      buffer.clear();
+      if (buffer.capacity() > 4 * FLUSH_BYTES) {
+        memory.accept((long) BUFFER_BYTES - buffer.capacity());
+        buffer = ByteBuffer.allocate(BUFFER_BYTES);
+      }
+    }
+  }
+}

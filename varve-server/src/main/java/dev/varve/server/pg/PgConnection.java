@@ -1,0 +1,310 @@
+package dev.varve.server.pg;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.session.ExternalSession;
+import dev.varve.server.session.Service;
+import dev.varve.server.sql.SqlClient;
+import dev.varve.sql.session.Failures;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// One client: its socket, its encryption and its timeouts.
+///
+/// @threads [#run] on its own thread; the rest is safe and does not block
+final class PgConnection {
+  private static final System.Logger LOG = System.getLogger(PgConnection.class.getName());
+  private static final int CANCEL_REQUEST = 80_877_102;
+  private static final int TLS_REQUEST = 80_877_103;
+  private static final int GSS_REQUEST = 80_877_104;
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long WORKING = Long.MIN_VALUE;
+
+  /// The random number that a cancel request must present.
+  private final long key;
+
+  private final Service service;
+  private final Socket socket;
+  private final @Nullable SSLSocketFactory tls;
+  private final LongConsumer canceller;
+  private final long openedAt = System.nanoTime();
+  private MessageReader in;
+  private MessageWriter out;
+  private @Nullable SSLSocket secured;
+  private volatile @Nullable SqlClient client;
+  private volatile @Nullable SqlException farewell;
+  private volatile long stoppedAt;
+
+  /// Since when the thread has been waiting for the client.
+  private volatile long waitingSince = WORKING;
+
+  private volatile long transactionTimeoutMillis;
+
+  PgConnection(
+      Service service,
+      Socket socket,
+      @Nullable SSLSocketFactory tls,
+      long key,
+      LongConsumer canceller)
+      throws IOException {
+    this.service = service;
+    this.socket = socket;
+    this.tls = tls;
+    this.key = key;
+    this.canceller = canceller;
+    socket.setTcpNoDelay(true);
+    socket.setKeepAlive(true);
+    in = reader(socket);
+    out = writer(socket);
+  }
+
+  private MessageReader reader(Socket source) throws IOException {
+    return new MessageReader(
+        new FilterInputStream(source.getInputStream()) {
+          @Override
+          public int read(byte[] bytes, int offset, int length) throws IOException {
+            startWaiting();
+            int count = super.read(bytes, offset, length);
+            waitingSince = WORKING;
+            service.stats().inputBytes.add(Math.max(0, count));
+            return count;
+          }
+        });
+  }
+
+  private MessageWriter writer(Socket target) throws IOException {
+    return new MessageWriter(
+        new FilterOutputStream(target.getOutputStream()) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            startWaiting();
+            this.out.write(bytes, offset, length);
+            waitingSince = WORKING;
+            service.stats().outputBytes.add(length);
+          }
+        });
+  }
+
+  private void startWaiting() {
+    SqlClient open = client;
+    long limit = open == null ? 0 : open.configuration().idleTimeoutMillis();
+    transactionTimeoutMillis = limit > 0 && requireNonNull(open).inTransaction() ? limit : 0;
+    waitingSince = System.nanoTime();
+  }
+
+  /// Serves the client until the connection ends.
+  void run() {
+    try {
+      serve();
+    } catch (FatalException e) {
+      sayGoodbye(e);
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "A PostgreSQL connection ended", e);
+      SqlException reason = farewell;
+      if (reason != null) {
+        sayGoodbye(new FatalException(reason, true));
+      }
+    } catch (SqlException e) {
+      sayGoodbye(new FatalException(e, false));
+    } catch (CommandException full) {
+      sayGoodbye(
+          new FatalException(SqlState.TOO_MANY_CONNECTIONS, "the server has reached max-clients"));
+    } catch (CompletionException | RejectedExecutionException e) {
+      sayGoodbye(
+          new FatalException(
+              SqlState.ADMIN_SHUTDOWN, "the server is stopping or changing its leader"));
+    } catch (OutOfMemoryError e) {
+      sayGoodbye(
+          new FatalException(
+              new SqlException(
+                  SqlState.OUT_OF_MEMORY, "the server has too little memory for this statement"),
+              true));
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.WARNING, "Closing a connection after an error", e);
+    } finally {
+      abort();
+    }
+  }
+
+  /// Closing with unread input would reset the connection, and the client could lose the error.
+  private void sayGoodbye(FatalException cause) {
+    stoppedAt = System.nanoTime();
+    farewell = cause.error;
+    try {
+      out.fatal(cause);
+      socket.shutdownOutput();
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot send the last error", e);
+    }
+  }
+
+  private void serve() throws IOException {
+    int code = negotiate();
+    if (code == CANCEL_REQUEST) {
+      canceller.accept((long) in.integer() << 32 | Integer.toUnsignedLong(in.integer()));
+      return;
+    }
+    Login login = new Login(code, in, out);
+    if (tls != null && secured == null) {
+      throw new FatalException(
+          SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+          "this server requires TLS; use sslmode=verify-full or require");
+    }
+    try (ExternalSession session =
+        new ExternalSession(
+            service,
+            (InetSocketAddress) socket.getRemoteSocketAddress(),
+            (InetSocketAddress) socket.getLocalSocketAddress(),
+            this::stop,
+            this::abort)) {
+      login.authenticate(session, service.config(), certificateHash());
+      try (SqlClient opened = service.sql().connect(session.principal())) {
+        client = opened;
+        login.configure(opened.configuration());
+        in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
+        out.guard(() -> confirm(opened), session::charge);
+        out.begin('K').int32((int) (key >>> 32)).int32((int) key).end();
+        new Backend(service, session, opened, in, out).run();
+      }
+    }
+  }
+
+  private static void confirm(SqlClient client) throws FatalException {
+    try {
+      client.confirm();
+    } catch (RuntimeException e) {
+      throw new FatalException(Failures.translate(e), true);
+    }
+  }
+
+  /// Answers requests for encryption, and returns the code of the first other message.
+  private int negotiate() throws IOException {
+    for (int requests = 0; ; requests++) {
+      in.nextUntyped();
+      int code = in.integer();
+      if (code != TLS_REQUEST && code != GSS_REQUEST) {
+        return code;
+      }
+      // Someone on the path could have added bytes that would later count as encrypted.
+      if (requests == 2 || secured != null || in.hasBuffered()) {
+        throw new FatalException(
+            SqlState.PROTOCOL_VIOLATION, "unexpected data with a request for encryption");
+      }
+      boolean accepted = code == TLS_REQUEST && tls != null;
+      socket.getOutputStream().write(accepted ? 'S' : 'N');
+      if (accepted) {
+        SSLSocket layer = (SSLSocket) requireNonNull(tls).createSocket(socket, null, false);
+        layer.setEnabledProtocols(new String[] {"TLSv1.3"});
+        layer.startHandshake();
+        secured = layer;
+        in = reader(layer);
+        out = writer(layer);
+      }
+    }
+  }
+
+  /// Returns the channel binding data of RFC 5929, or null if there is none.
+  private byte @Nullable [] certificateHash() {
+    if (secured == null) {
+      return null;
+    }
+    X509Certificate certificate = (X509Certificate) secured.getSession().getLocalCertificates()[0];
+    Matcher digest =
+        Pattern.compile("(?i)(?:SHA(224|256|384|512)|SHA1|MD5)with.*")
+            .matcher(certificate.getSigAlgName());
+    try {
+      return digest.matches()
+          ? MessageDigest.getInstance("SHA-" + Objects.requireNonNullElse(digest.group(1), "256"))
+              .digest(certificate.getEncoded())
+          : null;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  void cancel() {
+    SqlClient open = client;
+    if (open != null) {
+      open.cancel();
+    }
+  }
+
+  void checkTimeouts(long now, ServerConfig config) {
+    long since = waitingSince;
+    long idle = since == WORKING ? 0 : now - since;
+    if (farewell != null) {
+      if (now - stoppedAt > LINGER_NANOS) {
+        abort();
+      }
+    } else if (client == null) {
+      if (exceeds(now - openedAt, config.number(Setting.LOGIN_TIMEOUT))) {
+        abort();
+      }
+    } else if (exceeds(idle, config.number(Setting.IDLE_TIMEOUT))
+        || exceeds(idle, transactionTimeoutMillis)) {
+      stop("the connection was idle for too long");
+    }
+  }
+
+  private static boolean exceeds(long nanos, long limitMillis) {
+    return limitMillis > 0 && TimeUnit.NANOSECONDS.toMillis(nanos) > limitMillis;
+  }
+
+  /// Cancels the running statement, and closes after telling the client why.
+  void stop() {
+    stop("the server is closing this connection");
+  }
+
+  private void stop(String reason) {
+    if (farewell == null) {
+      stoppedAt = System.nanoTime();
+      farewell = new SqlException(SqlState.ADMIN_SHUTDOWN, reason);
+      endSession();
+      try {
+        socket.shutdownInput();
+      } catch (IOException _) {
+        abort();
+      }
+    }
+  }
+
+  private void endSession() {
+    SqlClient open = client;
+    if (open != null) {
+      open.abort();
+    }
+  }
+
+  /// Closes at once.
+  void abort() {
+    endSession();
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot close a socket", e);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package dev.varve.server.pg;
+
+import dev.varve.kv.UsageException;
+import dev.varve.server.auth.Tls;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import dev.varve.server.session.Service;
+import dev.varve.sql.type.SqlState;
+import io.netty.handler.ssl.JdkSslContext;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// Accepts PostgreSQL connections. Statements block on locks and reads, so each connection has a
+/// thread of its own.
+public final class PgListener implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(PgListener.class.getName());
+  private static final int BACKLOG = 1024;
+  private static final int CHECK_MILLIS = 250;
+
+  /// Connections beyond `max-sql-clients`, for logins in progress and cancel requests.
+  private static final int SPARE_CONNECTIONS = 128;
+
+  private final Service service;
+  private final @Nullable SSLSocketFactory tls;
+  private final ServerSocket listener;
+  private final Thread acceptor;
+  private final SecureRandom random = new SecureRandom();
+  private final Map<Long, PgConnection> connections = new ConcurrentHashMap<>();
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("varve-pg-", 0).factory());
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-pg-timer").factory());
+
+  /// Binds the configured address, or throws [UsageException].
+  public PgListener(Service service) {
+    this.service = service;
+    ServerConfig config = service.config();
+    tls =
+        Tls.serverContext(config) instanceof JdkSslContext context
+            ? context.context().getSocketFactory()
+            : null;
+    try {
+      listener =
+          new ServerSocket((int) config.number(Setting.PG_PORT), BACKLOG, config.bindAddress());
+    } catch (IOException e) {
+      throw new UsageException(
+          "cannot listen on %s:%s: %s; set pg-port to another port or to 'off'"
+              .formatted(config.text(Setting.BIND), config.text(Setting.PG_PORT), e.getMessage()));
+    }
+    var _ =
+        timer.scheduleWithFixedDelay(
+            this::checkTimeouts, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    acceptor = Thread.ofPlatform().name("varve-pg").start(this::acceptAll);
+  }
+
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  private void acceptAll() {
+    while (!listener.isClosed()) {
+      try {
+        start(listener.accept());
+      } catch (IOException | OutOfMemoryError e) {
+        if (!listener.isClosed()) {
+          LOG.log(System.Logger.Level.WARNING, "Cannot accept a PostgreSQL connection: " + e);
+          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+        }
+      }
+    }
+  }
+
+  private void start(Socket socket) throws IOException {
+    // Clients show the upper half as a process id, so it is positive.
+    long key = random.nextLong() >>> 1;
+    try {
+      if (connections.size()
+          >= service.config().number(Setting.MAX_SQL_CLIENTS) + SPARE_CONNECTIONS) {
+        service.stats().rejectedConnections.increment();
+        new MessageWriter(socket.getOutputStream())
+            .fatal(
+                new FatalException(
+                    SqlState.TOO_MANY_CONNECTIONS, "the server has reached max-sql-clients"));
+        socket.close();
+        return;
+      }
+      PgConnection connection = new PgConnection(service, socket, tls, key, this::cancel);
+      connections.put(key, connection);
+      threads.execute(
+          () -> {
+            try {
+              connection.run();
+            } finally {
+              connections.remove(key);
+            }
+          });
+    } catch (IOException | OutOfMemoryError e) {
+      connections.remove(key);
+      socket.close();
+      throw e;
+    }
+  }
+
+  private void cancel(long key) {
+    PgConnection target = connections.get(key);
+    if (target != null) {
+      target.cancel();
+    }
+  }
+
+  private void checkTimeouts() {
+    long now = System.nanoTime();
+    connections.values().forEach(connection -> connection.checkTimeouts(now, service.config()));
+  }
+
+  /// Stops accepting, cancels the running statements and waits for the connections to close.
+  @Override
+  public void close() {
+    try {
+      listener.close();
+      acceptor.join();
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.WARNING, "Cannot close the PostgreSQL port", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    connections.values().forEach(PgConnection::stop);
+    threads.close();
+    timer.close();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.varve.server.pg;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Description;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement with its parameter values, and its open result.
+final class Portal implements AutoCloseable {
+  static final String STALE = "cached plan must not change result type";
+
+  final PreparedQuery query;
+  final @Nullable Object[] values;
+  final RowFormat format;
+
+  /// An estimate of its memory.
+  final long bytes;
+
+  @Nullable SqlResult result;
+  @Nullable Cancellation cancellation;
+  boolean started;
+
+  /// Reads the rest of a Bind message.
+  Portal(PreparedQuery query, MessageReader in) {
+    this.query = query;
+    bytes = 16_384 + 2L * in.remaining();
+    boolean[] binary = formats(in, query.parameters().size());
+    int count = in.unsignedShort();
+    if (count != binary.length) {
+      throw new SqlException(
+          SqlState.PROTOCOL_VIOLATION,
+          "the Bind message has " + count + " parameters, but the statement has " + binary.length);
+    }
+    values = new Object[query.declared().size()];
+    for (int i = 0; i < count; i++) {
+      int length = in.integer();
+      int offset = length == -1 ? 0 : in.take(length);
+      if (length != -1 && i < values.length) {
+        PgType type = query.parameters().get(i);
+        values[i] =
+            binary[i]
+                ? BinaryFormat.decode(in.array(), offset, length, type)
+                : TextFormat.decode(in.array(), offset, length, type.type());
+      }
+    }
+    List<ResultColumn> columns = query.description().columns();
+    format = new RowFormat(columns, formats(in, columns.size()));
+    in.finish();
+  }
+
+  /// Reads no format code, one for all values, or one for each.
+  private static boolean[] formats(MessageReader in, int values) {
+    int count = in.unsignedShort();
+    if (count > 1 && count != values) {
+      throw new SqlException(
+          SqlState.PROTOCOL_VIOLATION,
+          "the Bind message has " + count + " formats for " + values + " values");
+    }
+    boolean[] binary = new boolean[values];
+    for (int i = 0; i < count; i++) {
+      int code = in.unsignedShort();
+      if (code > 1) {
+        throw new SqlException(SqlState.PROTOCOL_VIOLATION, "unknown format " + code);
+      }
+      Arrays.fill(binary, i, count == 1 ? values : i + 1, code == 1);
+    }
+    return binary;
+  }
+
+  /// Fails if a schema change has altered the columns that the client was told of.
+  void checkColumns(Description current) {
+    if (current != query.description() && !types(current).equals(types(query.description()))) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, STALE);
+    }
+  }
+
+  private static List<String> types(Description description) {
+    return description.columns().stream()
+        .map(column -> column.name() + " " + column.type())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    if (result != null) {
+      result.close();
+      result = null;
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.varve.server.pg;
+
+import dev.varve.server.sql.SqlClient;
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Description;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement as the client was told of it.
+///
+/// @param command null for an empty statement
+/// @param declared the parameter types that the client gave
+/// @param parameters the types in which parameters arrive
+record PreparedQuery(
+    String sql,
+    @Nullable Command command,
+    List<SqlType> declared,
+    List<PgType> parameters,
+    Description description) {
+  private static final int UNKNOWN_OID = 705;
+
+  /// Reads the rest of a Parse message.
+  static PreparedQuery read(
+      MessageReader in, SqlClient client, String sql, @Nullable Command command) {
+    List<@Nullable PgType> given = new ArrayList<>();
+    for (int left = in.unsignedShort(); left > 0; left--) {
+      int oid = in.integer();
+      PgType type = PgType.find(oid);
+      if (type == null && oid != 0 && oid != UNKNOWN_OID) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "parameter $"
+                + (given.size() + 1)
+                + " has the unsupported type "
+                + oid
+                + "; arrays are not supported");
+      }
+      given.add(type);
+    }
+    in.finish();
+    int used = command == null ? 0 : command.parameterCount();
+    given.addAll(Collections.nCopies(Math.max(0, used - given.size()), null));
+    List<SqlType> declared =
+        given.stream().limit(used).map(type -> type == null ? SqlType.NULL : type.type()).toList();
+    Description description =
+        command == null
+            ? new Description(List.of(), List.of())
+            : client.describe(command, declared);
+    List<PgType> parameters = new ArrayList<>();
+    for (PgType type : given) {
+      parameters.add(
+          type != null
+              ? type
+              : parameters.size() < used
+                  ? PgType.of(description.parameters().get(parameters.size()))
+                  : PgType.TEXT);
+    }
+    return new PreparedQuery(sql, command, declared, parameters, description);
+  }
+
+  /// Estimates the memory of the statement and its plan.
+  long bytes() {
+    return 4096 + 8L * sql.length() + 64L * (parameters.size() + description.columns().size());
+  }
+}

@@ -1,0 +1,61 @@
+package dev.varve.server.pg;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The columns of a result, and whether each is sent in binary.
+record RowFormat(List<ResultColumn> columns, boolean[] binary) {
+  static RowFormat of(List<ResultColumn> columns, boolean binary) {
+    boolean[] all = new boolean[columns.size()];
+    Arrays.fill(all, binary);
+    return new RowFormat(columns, all);
+  }
+
+  /// Adds a RowDescription, or NoData if there are no columns.
+  void describe(MessageWriter out) {
+    if (columns.isEmpty()) {
+      out.begin('n').end();
+      return;
+    }
+    out.begin('T').int16(columns.size());
+    for (int i = 0; i < binary.length; i++) {
+      ResultColumn column = columns.get(i);
+      PgType type = PgType.of(column.type());
+      out.string(column.name())
+          .int32(0)
+          .int16(0)
+          .int32(type.oid())
+          .int16(type.length())
+          .int32(PgType.modifier(column.type()))
+          .int16(binary[i] ? 1 : 0);
+    }
+    out.end();
+  }
+
+  /// Adds a row's fields to the open message. A plan's types follow its parameter values, so they
+  /// may be wider than the ones described.
+  void write(MessageWriter out, List<ResultColumn> actual, @Nullable Object[] row) {
+    if (row.length != binary.length) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, Portal.STALE);
+    }
+    out.int16(row.length);
+    for (int i = 0; i < row.length; i++) {
+      SqlType type = columns.get(i).type();
+      Object value =
+          actual.get(i).type().kind() == type.kind()
+              ? row[i]
+              : Casts.assign(row[i], SqlType.of(type.kind()));
+      out.field(
+          value == null
+              ? null
+              : binary[i] ? BinaryFormat.encode(value, type) : TextFormat.encode(value, type));
+    }
+  }
+}

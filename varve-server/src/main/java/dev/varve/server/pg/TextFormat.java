@@ -1,0 +1,62 @@
+package dev.varve.server.pg;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.server.sql.Utf8;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Converts values from and to PostgreSQL's text format.
+final class TextFormat {
+  /// PostgreSQL ignores an offset on a type without a time zone, and pgJDBC always sends one.
+  private static final Pattern OFFSET =
+      Pattern.compile("(.*(?::\\d\\d|\\.\\d+|-\\d\\d )) ?(?:Z|[+-]\\d\\d(?::?\\d\\d){0,2})");
+
+  private static final int DATE_CHARS_MAX = 64;
+
+  private TextFormat() {}
+
+  static byte[] encode(Object value, SqlType type) {
+    return (value instanceof Boolean flag
+            ? (flag ? "t" : "f")
+            : value instanceof Long number ? number.toString() : Values.toText(value, type))
+        .getBytes(UTF_8);
+  }
+
+  static Object decode(byte[] bytes, int offset, int length, SqlType type) {
+    Long number = type.isInteger() ? plainInteger(bytes, offset, length) : null;
+    if (number != null) {
+      return Casts.convert(number, type);
+    }
+    String text = Utf8.decode(bytes, offset, length);
+    boolean local =
+        type.kind() == SqlType.Kind.TIMESTAMP
+            || type.kind() == SqlType.Kind.DATE
+            || type.kind() == SqlType.Kind.TIME;
+    if (local && length <= DATE_CHARS_MAX) {
+      Matcher zoned = OFFSET.matcher(text);
+      text = zoned.matches() ? zoned.group(1) : text;
+    }
+    return Casts.convert(text, type);
+  }
+
+  /// Returns null unless the text is an optional minus sign and 1 to 18 digits.
+  private static @Nullable Long plainInteger(byte[] bytes, int offset, int length) {
+    int sign = length > 0 && bytes[offset] == '-' ? 1 : 0;
+    if (length == sign || length > 18) {
+      return null;
+    }
+    long value = 0;
+    for (int i = offset + sign; i < offset + length; i++) {
+      if (bytes[i] < '0' || bytes[i] > '9') {
+        return null;
+      }
+      value = 10 * value + bytes[i] - '0';
+    }
+    return sign == 0 ? value : -value;
+  }
+}
