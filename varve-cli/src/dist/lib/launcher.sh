@@ -64,7 +64,7 @@ find_subcommand() {
   subcommand=help
   while [ $# -gt 0 ]; do
     case $1 in
-      -d | --dir | --server | --user | --tls-ca) [ $# -lt 2 ] || shift ;;
+      -d | --dir | --server | --user | --tls-ca | --key-file | --key-provider) [ $# -lt 2 ] || shift ;;
       -*) ;;
       *) subcommand=$1 && return ;;
     esac
@@ -138,6 +138,8 @@ launch() {
       tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'
       ;;
   esac
+  # Only the optimizing compiler uses the processor's AES instructions.
+  case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   wants_cache=${VARVE_AOT:-on}
   if wants_simd "$@"; then
     tuning="$tuning --add-modules=jdk.incubator.vector" wants_cache=off
