@@ -58,6 +58,7 @@ final class Dispatcher {
           Map.entry("kv.create", 2),
           Map.entry("varve|backup", 5),
           Map.entry("varve|verify", 3),
+          Map.entry("varve|rotatekey", 2),
           Map.entry("varve|changes", 16));
 
   private final Service service;

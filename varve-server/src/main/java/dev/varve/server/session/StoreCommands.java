@@ -66,6 +66,24 @@ final class StoreCommands {
         "Adds a backup under the configured directory and returns a JSON report.",
         StoreCommands::backup);
     table.add(
+        "varve|keyid",
+        2,
+        "no_multi @connection",
+        "Returns the id of the master key, or null if the store is not encrypted.",
+        (call, _) ->
+            call.offload(
+                call.service.readWorkers,
+                () -> call.service.store().keyId().<Reply>map(Reply::bulk).orElse(Reply.NULL)));
+    table.add(
+        "varve|rotatekey",
+        2,
+        ADMIN,
+        "Switches this node to the current key of its key file or provider, and returns the key's"
+            + " id.",
+        (call, _) ->
+            call.offload(
+                call.service.maintenance(), () -> Reply.bulk(call.service.store().rotateKey())));
+    table.add(
         "varve|changes after [CONSUMER name] [KEYSPACE name ...]",
         -3,
         ADMIN,
