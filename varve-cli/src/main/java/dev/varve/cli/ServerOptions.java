@@ -46,6 +46,14 @@ final class ServerOptions {
   }
 
   @Option(
+      names = "--pg-port",
+      paramLabel = "N",
+      description = "The port of the PostgreSQL protocol, such as 5432. Default: off.")
+  void pgPort(String value) {
+    flags.put("pg-port", value);
+  }
+
+  @Option(
       names = "--bind",
       paramLabel = "ADDR",
       description =
