@@ -4,6 +4,7 @@ import { showConsole } from "./console.js";
 import { showKeys } from "./keys.js";
 import { refreshStatus, status } from "./overview.js";
 import { showAdvice, showClients, showSlowLog } from "./reports.js";
+import { showSql } from "./sql.js";
 import { byId, handler } from "./view.js";
 
 const POLL_MILLIS = 1000;
@@ -13,6 +14,7 @@ const PAGES = {
   },
   keys: showKeys,
   console: showConsole,
+  sql: showSql,
   clients: showClients,
   slowlog: showSlowLog,
   advice: showAdvice,
