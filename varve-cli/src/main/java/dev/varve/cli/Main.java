@@ -55,6 +55,9 @@ public final class Main {
     line.setExecutionStrategy(
         parsed -> {
           try {
+            if (shared == null) {
+              PluginJars.checkBefore(parsed);
+            }
             root.configure();
           } catch (UsageException e) {
             return errors.onFailure(e);
