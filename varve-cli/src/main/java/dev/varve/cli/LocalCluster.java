@@ -131,7 +131,7 @@ final class LocalCluster {
   /// Returns the settings that nodes on one host cannot share.
   private static Map<String, String> ownSettings(Path node, ServerConfig config) {
     Map<String, String> own = new TreeMap<>();
-    for (Setting port : List.of(Setting.PORT, Setting.HTTP_PORT)) {
+    for (Setting port : List.of(Setting.PORT, Setting.HTTP_PORT, Setting.PG_PORT)) {
       if (config.number(port) != 0) {
         own.put(port.key(), "" + (config.number(port) + index(node)));
       }

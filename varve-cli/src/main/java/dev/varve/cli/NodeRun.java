@@ -22,6 +22,7 @@ final class NodeRun {
   private final @Nullable Long parent;
   private String shown = "";
   private OptionalInt shownPort = OptionalInt.empty();
+  private OptionalInt shownPgPort = OptionalInt.empty();
 
   /// @param parent the id of a process whose end stops the node
   NodeRun(Console console, @Nullable Long parent) {
@@ -77,6 +78,7 @@ final class NodeRun {
               .put("role", self.role())
               .put("state", self.state());
       httpPort.ifPresent(port -> json.put("httpPort", port));
+      node.pgPort().ifPresent(port -> json.put("pgPort", port));
       console.json(json);
     } else {
       if (httpPort.isPresent() && !httpPort.equals(shownPort)) {
@@ -88,6 +90,11 @@ final class NodeRun {
                 + ":"
                 + httpPort.getAsInt()
                 + "/");
+      }
+      OptionalInt pgPort = node.pgPort();
+      if (pgPort.isPresent() && !pgPort.equals(shownPgPort)) {
+        shownPgPort = pgPort;
+        console.line("PostgreSQL protocol: " + self.host() + ":" + pgPort.getAsInt());
       }
       console.line(line);
     }

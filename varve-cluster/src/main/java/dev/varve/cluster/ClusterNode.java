@@ -262,6 +262,12 @@ public final class ClusterNode implements AutoCloseable {
     return current == null ? OptionalInt.empty() : current.httpPort();
   }
 
+  /// Returns the port of the PostgreSQL protocol, unless it is off or the store is being replaced.
+  public OptionalInt pgPort() {
+    VarveServer current = server;
+    return current == null ? OptionalInt.empty() : current.pgPort();
+  }
+
   /// Returns false after a failure, a client's `SHUTDOWN`, or removal from the cluster.
   public boolean isRunning() {
     VarveServer current = server;

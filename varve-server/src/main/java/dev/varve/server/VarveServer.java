@@ -6,6 +6,7 @@ import dev.varve.server.cluster.Cluster;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
+import dev.varve.server.pg.PgListener;
 import dev.varve.server.resp.RespListener;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
@@ -33,6 +34,7 @@ public final class VarveServer implements AutoCloseable {
   private final Service service;
   private final InetSocketAddress address;
   private final OptionalInt httpPort;
+  private final OptionalInt pgPort;
 
   private VarveServer(
       Store store,
@@ -47,7 +49,14 @@ public final class VarveServer implements AutoCloseable {
     RespListener resp = new RespListener(service);
     closers.push(resp::close);
     address = resp.address();
+    pgPort = config.text(Setting.PG_PORT).equals("off") ? OptionalInt.empty() : startPg();
     httpPort = config.text(Setting.HTTP_PORT).equals("off") ? OptionalInt.empty() : startHttp();
+  }
+
+  private OptionalInt startPg() {
+    PgListener pg = new PgListener(service);
+    closers.push(pg::close);
+    return OptionalInt.of(pg.port());
   }
 
   private OptionalInt startHttp() {
@@ -107,6 +116,11 @@ public final class VarveServer implements AutoCloseable {
   /// Returns the port of the admin page, metrics and health checks, unless HTTP is off.
   public OptionalInt httpPort() {
     return httpPort;
+  }
+
+  /// Returns the port of the PostgreSQL protocol, if `pg-port` is set.
+  public OptionalInt pgPort() {
+    return pgPort;
   }
 
   /// Returns false once the server has begun to stop.
