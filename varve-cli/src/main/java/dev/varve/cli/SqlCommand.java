@@ -55,6 +55,12 @@ final class SqlCommand implements Callable<Integer> {
   @Option(names = "--raw", description = "With --csv: print all text unchanged.")
   private boolean raw;
 
+  @Option(
+      names = "--parquet",
+      paramLabel = "FILE",
+      description = "Write the result of one query to this new Parquet file.")
+  private @Nullable Path parquet;
+
   SqlCommand(VarveCommand root) {
     this.root = root;
   }
@@ -64,6 +70,9 @@ final class SqlCommand implements Callable<Integer> {
     Console console = root.console();
     Format format = format(console);
     try (BufferedReader script = script(console)) {
+      if (parquet != null) {
+        return ParquetOutput.query(root, script, parquet);
+      }
       if (root.server().isGiven()) {
         return run(new SqlTarget.Remote(root.server().sql(console)), script, format);
       }
@@ -99,6 +108,9 @@ final class SqlCommand implements Callable<Integer> {
   private Format format(Console console) {
     if (csv && console.isJson()) {
       throw new UsageException("give either --json or --csv");
+    }
+    if (csv && parquet != null) {
+      throw new UsageException("give either --parquet or --csv");
     }
     if (raw && !csv) {
       throw new UsageException("--raw needs --csv");

@@ -21,6 +21,7 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class DdlExecutor {
       case Ddl.Grant grant -> new GrantChange(ddl).apply(grant);
       case Ddl.Drop drop -> drop(drop);
       case Ddl.Alter alter -> alter(alter);
-      case Ddl.Truncate truncate -> truncate(truncate.tables().stream().map(ddl::lock).toList());
+      case Ddl.Truncate truncate -> truncate(truncate);
       // Every commit updates the statistics, so only the name is left to check.
       case Ddl.Analyze analyze ->
           Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name.text()));
@@ -202,18 +203,33 @@ public final class DdlExecutor {
     }
   }
 
-  private void truncate(List<Table> tables) {
+  private void truncate(Ddl.Truncate statement) {
+    List<Table> tables =
+        new ArrayList<>(statement.tables().stream().map(ddl::lock).distinct().toList());
+    for (int i = 0; statement.cascade() && i < tables.size(); i++) {
+      for (Schema.Reference reference : ddl.schema().referencesTo(tables.get(i))) {
+        Name child = new Name(reference.child().name(), statement.tables().getFirst().position());
+        if (tables.stream().noneMatch(table -> table.name().equals(child.text()))) {
+          Privileges.check(
+              ddl.statement(), ddl.functions(), new Ddl.Truncate(List.of(child), false, false));
+          tables.add(ddl.lock(child));
+        }
+      }
+    }
     for (Table table : tables) {
       for (Schema.Reference reference : ddl.schema().referencesTo(table)) {
         if (!tables.contains(reference.child())) {
           throw DdlContext.dependency(
               "table " + Names.quote(reference.child().name()),
               table.name(),
-              "truncate both in one statement");
+              "truncate both in one statement, or use CASCADE");
         }
       }
     }
-    tables.forEach(table -> new TableDraft(ddl, table).saveEmpty(table.space().engine()));
+    tables.forEach(
+        table ->
+            new TableDraft(ddl, table)
+                .saveEmpty(table.space().engine(), statement.restartIdentity()));
   }
 
   private View view(Name name) {

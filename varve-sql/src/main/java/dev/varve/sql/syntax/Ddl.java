@@ -94,7 +94,7 @@ public sealed interface Ddl extends Statement {
       implements Ddl {}
 
   /// `TRUNCATE`.
-  record Truncate(List<Name> tables) implements Ddl {}
+  record Truncate(List<Name> tables, boolean restartIdentity, boolean cascade) implements Ddl {}
 
   /// `GRANT` or `REVOKE`.
   ///

@@ -60,7 +60,9 @@ final class DdlParser {
     }
     if (in.accept("truncate")) {
       in.accept("table");
-      return new Ddl.Truncate(in.list(in::tableName));
+      List<Name> tables = in.list(in::tableName);
+      boolean restart = !in.accept("continue", "identity") && in.accept("restart", "identity");
+      return new Ddl.Truncate(tables, restart, !in.accept("restrict") && in.accept("cascade"));
     }
     boolean vacuum = in.accept("vacuum");
     return in.accept("analyze") || vacuum
@@ -242,12 +244,21 @@ final class DdlParser {
       in.expect("by", "default");
     }
     in.expect("as", "identity");
-    if (!in.accept("(", "start")) {
-      return 1;
+    long start = 1;
+    for (boolean open = in.accept("("); open && !in.accept(")"); in.accept(",")) {
+      if (in.accept("start")) {
+        in.accept("with");
+        start = in.integer(Long.MAX_VALUE);
+      } else if (in.accept("cache")) {
+        in.integer(Long.MAX_VALUE);
+      } else if (in.accept("increment", "by") || in.accept("increment")) {
+        if (in.integer(Long.MAX_VALUE) != 1) {
+          throw in.unsupported("an increment other than 1");
+        }
+      } else if (!in.accept("no", "minvalue") && !in.accept("no", "maxvalue")) {
+        throw in.expected("START, INCREMENT or CACHE");
+      }
     }
-    in.accept("with");
-    long start = in.integer(Long.MAX_VALUE);
-    in.expect(")");
     return start;
   }
 

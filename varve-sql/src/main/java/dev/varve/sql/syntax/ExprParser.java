@@ -24,7 +24,8 @@ final class ExprParser {
   private static final int SUM = 8;
   private static final int PRODUCT = 9;
   private static final int POWER = 10;
-  private static final int CAST = 11;
+  private static final int ZONE = 11;
+  private static final int CAST = 12;
   private static final int MAX_NUMBER_LENGTH = 1000;
   private static final Map<String, String> NEGATED =
       Map.of("=", "<>", "<>", "=", "<", ">=", "<=", ">", ">", "<=", ">=", "<");
@@ -88,6 +89,8 @@ final class ExprParser {
           "&",
           "|",
           "#",
+          "#>",
+          "#>>",
           "<<",
           ">>",
           "~",
@@ -100,6 +103,7 @@ final class ExprParser {
       case "+", "-" -> SUM;
       case "*", "/", "%" -> PRODUCT;
       case "^" -> POWER;
+      case "at" -> in.peek(ahead + 1).is("time") && in.peek(ahead + 2).is("zone") ? ZONE : 0;
       case "::", "collate" -> CAST;
       default -> 0;
     };
@@ -123,6 +127,10 @@ final class ExprParser {
               : not(operator.equals("notnull"), operation("is null", at, left));
       case COMPARISON -> comparison(left, operator, at);
       case PREDICATE -> not(negated, predicate(left, operator, at));
+      case ZONE -> {
+        in.expect("time", "zone");
+        yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
+      }
       case CAST -> operator.equals("collate") ? collate(left) : cast(left, type(), at);
       default -> operation(operator, at, left, expression(level + 1));
     };
@@ -283,6 +291,11 @@ final class ExprParser {
     if (following.is("[") && in.accept("array")) {
       return bracketed(at);
     }
+    if (word.equals("current_timestamp") && following.is("(") && in.peek(2).kind() == Kind.NUMBER) {
+      in.next();
+      var _ = in.parenthesized(() -> in.integer(6));
+      return new Expr.Call("now", List.of(), at);
+    }
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
       return calls.call();
     }
@@ -291,7 +304,7 @@ final class ExprParser {
     }
     if (in.acceptAny("current_date", "current_timestamp", "localtimestamp")) {
       in.accept("(", ")");
-      return new Expr.Call(word.equals("current_date") ? word : "now", List.of(), at);
+      return new Expr.Call(word.equals("current_timestamp") ? "now" : word, List.of(), at);
     }
     boolean text = following.kind() == Kind.STRING || following.kind() == Kind.PARAMETER;
     if ((text || following.kind() == Kind.NUMBER) && in.accept("interval")) {

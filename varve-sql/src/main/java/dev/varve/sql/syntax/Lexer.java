@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /// Splits text into tokens. It never fails: the parser rejects tokens that it cannot use.
 final class Lexer {
   private static final String[] LONG_SYMBOLS = {
-    "<->", "<=>", "<#>", "->>", "!~*", "->", "<=", ">=", "<>", "!=", "||", "::", "<<", ">>", "!~",
-    "~*", "@>", "<@"
+    "#>>", "#>", "<->", "<=>", "<#>", "->>", "!~*", "->", "<=", ">=", "<>", "!=", "||", "::", "<<",
+    ">>", "!~", "~*", "@>", "<@"
   };
 
   private static final Pattern QUALIFIED =

@@ -15,7 +15,14 @@ class ScriptTest {
   List<DynamicTest> scripts() throws IOException {
     List<DynamicTest> tests = new ArrayList<>();
     for (String name :
-        List.of("functions", "schema", "constraints", "transactions", "series", "catalog")) {
+        List.of(
+            "functions",
+            "schema",
+            "constraints",
+            "transactions",
+            "series",
+            "catalog",
+            "applications")) {
       try (InputStream in = getClass().getResourceAsStream(name + ".txt")) {
         for (String section : new String(in.readAllBytes(), UTF_8).substring(2).split("\n# ", -1)) {
           String[] parts = section.split("\n", 2);
