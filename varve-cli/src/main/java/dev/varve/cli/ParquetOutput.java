@@ -70,6 +70,9 @@ final class ParquetOutput {
         Session session = database.session();
         ScheduledExecutorService watcher = Executors.newSingleThreadScheduledExecutor();
         Meter meter = console.meter()) {
+      if (lease.store().keyId().isPresent()) {
+        console.note("the store is encrypted, but the Parquet file will not be");
+      }
       Runnable cancelIfAsked =
           () -> {
             if (console.interruption().isAsked()) {

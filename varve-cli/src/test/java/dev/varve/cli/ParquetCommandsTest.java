@@ -46,6 +46,18 @@ final class ParquetCommandsTest {
   }
 
   @Test
+  void a_query_is_written_and_other_statements_are_not_run() {
+    expect(2, "exactly one query", "sql", "DELETE FROM parts RETURNING *", "--parquet", file);
+    expect(2, "exactly one query", "sql", "SELECT 1; SELECT 2", "--parquet", file);
+    expect(2, "either", "sql", "SELECT 1", "--parquet", file, "--csv");
+    expect(2, "division by zero", "sql", "SELECT 1 / 0", "--parquet", file);
+    String query = "SELECT column1 AS id, sum(column2) AS total FROM parts GROUP BY id;";
+    expect(0, "{\"rows\":2,", "sql", query, "--parquet", file, "--json");
+    expect(0, "(id integer, total numeric)", "load", file, "--table", "totals");
+    expect(0, "2,7.50", "sql", "SELECT * FROM totals", "--csv");
+  }
+
+  @Test
   void misuse_and_failures_create_no_file() throws IOException {
     expect(2, "--table NAME", "export", file);
     expect(2, ".parquet", "export", file + ".csv", "--table", "parts");

@@ -1,28 +1,32 @@
 package dev.varve.parquet;
 
-import dev.varve.zstd.ZstdCodec;
 import dev.varve.zstd.ZstdFrame;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4Factory;
 import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.compression.CompressionCodecFactory;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
 import org.brotli.dec.BrotliInputStream;
 
-/// Compresses and decompresses pages in pure Java. Pages are always written with Zstandard.
+/// Compresses and decompresses pages without native libraries. Pages are written with gzip, which
+/// every reader supports. Varve's Zstandard encoder is several times slower on blocks this large.
 final class PageCodecs implements CompressionCodecFactory {
   static final Set<CompressionCodecName> READABLE =
       EnumSet.complementOf(EnumSet.of(CompressionCodecName.LZO, CompressionCodecName.LZ4));
 
   @Override
   public BytesInputCompressor getCompressor(CompressionCodecName name) {
-    return new Compressor(new ZstdCodec());
+    return new Compressor();
   }
 
   @Override
@@ -39,17 +43,26 @@ final class PageCodecs implements CompressionCodecFactory {
     return bytes;
   }
 
-  private record Compressor(ZstdCodec zstd) implements BytesInputCompressor {
+  private static final class FastGzip extends GZIPOutputStream {
+    FastGzip(OutputStream out) throws IOException {
+      super(out, 1 << 14);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
+  }
+
+  private record Compressor() implements BytesInputCompressor {
     @Override
     public BytesInput compress(BytesInput input) throws IOException {
-      byte[] source = bytes(input);
-      byte[] target = new byte[zstd.compressedSizeMax(source.length)];
-      return BytesInput.from(target, 0, zstd.compress(source, 0, source.length, target, 0));
+      ByteArrayOutputStream target = new ByteArrayOutputStream();
+      try (GZIPOutputStream out = new FastGzip(target)) {
+        input.writeAllTo(out);
+      }
+      return BytesInput.from(target.toByteArray());
     }
 
     @Override
     public CompressionCodecName getCodecName() {
-      return CompressionCodecName.ZSTD;
+      return CompressionCodecName.GZIP;
     }
 
     @Override

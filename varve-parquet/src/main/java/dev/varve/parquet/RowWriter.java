@@ -43,7 +43,7 @@ final class RowWriter extends WriteSupport<@Nullable Object[]> {
     return new Builder(new RowWriter(columns, metadata), out)
         .withConf(new PlainParquetConfiguration())
         .withCodecFactory(new PageCodecs())
-        .withCompressionCodec(CompressionCodecName.ZSTD)
+        .withCompressionCodec(CompressionCodecName.GZIP)
         .withRowGroupSize(groupBytes)
         .withRowGroupRowCountLimit(1 << 18)
         .withPageSize(pageBytes)

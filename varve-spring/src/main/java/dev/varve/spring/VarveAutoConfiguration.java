@@ -1,6 +1,7 @@
 package dev.varve.spring;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.varve.KeyProviders;
 import dev.varve.StoreBuilder;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
@@ -56,6 +57,10 @@ public final class VarveAutoConfiguration {
           "varve.directory", null, "Set it to the store's directory, or set varve.in-memory=true.");
     }
     StoreBuilder builder = Varve.builder(directory);
+    String keyProvider = properties.keyProvider();
+    if (keyProvider != null) {
+      builder = builder.key(KeyProviders.named(keyProvider));
+    }
     return (properties.options().isEmpty() ? builder : builder.options(options)).open();
   }
 

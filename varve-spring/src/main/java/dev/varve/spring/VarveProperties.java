@@ -13,11 +13,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 ///
 /// @param directory the store's directory, created if missing
 /// @param inMemory whether to use a store that is lost on shutdown, and ignore the directory
+/// @param keyProvider the source of the encryption key, such as `file:PATH` or `env:VARIABLE`
 /// @param options store options by name; if there are none, a store uses its saved ones
 @ConfigurationProperties(prefix = "varve", ignoreUnknownFields = false)
 public record VarveProperties(
     @Nullable Path directory,
     boolean inMemory,
+    @Nullable String keyProvider,
     @DefaultValue Map<String, String> options,
     @DefaultValue Caches cache) {
   /// How long cache entries live.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.varve.KeyFile;
 import dev.varve.Varve;
 import dev.varve.fs.Fault;
 import dev.varve.fs.FaultFileSystem;
@@ -80,6 +81,18 @@ class StarterTest {
               .containsExactly("squares");
           assertThat(context.getBean(Store.class).options().memory().bytes()).isEqualTo(48 << 20);
         });
+  }
+
+  @Test
+  void a_key_provider_encrypts_the_store(@TempDir Path directory) {
+    Path key = directory.resolve("key");
+    String id = KeyFile.create(key).currentKey().id();
+    ApplicationContextRunner application =
+        plain.withPropertyValues("varve.directory=" + directory.resolve("store"));
+    application
+        .withPropertyValues("varve.key-provider=file:" + key)
+        .run(context -> assertThat(context.getBean(Store.class).keyId()).contains(id));
+    application.run(context -> assertThat(context).getFailure().hasStackTraceContaining(id));
   }
 
   @Test
