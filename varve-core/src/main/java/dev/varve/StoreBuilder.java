@@ -112,9 +112,18 @@ public final class StoreBuilder {
     boolean _ = encryption().run(true);
   }
 
+  /// As [Store#rotateKey()], for a closed store or a checkpoint, without opening it. The provider
+  /// must have the old key too.
+  ///
+  /// @return false if the store already had the current key; it may then be open
+  /// @throws dev.varve.kv.VarveException as [#open] does
+  public boolean rotateKey() {
+    return encryption().rotate();
+  }
+
   private StoreEncryption encryption() {
     if (keys == null || readOnly) {
-      throw new UsageException("encrypting a store needs a key and write access");
+      throw new UsageException("this needs a key, and a builder that is not read-only");
     }
     return new StoreEncryption(environment(), directory, listener);
   }

@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import dev.varve.format.DataKeyFile;
 import dev.varve.format.Envelope;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
@@ -8,6 +9,7 @@ import dev.varve.fs.FileSystem;
 import dev.varve.fs.ForwardingFileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Cursor;
+import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.Keyspace;
@@ -29,9 +31,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 
-/// Replaces a closed store with a copy under a new data key; [StagedFiles] makes that atomic.
+/// Changes the keys of a closed store.
+///
+/// Encrypting replaces it with a copy under a new data key; [StagedFiles] makes that atomic.
 ///
 /// The copy has the same keyspaces under the same numbers, because prepared transactions refer to
 /// them. Its log is discarded at the end, so the commits that filled it never reach a change feed.
@@ -67,9 +72,7 @@ public final class StoreEncryption {
   /// Returns whether the store was rewritten. An encrypted one is rewritten only if `again`.
   public boolean run(boolean again) {
     try {
-      if (!fs.isDirectory(directory) || !fs.exists(catalogPath)) {
-        throw new FormatException(directory, "there is no store in " + directory);
-      }
+      requireStore();
       DataKeys keys = new DataKeys(environment, directory);
       var _ = isEncrypted() ? keys.unlock() : keys.masterKey();
       try (DirectoryLock _ = fs.lock(directory.resolve(StoreFileName.LOCK))) {
@@ -86,8 +89,40 @@ public final class StoreEncryption {
     }
   }
 
+  /// Switches to the provider's current key, and returns whether the store had another one.
+  public boolean rotate() {
+    try {
+      requireStore();
+      DataKeys keys = new DataKeys(environment, directory);
+      var _ = keys.unlock();
+      EncryptionKey master = Objects.requireNonNull(keys.masterKey());
+      if (master.id().equals(keys.unlockedWith())) {
+        return false;
+      }
+      try (DirectoryLock _ = fs.lock(directory.resolve(StoreFileName.LOCK))) {
+        StagedFiles.settle(fs, directory);
+        StoreId id = identity().with(keys.unlock());
+        DataKeyFile.write(
+            fs, directory, DataKeyFile.encode(id, master, environment.clock().wallMillis()));
+        return true;
+      }
+    } catch (IOException e) {
+      throw StoreOpener.translated(directory, e);
+    }
+  }
+
+  private void requireStore() throws IOException {
+    if (!fs.isDirectory(directory) || !fs.exists(catalogPath)) {
+      throw new FormatException(directory, "there is no store in " + directory);
+    }
+  }
+
+  private StoreId identity() throws IOException {
+    return Envelope.read(catalogPath, Envelope.head(fs, catalogPath)).store();
+  }
+
   private boolean isEncrypted() throws IOException {
-    return Envelope.read(catalogPath, Envelope.head(fs, catalogPath)).store().cipher().isOn();
+    return identity().cipher().isOn();
   }
 
   private void stageOrDiscard() throws IOException {

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.KeyFile;
 import dev.varve.KeyProviders;
+import dev.varve.StoreBuilder;
 import dev.varve.Varve;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.EncryptionKeyException;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.KeyProviderFactory;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.net.URL;
@@ -51,6 +53,19 @@ public final class KeyFileTest {
     try (Store store = Varve.builder(directory).key(keys.currentKey()).open()) {
       assertArrayEquals(value, store.keyspace("users").get(key));
     }
+  }
+
+  @Test
+  void closed_store_rotates_without_being_opened() {
+    KeyFile keys = KeyFile.create(root.resolve("key"));
+    StoreBuilder builder = Varve.builder(root.resolve("db")).key(keys);
+    try (Store _ = builder.open()) {
+      assertFalse(builder.rotateKey());
+      keys.addKey();
+      assertThrows(StoreLockedException.class, builder::rotateKey);
+    }
+    assertTrue(builder.rotateKey());
+    builder.key(keys.currentKey()).open().close();
   }
 
   @Test

@@ -28,6 +28,7 @@ public final class DataKeys {
   private final Path path;
 
   private byte[] unlockedBytes = {};
+  private String unlockedWith = "";
   private StoreCipher unlocked = StoreCipher.NONE;
   private @Nullable EncryptionKey master;
 
@@ -57,8 +58,14 @@ public final class DataKeys {
     if (!Arrays.equals(bytes, unlockedBytes)) {
       unlocked = unlock(key).cipher();
       unlockedBytes = bytes;
+      unlockedWith = key.masterId();
     }
     return unlocked;
+  }
+
+  /// Returns the id of the master key that [#unlock()] used.
+  public String unlockedWith() {
+    return unlockedWith;
   }
 
   /// Returns the identity and data key that `key` holds.
@@ -83,7 +90,7 @@ public final class DataKeys {
     return StoreCipher.NONE;
   }
 
-  /// Returns the master key for a new store, or null if it is not to be encrypted.
+  /// Returns the provider's current key, or null without a provider.
   ///
   /// @throws EncryptionKeyException if the provider fails
   public @Nullable EncryptionKey masterKey() {
