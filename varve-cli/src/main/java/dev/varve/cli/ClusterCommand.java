@@ -130,7 +130,7 @@ final class ClusterCommand {
       description = "Exits with 1 if one differs or does not answer.")
   int verify() {
     try (RemoteCluster leader = connectToLeader()) {
-      return new ClusterReport(console).checksums(leader.checksums());
+      return new ClusterReport(console).checksums(leader.checksums(0));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.varve.cluster;
 
-import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.ShardListener;
 import dev.varve.cluster.group.Tuning;
@@ -10,6 +10,7 @@ import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Durability;
@@ -18,9 +19,11 @@ import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.server.VarveServer;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.shard.Committer;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +31,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,12 +57,17 @@ public final class ClusterNode implements AutoCloseable {
   private final ServerConfig config;
   private final Deque<Runnable> closers;
   private final Network network;
-  private final Replica replica;
+  private final Replicas replicas;
   private final Peers peers;
-  private final Membership membership;
+  private final Status status;
+  private final ShardService sharding;
   private final ClusterService service;
+  private final Environment environment;
+  private final ServerHolder holder = new ServerHolder();
+  private final Map<Replica, Membership> memberships = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> sizes = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private volatile @Nullable VarveServer server;
+
   private NodeFile settings;
 
   private ClusterNode(
@@ -74,26 +85,34 @@ public final class ClusterNode implements AutoCloseable {
     closers.push(network::close);
     RaftStore raft = new RaftStore(disk, directory.raft(), this::halt);
     closers.push(raft::close);
-    int shard = NodeDirectory.FIRST_SHARD;
-    replica =
-        new Replica(
-            shard,
-            settings.member(nodeId(raft)),
-            tuning,
+    this.environment = environment;
+    replicas =
+        new Replicas(
+            directory, disk, raft, network, tuning, settings.member(nodeId(raft)), Events::new);
+    closers.push(replicas::close);
+    peers = new Peers(replicas, network);
+    status = new Status(replicas, peers);
+    Membership membership = membership(replicas.first());
+    sharding =
+        new ShardService(
+            status,
+            new Controller(status, membership, tuning.replaceAfter()),
+            network,
+            holder,
+            environment.onStep(),
             disk,
-            directory.shard(shard),
-            raft,
-            new Events());
-    closers.push(replica::close);
-    peers = new Peers(replica, network);
-    membership = new Membership(replica, peers);
+            directory);
     service =
         new ClusterService(
-            replica,
-            environment.committer().apply(replica.committer()),
+            status,
+            sharding,
+            environment.committer().apply(replicas.first().committer()),
             network,
-            peers,
             membership);
+  }
+
+  private Membership membership(Replica replica) {
+    return memberships.computeIfAbsent(replica, _ -> new Membership(replica, peers));
   }
 
   /// Starts a node. If its files are corrupt, it sets them aside and rejoins as a new member. The
@@ -159,37 +178,99 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   private void run() {
+    network.handle(
+        Peers.REPORT, request -> CompletableFuture.completedFuture(peers.answer(request)));
+    network.handle(ShardService.REQUEST, sharding::handle);
     network.listen(
         new InetSocketAddress(config.bindAddress(), settings.peerPort()), service::answer);
     try {
-      replica.start(network);
+      replicas.start();
     } catch (CorruptionException e) {
       // JRaft hides the cause, and a full disk or a busy port is no reason to rebuild.
       throw failure.get() instanceof RuntimeException cause ? cause : e;
     }
+    repeat("varve-cluster", this::tick);
+    repeat("varve-controller", this::control);
+    repeat("varve-mover", sharding.mover::run);
+    closers.push(sharding.mover::stop);
+  }
+
+  private void repeat(String thread, Runnable task) {
     ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("varve-cluster").factory());
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name(thread).factory());
     closers.push(timer::close);
-    var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (StoreClosedException e) {
+            LOG.log(System.Logger.Level.DEBUG, "A store is being replaced", e);
+          } catch (RuntimeException | Error e) {
+            halt(e);
+          }
+        };
+    var _ = timer.scheduleWithFixedDelay(guarded, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
-    try {
-      rememberPeers();
-      peers.exchange(settings.peers());
-      membership.tick();
-      service.checkCorruption();
-      replica.tick(replica.leads() && peers.recent().stream().anyMatch(report -> !report.fresh()));
-    } catch (RuntimeException | Error e) {
-      halt(e);
-    }
+    rememberPeers();
+    replicas.refreshVoters();
+    memberships.keySet().retainAll(replicas.all());
+    PeerId leader = replicas.first().leader();
+    peers.exchange(
+        new Report(
+            replicas.first().self(),
+            leader == null ? "" : leader.getEndpoint().toString(),
+            replicas.all().stream().map(this::report).toList()),
+        settings.peers());
+    service.checkCorruption();
+    ShardStore first = replicas.first().data();
+    replicas.forEachOpen(
+        replica -> {
+          membership(replica).tick(first.layout(), first.members());
+          replica.tick(
+              replica.leads()
+                  && peers.recent().stream()
+                      .flatMap(report -> report.group(replica.shard()).stream())
+                      .anyMatch(group -> !group.fresh()));
+        });
+  }
+
+  private Report.Group report(Replica replica) {
+    VarveServer server = holder.server();
+    int shard = replica.shard();
+    Report.Lead lead =
+        replica.leads()
+            ? new Report.Lead(
+                replicas.voters(shard),
+                membership(replica).gone(),
+                sizes.getOrDefault(shard, 0L),
+                server == null ? null : server.partitions().summary(shard))
+            : null;
+    return new Report.Group(
+        shard,
+        replica.self().id(),
+        replica.isFresh(),
+        replica.raftTerm(),
+        replica.data().applied(),
+        replica.snapshotBytes(),
+        replica.snapshotReceived(),
+        lead);
+  }
+
+  /// Does the periodic work that may block.
+  private void control() {
+    replicas.follow(sharding.controller.layout());
+    sharding.controller.tick(sharding);
+    replicas.all().stream()
+        .filter(Replica::leads)
+        .forEach(replica -> sizes.put(replica.shard(), replica.data().keyBytes()));
   }
 
   /// Keeps the node file current, so that the node finds its cluster after losing its data.
   private void rememberPeers() {
     List<Member> members = peers.members();
-    Member self = replica.self();
+    Member self = replicas.first().self();
     if (members.stream().noneMatch(member -> member.id() == self.id())) {
       return;
     }
@@ -201,7 +282,8 @@ public final class ClusterNode implements AutoCloseable {
             members.stream()
                 .filter(member -> member.id() != self.id())
                 .map(Member::peerAddress)
-                .toList());
+                .toList(),
+            self.zone());
     if (!current.equals(settings)) {
       directory.save(current);
       settings = current;
@@ -216,27 +298,37 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  /// Runs a server on the replica's current store.
+  /// Connects a replica's current store to the server.
   private final class Events implements ShardListener {
+    private final int shard;
+
+    Events(int shard) {
+      this.shard = shard;
+    }
+
     @Override
-    public void opened(Store store) {
-      server = VarveServer.start(store, config, service);
+    public void opened(Store store, Committer committer) {
+      if (shard == 0) {
+        holder.start(() -> VarveServer.start(store, config, service));
+      } else {
+        holder.attach(shard, store, environment.committer().apply(committer));
+      }
     }
 
     @Override
     public void drain() {
-      VarveServer current = server;
+      VarveServer current = holder.server();
       if (current != null) {
-        Waits.until(Duration.ofSeconds(2), current.whenSettled()::isDone);
+        Waits.until(Duration.ofSeconds(2), current.partitions().whenSettled(shard)::isDone);
       }
     }
 
     @Override
     public void closing() {
-      VarveServer current = server;
-      server = null;
-      if (current != null) {
-        current.close();
+      if (shard == 0) {
+        holder.stop();
+      } else {
+        holder.detach(shard);
       }
     }
 
@@ -253,12 +345,17 @@ public final class ClusterNode implements AutoCloseable {
 
   /// Returns the state of all replicas as this node knows it.
   public List<ReplicaStatus> replicas() {
-    return peers.statuses();
+    return status.all();
+  }
+
+  /// Returns the slot map, the load and the migrations as this node knows them.
+  public LayoutStatus layout() {
+    return sharding.layout();
   }
 
   /// Returns the port of the admin page, unless HTTP is off or the store is being replaced.
   public OptionalInt httpPort() {
-    VarveServer current = server;
+    VarveServer current = holder.server();
     return current == null ? OptionalInt.empty() : current.httpPort();
   }
 
@@ -270,7 +367,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /// Returns false after a failure, a client's `SHUTDOWN`, or removal from the cluster.
   public boolean isRunning() {
-    VarveServer current = server;
+    VarveServer current = holder.server();
     try {
       if (current != null && current.hasFailed()) {
         halt(new IllegalStateException("the store has failed; check the disk"));
@@ -278,7 +375,7 @@ public final class ClusterNode implements AutoCloseable {
     } catch (StoreClosedException e) {
       return true; // A snapshot is replacing the store.
     }
-    boolean shutDown = current != null && !current.isRunning() && current == server;
+    boolean shutDown = current != null && !current.isRunning() && current == holder.server();
     return !shutDown && failure.get() == null && !isRemoved();
   }
 
@@ -295,17 +392,23 @@ public final class ClusterNode implements AutoCloseable {
   /// Hands over leadership and stops.
   @Override
   public synchronized void close() {
-    if (replica.leads() && failure.get() == null) {
-      Configuration configuration = replica.configuration();
-      peers.members().stream()
-          .filter(
-              member ->
-                  member.id() != replica.self().id()
-                      && configuration.contains(member.peerId())
-                      && peers.isOnline(member))
-          .findFirst()
-          .filter(successor -> replica.handOver(successor.peerId()))
-          .ifPresent(_ -> Waits.pause(REDIRECT_TIME));
+    sharding.mover.stop();
+    List<CompletableFuture<Boolean>> handovers =
+        replicas.all().stream()
+            .filter(replica -> replica.leads() && failure.get() == null)
+            .map(
+                replica ->
+                    CompletableFuture.supplyAsync(
+                        () ->
+                            membership(replica)
+                                .successor()
+                                .filter(next -> replica.handOver(next.peerId()))
+                                .isPresent(),
+                        Thread.ofVirtual()::start))
+            .toList();
+    if (handovers.stream().filter(handover -> handover.exceptionally(_ -> false).join()).count()
+        > 0) {
+      Waits.pause(REDIRECT_TIME);
     }
     while (!closers.isEmpty()) {
       closers.pop().run();

@@ -4,6 +4,7 @@ import dev.varve.Varve;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Network;
+import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.ByteSize;
@@ -16,6 +17,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.cluster.Sharding;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
@@ -26,13 +28,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the server's questions about the cluster and carries out its administrative commands.
 ///
 /// @threads safe
 final class ClusterService implements Cluster {
-  private static final String CHECKSUM = "checksum ";
+
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration CHECKSUM_TIMEOUT = Duration.ofHours(12);
 
@@ -44,26 +47,46 @@ final class ClusterService implements Cluster {
   private volatile @Nullable CorruptionException corruption;
   private volatile Consumer<List<byte[]>> receiver = _ -> {};
 
+  private final Status status;
+  private final ShardService sharding;
+
   ClusterService(
-      Replica replica, Committer committer, Network network, Peers peers, Membership membership) {
-    this.replica = replica;
+      Status status,
+      ShardService sharding,
+      Committer committer,
+      Network network,
+      Membership membership) {
+    this.replica = status.replicas().first();
+    this.status = status;
+    this.sharding = sharding;
     this.committer = committer;
     this.network = network;
-    this.peers = peers;
+    this.peers = status.peers();
     this.membership = membership;
   }
 
   /// Answers a peer. The answer to an unknown question is empty.
   String answer(String question) {
-    if (question.startsWith(Peers.REPORT)) {
-      return peers.answer(
-          question.substring(Peers.REPORT.length()),
-          member -> membership.hasReached(member.with(Member.Goal.REMOVED)));
+    String[] words = question.split(" ", -1);
+    Replica asked =
+        question.matches("(checksum|compare)( \\d{1,9})( \\d{1,18})?")
+            ? status.replicas().get(Integer.parseInt(words[1]))
+            : null;
+    if (asked == null) {
+      return "";
     }
-    String prefix = CHECKSUM + replica.shard() + " ";
-    return question.startsWith(prefix)
-        ? checksum(Long.parseLong(question.substring(prefix.length())))
-        : "";
+    try {
+      return words.length == 3
+          ? checksum(asked, Long.parseLong(words[2]))
+          : Long.toString(requestChecksum(asked));
+    } catch (NotCommittedException | CommandException e) {
+      return "";
+    }
+  }
+
+  @Override
+  public Sharding sharding() {
+    return sharding;
   }
 
   @Override
@@ -78,7 +101,7 @@ final class ClusterService implements Cluster {
 
   @Override
   public @Nullable String remoteLeader() {
-    return peers.remoteLeader().map(member -> member.address().toString()).orElse(null);
+    return sharding.remoteLeader(0);
   }
 
   @Override
@@ -88,7 +111,7 @@ final class ClusterService implements Cluster {
 
   @Override
   public List<ReplicaStatus> replicas() {
-    return peers.statuses();
+    return status.all();
   }
 
   @Override
@@ -108,7 +131,7 @@ final class ClusterService implements Cluster {
   /// Throws a reported corruption, unless the cluster needs this node for its majority.
   void checkCorruption() {
     CorruptionException found = corruption;
-    if (found != null && membership.survivesWithout(replica.self())) {
+    if (found != null && membership.survivesWithout(replica.self()) && hasOtherCopies()) {
       throw found;
     }
   }
@@ -130,7 +153,15 @@ final class ClusterService implements Cluster {
 
   @Override
   public void remove(String node) {
-    change(find(node).with(Member.Goal.REMOVED));
+    Member member = find(node).with(Member.Goal.REMOVED);
+    if (!sharding.isSharded()) {
+      change(member);
+    } else if (membership.survivesWithout(member)) {
+      sharding.controller.edit(draft -> draft.leaving.add(member.id()));
+    } else {
+      throw new UsageException(
+          "without " + member.address() + " no majority of voters would be reachable");
+    }
   }
 
   private void change(Member member) {
@@ -145,7 +176,7 @@ final class ClusterService implements Cluster {
   @Override
   public void transferLeadership(String node) {
     Member successor = find(node);
-    if (!replica.configuration().contains(successor.peerId()) || !peers.isOnline(successor)) {
+    if (!replica.configuration().contains(successor.peerId()) || !peers.isOnline(0, successor)) {
       throw new UsageException(node + " is not an online voter");
     }
     if (successor.id() != replica.self().id() && !replica.handOver(successor.peerId())) {
@@ -166,29 +197,59 @@ final class ClusterService implements Cluster {
                     "no member has the id or address '" + node + "'; see 'varve cluster status'"));
   }
 
-  @Override
-  public Checksums checksums() {
-    long index = replicate(new Change.DeleteRange(ShardStore.CHECKSUM, KeyRange.all()));
-    Map<String, String> sums = new TreeMap<>();
-    for (Member member : peers.members()) {
-      sums.put(
-          member.address().toString(),
-          member.id() == replica.self().id()
-              ? checksum(index)
-              : network
-                  .ask(
-                      member.peerAddress(),
-                      CHECKSUM + replica.shard() + " " + index,
-                      CHECKSUM_TIMEOUT)
-                  .exceptionally(_ -> "")
-                  .join());
-    }
-    return new Checksums(index, sums);
+  private boolean hasOtherCopies() {
+    Map<Integer, List<ReplicaStatus>> voters =
+        status.all().stream()
+            .filter(each -> !each.role().equals("learner"))
+            .collect(Collectors.groupingBy(ReplicaStatus::shard));
+    return voters.entrySet().stream()
+        .filter(
+            shard -> shard.getKey() != 0 && shard.getValue().stream().anyMatch(ReplicaStatus::self))
+        .allMatch(
+            shard ->
+                2
+                        * shard.getValue().stream()
+                            .filter(each -> !each.self() && each.isOnline())
+                            .count()
+                    > shard.getValue().size());
   }
 
-  private String checksum(long index) {
-    Waits.until(PATIENCE, () -> replica.checksumAt(index) != null);
-    CompletableFuture<String> sum = replica.checksumAt(index);
+  @Override
+  public Checksums checksums(int shard) {
+    if (!sharding.shards().contains(shard)) {
+      throw new UsageException("there is no shard " + shard);
+    }
+    String index =
+        peers.leader(shard).map(leader -> ask(leader.node(), "compare " + shard)).orElse("");
+    if (index.isEmpty()) {
+      throw new NotCommittedException("shard " + shard + " has no leader");
+    }
+    Layout.Shard seats = sharding.controller.layout().shard(shard).orElse(null);
+    Map<String, String> sums = new TreeMap<>();
+    for (Member member : peers.members()) {
+      if (seats == null || seats.nodes().contains(member.id())) {
+        sums.put(member.address().toString(), ask(member, "checksum " + shard + " " + index));
+      }
+    }
+    return new Checksums(Long.parseLong(index), sums);
+  }
+
+  private String ask(Member node, String question) {
+    return node.id() == replica.self().id()
+        ? answer(question)
+        : network.ask(node.peerAddress(), question, CHECKSUM_TIMEOUT).exceptionally(_ -> "").join();
+  }
+
+  private static long requestChecksum(Replica leader) {
+    return await(
+        leader.propose(
+            leader.committer().term(),
+            List.of(new Change.DeleteRange(ShardStore.CHECKSUM, KeyRange.all()))));
+  }
+
+  private String checksum(Replica asked, long index) {
+    Waits.until(PATIENCE, () -> asked.checksumAt(index) != null);
+    CompletableFuture<String> sum = asked.checksumAt(index);
     return sum == null
         ? ""
         : sum.exceptionally(
@@ -205,7 +266,7 @@ final class ClusterService implements Cluster {
     return await(replica.propose(committer.term(), List.of(change)));
   }
 
-  private static <T> T await(CompletableFuture<T> commit) {
+  static <T> T await(CompletableFuture<T> commit) {
     try {
       return commit.join();
     } catch (CompletionException e) {

@@ -6,17 +6,20 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.UsageException;
 import dev.varve.server.shard.NotCommittedException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// On the leader, admits new nodes and moves the Raft configuration toward the members' goals. The
-/// goals are replicated, so the next leader completes an interrupted change.
+/// On a shard's leader, admits new members and moves the Raft configuration toward the members'
+/// goals. The goals are replicated, so the next leader completes an interrupted change.
 ///
 /// Each step adds or removes one node: during a change, JRaft confirms reads with the new voters
 /// alone, which is safe only if every old majority overlaps theirs.
@@ -25,31 +28,37 @@ import java.util.stream.Stream;
 final class Membership {
   private static final System.Logger LOG = System.getLogger(Membership.class.getName());
 
+  private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
+
   private final Replica replica;
   private final Peers peers;
   private CompletableFuture<?> step = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> update = step;
+  private long nextHandOver = System.nanoTime();
 
   Membership(Replica replica, Peers peers) {
     this.replica = replica;
     this.peers = peers;
   }
 
-  synchronized void tick() {
+  synchronized void tick(Layout layout, List<Member> nodes) {
     long term = replica.committer().term();
     if (!replica.leads(term)) {
       return;
     }
     List<Member> members = replica.data().members();
-    if (update.isDone()) {
+    if (update.isDone() && replica.shard() == 0) {
       peers.recent().stream()
           .map(Report::member)
           .filter(peers::isReachable)
-          .filter(
-              node ->
-                  replica.data().members().stream().noneMatch(member -> member.id() == node.id()))
+          .filter(node -> find(node.id()).isEmpty())
           .findFirst()
           .ifPresent(node -> admit(term, node));
+    } else if (update.isDone()) {
+      layout
+          .shard(replica.shard())
+          .filter(shard -> shard.founder() == 0)
+          .ifPresent(shard -> follow(term, shard, nodes));
     }
     // Removing a lost voter first keeps its replacement from enlarging the quorum.
     for (Member member :
@@ -58,6 +67,86 @@ final class Membership {
         reconcile(member, replica.configuration());
       }
     }
+  }
+
+  private Optional<Member> find(int id) {
+    return replica.data().members().stream().filter(member -> member.id() == id).findFirst();
+  }
+
+  /// Takes one step toward a data shard's seats and leader. A seat only ever goes from absent to
+  /// voter to removed, so an outdated layout undoes nothing.
+  private void follow(long term, Layout.Shard shard, List<Member> nodes) {
+    for (Layout.Seat seat : shard.seats()) {
+      Optional<Member> node = nodes.stream().filter(each -> each.id() == seat.node()).findFirst();
+      if (find(seat.id()).isEmpty() && node.isPresent()) {
+        Member member = node.get().seated(seat.id());
+        save(term, seat.leaving() ? member.with(Member.Goal.REMOVED) : member);
+        return;
+      }
+    }
+    List<Layout.Seat> staying = shard.seats().stream().filter(seat -> !seat.leaving()).toList();
+    List<Integer> voters = Replicas.ids(replica.configuration());
+    boolean complete = staying.stream().allMatch(seat -> voters.contains(seat.id()));
+    boolean leaves = false;
+    for (Layout.Seat seat : shard.seats()) {
+      Member member = find(seat.id()).orElse(null);
+      if (member == null || member.isRemoved() || !seat.leaving()) {
+        continue;
+      } else if (member.id() == replica.self().id()) {
+        leaves = complete;
+      } else if ((complete || peers.replica(shard.id(), member).isEmpty())
+          && survivesWithout(member)) {
+        save(term, member.with(Member.Goal.REMOVED));
+        return;
+      }
+    }
+    boolean anyone = leaves;
+    staying.stream()
+        .filter(
+            seat ->
+                seat.id() != replica.self().id()
+                    && voters.contains(seat.id())
+                    && (anyone || seat.node() == shard.leader()))
+        .sorted(Comparator.comparing(seat -> seat.node() != shard.leader()))
+        .flatMap(seat -> find(seat.id()).stream())
+        .filter(member -> !member.isRemoved() && peers.isOnline(shard.id(), member))
+        .findFirst()
+        .ifPresent(this::handOver);
+  }
+
+  private void save(long term, Member member) {
+    update = replica.propose(term, List.of(ShardStore.save(member)));
+  }
+
+  /// A handover pauses the shard, so one that fails is not repeated soon.
+  private void handOver(Member successor) {
+    if (step.isDone() && System.nanoTime() - nextHandOver > 0) {
+      nextHandOver = System.nanoTime() + HANDOVER_INTERVAL.toNanos();
+      step =
+          CompletableFuture.supplyAsync(
+              () -> replica.handOver(successor.peerId()), Thread.ofVirtual()::start);
+    }
+  }
+
+  /// Returns an online voter other than this node.
+  Optional<Member> successor() {
+    Configuration configuration = replica.configuration();
+    return replica.data().members().stream()
+        .filter(
+            member ->
+                member.id() != replica.self().id()
+                    && !member.isRemoved()
+                    && configuration.contains(member.peerId())
+                    && peers.isOnline(replica.shard(), member))
+        .findFirst();
+  }
+
+  /// Returns the removed members that have left the committed configuration.
+  List<Integer> gone() {
+    return replica.data().members().stream()
+        .filter(member -> member.isRemoved() && hasReached(member))
+        .map(Member::id)
+        .toList();
   }
 
   /// Adds a node, in place of an earlier member at its address once that has fallen silent.
@@ -72,7 +161,7 @@ final class Membership {
               term,
               Stream.concat(
                       replaced.stream().map(old -> old.with(Member.Goal.REMOVED)), Stream.of(node))
-                  .map(ShardStore::save)
+                  .map(member -> ShardStore.save(member))
                   .toList());
     }
   }
@@ -81,7 +170,8 @@ final class Membership {
     Node node = replica.node();
     PeerId id = member.peerId();
     boolean votes = configuration.contains(id);
-    boolean promotable = member.goal() == Member.Goal.VOTER && peers.isOnline(member);
+    boolean promotable =
+        member.goal() == Member.Goal.VOTER && peers.isOnline(replica.shard(), member);
     if (configuration.getLearners().contains(id)) {
       if (member.isRemoved()) {
         node.removeLearners(List.of(id), begin("Removed the learner", member));
@@ -107,7 +197,13 @@ final class Membership {
       done.complete(status);
       if (status.isOk()) {
         LOG.log(
-            System.Logger.Level.INFO, event + " " + member.address() + " (" + member.name() + ")");
+            System.Logger.Level.INFO,
+            event
+                + " "
+                + member.address()
+                + (replica.shard() == 0
+                    ? " (" + member.name() + ")"
+                    : " in shard " + replica.shard()));
       }
     };
   }
@@ -116,8 +212,12 @@ final class Membership {
   boolean survivesWithout(Member leaving) {
     Configuration rest = replica.configuration();
     rest.removePeer(leaving.peerId());
-    return peers.members().stream()
-            .filter(member -> rest.contains(member.peerId()) && peers.isReachable(member))
+    return replica.data().members().stream()
+            .filter(
+                member ->
+                    !member.isRemoved()
+                        && rest.contains(member.peerId())
+                        && peers.replica(replica.shard(), member).isPresent())
             .count()
         > rest.size() / 2;
   }
@@ -143,7 +243,7 @@ final class Membership {
       throw new UsageException(
           "without " + member.address() + " no majority of voters would be reachable");
     }
-    update = replica.propose(term, List.of(ShardStore.save(member)));
+    save(term, member);
     return update;
   }
 }

@@ -75,7 +75,11 @@ public final class NodeDirectory {
 
   /// Creates the first node of a new cluster. A standalone store in the directory becomes its data.
   public void init(Address address, int peerPort) {
-    NodeFile settings = new NodeFile(address, peerPort, false, List.of());
+    init(new NodeFile(address, peerPort, false, List.of()));
+  }
+
+  /// Creates the first node with these settings.
+  public void init(NodeFile settings) {
     requireNew();
     try (Store source = Varve.open(parent)) {
       if (!source.preparedTransactions().isEmpty()) {
@@ -112,8 +116,12 @@ public final class NodeDirectory {
     try (RaftStore raft = new RaftStore(disk, raft(), _ -> {})) {
       new Snapshots(disk, shard(FIRST_SHARD)).replay(new RaftLog(raft, FIRST_SHARD));
       try (ShardStore data = new ShardStore(disk, shard(FIRST_SHARD))) {
+        NodeFile settings =
+            new NodeFile(old.address(), old.peerPort(), false, List.of(), old.zone());
         prepared =
-            found(data.store(), new NodeFile(old.address(), old.peerPort(), false, List.of()));
+            data.layout().shards().isEmpty()
+                ? found(data.store(), settings)
+                : new Merger(disk, this, raft).merge(data, merged -> found(merged, settings));
       }
     }
     Path kept = setAside(root);

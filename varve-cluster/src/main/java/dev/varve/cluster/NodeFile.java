@@ -19,11 +19,21 @@ import java.util.stream.Stream;
 ///
 /// @param address where clients connect
 /// @param learner whether the node joins without a vote
+/// @param zone shared by nodes that may fail together, or empty
 /// @param peers the last known peer addresses of the other members
-public record NodeFile(Address address, int peerPort, boolean learner, List<Address> peers) {
+public record NodeFile(
+    Address address, int peerPort, boolean learner, List<Address> peers, String zone) {
   private static final String FORMAT = "1";
 
+  /// Creates the settings of a node without a zone.
+  public NodeFile(Address address, int peerPort, boolean learner, List<Address> peers) {
+    this(address, peerPort, learner, peers, "");
+  }
+
   public NodeFile {
+    if (!zone.matches("[\\w.-]{0,64}")) {
+      throw new UsageException("a zone has up to 64 letters, digits, dots, hyphens or underscores");
+    }
     peers = List.copyOf(peers);
     Address own = new Address(address.host(), peerPort);
     if (own.equals(address)) {
@@ -53,20 +63,23 @@ public record NodeFile(Address address, int peerPort, boolean learner, List<Addr
         Stream.of(values.getProperty("peers", "").split(" ", -1))
             .filter(word -> !word.isEmpty())
             .map(Address::parse)
-            .toList());
+            .toList(),
+        values.getProperty("zone", ""));
   }
 
   String toText() {
-    return "format=%s\naddress=%s\npeer-port=%s\nlearner=%s\npeers=%s\n"
+    return "format=%s\naddress=%s\npeer-port=%s\nlearner=%s\npeers=%s\nzone=%s\n"
         .formatted(
             FORMAT,
             address,
             peerPort,
             learner,
-            peers.stream().map(Address::toString).collect(Collectors.joining(" ")));
+            peers.stream().map(Address::toString).collect(Collectors.joining(" ")),
+            zone);
   }
 
   Member member(int id) {
-    return new Member(id, address, peerPort, learner ? Member.Goal.LEARNER : Member.Goal.VOTER);
+    return new Member(
+        id, address, peerPort, learner ? Member.Goal.LEARNER : Member.Goal.VOTER, zone);
   }
 }

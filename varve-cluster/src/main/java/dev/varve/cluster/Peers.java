@@ -2,58 +2,62 @@ package dev.varve.cluster;
 
 import static java.util.Objects.requireNonNull;
 
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
-import dev.varve.server.cluster.ReplicaStatus;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/// Exchanges reports with the other nodes. They drive status and joining; safety does not depend on
-/// them.
+/// Exchanges reports with the other nodes. They drive routing, status and joining; safety does not
+/// depend on them.
 ///
 /// @threads safe
 final class Peers {
-  static final String REPORT = "report ";
-
+  static final String REPORT = "report";
   private static final System.Logger LOG = System.getLogger(Peers.class.getName());
-  private static final String REMOVED = "removed";
+  private static final byte[] REMOVED = {};
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /// A report, and this node's applied index when it arrived.
-  private record Heard(Report report, long at, long appliedHere) {
+  /// A report, and the applied indexes of this node's replicas when it arrived.
+  record Heard(Report report, long at, Map<Integer, Long> appliedHere) {
     boolean isRecent() {
       return System.nanoTime() - at < TIMEOUT.toNanos();
     }
   }
 
-  private final Replica replica;
+  /// The node that leads a shard, and its report on it.
+  record Leader(Member node, Report.Group group) {
+    Optional<Report.Lead> lead() {
+      return Optional.ofNullable(group.lead());
+    }
+  }
+
+  private final Replicas replicas;
+  private final Member self;
   private final Network network;
   private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
   private final Set<Address> unreachable = ConcurrentHashMap.newKeySet();
-  private volatile Configuration configuration = new Configuration();
   private volatile boolean removed;
 
-  Peers(Replica replica, Network network) {
-    this.replica = replica;
+  Peers(Replicas replicas, Network network) {
+    this.replicas = replicas;
+    this.self = replicas.first().self();
     this.network = network;
+    note(new Report(self, "", List.of()));
   }
 
   /// Reports to `known` and to every node heard of, which leads a joining node to the leader.
-  void exchange(List<Address> known) {
-    configuration = replica.configuration();
+  void exchange(Report own, List<Address> known) {
+    note(own);
     Set<Address> targets = new HashSet<>(known);
     for (Report report : recent()) {
       targets.add(report.member().peerAddress());
@@ -61,12 +65,12 @@ final class Peers {
         targets.add(Address.parse(report.leader()));
       }
     }
-    targets.remove(replica.self().peerAddress());
-    String own = REPORT + Report.of(replica).toText();
+    targets.remove(self.peerAddress());
+    byte[] request = own.toBytes();
     for (Address target : targets) {
       var _ =
           network
-              .ask(target, own, TIMEOUT)
+              .call(target, REPORT, request, TIMEOUT)
               .thenAccept(answer -> answered(target, answer))
               .exceptionally(
                   error -> {
@@ -89,11 +93,11 @@ final class Peers {
         : explain(requireNonNull(error.getCause()));
   }
 
-  private void answered(Address peer, String answer) {
+  private void answered(Address peer, byte[] answer) {
     if (unreachable.remove(peer)) {
       LOG.log(System.Logger.Level.INFO, "Reached " + peer);
     }
-    if (answer.equals(REMOVED)) {
+    if (answer.length == 0) {
       removed = true;
     } else {
       note(Report.parse(answer));
@@ -102,17 +106,23 @@ final class Peers {
 
   /// Takes a peer's report and returns the response. A removed node must keep voting until the
   /// configuration without it is committed, and only the leader knows when that is.
-  String answer(String text, Predicate<Member> hasLeft) {
-    Report report = Report.parse(text);
-    if (hasLeft.test(report.member())) {
+  byte[] answer(byte[] request) {
+    Report report = Report.parse(request);
+    Report own = requireNonNull(heard.get(self.id())).report;
+    if (own.group(0)
+        .map(Report.Group::lead)
+        .filter(lead -> lead.gone().contains(report.member().id()))
+        .isPresent()) {
       return REMOVED;
     }
     note(report);
-    return Report.of(replica).toText();
+    return own.toBytes();
   }
 
   private void note(Report report) {
-    heard.put(report.member().id(), new Heard(report, System.nanoTime(), replica.data().applied()));
+    Map<Integer, Long> applied = new HashMap<>();
+    replicas.all().forEach(replica -> applied.put(replica.shard(), replica.data().applied()));
+    heard.put(report.member().id(), new Heard(report, System.nanoTime(), applied));
   }
 
   /// Returns whether the cluster has removed this node.
@@ -120,79 +130,73 @@ final class Peers {
     return removed;
   }
 
+  /// Returns the recent reports of the other nodes.
   List<Report> recent() {
-    return heard.values().stream().filter(Heard::isRecent).map(Heard::report).toList();
-  }
-
-  boolean isReachable(Member member) {
-    Heard last = heard.get(member.id());
-    return member.id() == replica.self().id()
-        || (last != null && last.isRecent() && network.reaches(member.peerAddress()));
-  }
-
-  boolean isOnline(Member member) {
-    return isReachable(member) && lastHeard(member).report.fresh();
-  }
-
-  /// Returns the members that are not removed.
-  List<Member> members() {
-    return replica.data().members().stream().filter(member -> !member.isRemoved()).toList();
-  }
-
-  /// Returns the leader, unless it is this node, unknown or unreachable.
-  Optional<Member> remoteLeader() {
-    PeerId leader = replica.leader();
-    return Optional.ofNullable(leader == null ? null : heard.get(leader.getIdx()))
-        .map(last -> last.report.member())
-        .filter(this::isReachable);
-  }
-
-  private Heard lastHeard(Member member) {
-    long applied = replica.data().applied();
-    if (member.id() == replica.self().id()) {
-      return new Heard(Report.of(replica), 0, applied);
-    }
-    return heard.getOrDefault(
-        member.id(),
-        new Heard(new Report(member, replica.shard(), false, 0, 0, 0, 0, ""), 0, applied));
-  }
-
-  List<ReplicaStatus> statuses() {
-    Optional<Member> leader = replica.leads() ? Optional.of(replica.self()) : remoteLeader();
-    Map<String, Member> shown = new TreeMap<>();
-    Stream.of(members().stream(), leader.stream(), Stream.of(replica.self()))
-        .flatMap(each -> each)
-        .forEach(member -> shown.put(member.address().toString(), member));
-    return shown.values().stream()
-        .map(member -> status(member, leader.map(this::lastHeard).map(Heard::report)))
+    return heard.values().stream()
+        .filter(Heard::isRecent)
+        .map(Heard::report)
+        .filter(report -> report.member().id() != self.id())
         .toList();
   }
 
-  private ReplicaStatus status(Member member, Optional<Report> leader) {
-    Heard last = lastHeard(member);
-    Report report = last.report;
-    boolean reachable = isReachable(member);
-    long committed =
-        reachable && replica.leads() ? last.appliedHere : leader.map(Report::applied).orElse(0L);
-    long snapshotBytes =
-        reachable && report.snapshotReceived() > 0
-            ? leader.map(Report::snapshotBytes).orElse(0L)
-            : 0;
-    return new ReplicaStatus(
-        replica.shard(),
-        member.name(),
-        member.address().host(),
-        member.address().port(),
-        member.peerPort(),
-        member.id() == replica.self().id(),
-        leader.filter(each -> each.member().id() == member.id()).isPresent()
-            ? "leader"
-            : configuration.contains(member.peerId()) ? "follower" : "learner",
-        !reachable ? "unreachable" : report.fresh() ? "online" : "syncing",
-        report.term(),
-        report.applied(),
-        Math.max(0, committed - report.applied()),
-        Math.min(report.snapshotReceived(), snapshotBytes),
-        snapshotBytes);
+  Optional<Heard> lastHeard(Member node) {
+    return Optional.ofNullable(heard.get(node.id()));
+  }
+
+  boolean isReachable(Member node) {
+    Heard last = heard.get(node.id());
+    return node.id() == self.id()
+        || (last != null && last.isRecent() && network.reaches(node.peerAddress()));
+  }
+
+  /// Returns the report of a shard's member, if its node is reachable and runs it.
+  Optional<Report.Group> replica(int shard, Member member) {
+    return heard.values().stream()
+        .map(Heard::report)
+        .filter(report -> isReachable(report.member()))
+        .flatMap(report -> report.group(shard).stream())
+        .filter(group -> group.id() == member.id())
+        .findFirst();
+  }
+
+  boolean isOnline(int shard, Member member) {
+    return replica(shard, member).filter(Report.Group::fresh).isPresent();
+  }
+
+  /// Returns the nodes that are not removed.
+  List<Member> members() {
+    return replicas.first().data().members().stream()
+        .filter(member -> !member.isRemoved())
+        .toList();
+  }
+
+  /// Returns a shard's leader, unless it is unknown or unreachable. A local replica knows best.
+  Optional<Leader> leader(int shard) {
+    Replica local = replicas.get(shard);
+    PeerId followed = local == null ? null : local.leader();
+    boolean leads = local != null && local.leads();
+    Leader best = null;
+    for (Heard each : heard.values()) {
+      Member node = each.report.member();
+      Report.Group group = each.report.group(shard).orElse(null);
+      if (group == null || leads != (node.id() == self.id()) || !isReachable(node)) {
+        continue;
+      }
+      if (leads || (followed != null && followed.getIdx() == group.id())) {
+        return Optional.of(new Leader(node, group));
+      }
+      if (shard != 0
+          && followed == null
+          && group.lead() != null
+          && (best == null || group.term() > best.group.term())) {
+        best = new Leader(node, group);
+      }
+    }
+    return Optional.ofNullable(best);
+  }
+
+  /// Returns a shard's leader, unless it is this node, unknown or unreachable.
+  Optional<Member> remoteLeader(int shard) {
+    return leader(shard).map(Leader::node).filter(node -> node.id() != self.id());
   }
 }

@@ -1,54 +1,106 @@
 package dev.varve.cluster;
 
-import com.alipay.sofa.jraft.entity.PeerId;
-import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.storage.Member;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.partition.Partition;
+import dev.varve.server.reply.Packet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// What a node tells its peers about one of its replicas.
+/// What a node tells its peers.
 ///
-/// @param leader the peer address of the node that it follows, or empty
-record Report(
-    Member member,
-    int shard,
-    boolean fresh,
-    long term,
-    long applied,
-    long snapshotBytes,
-    long snapshotReceived,
-    String leader) {
-  static Report of(Replica replica) {
-    PeerId leader = replica.leader();
-    return new Report(
-        replica.self(),
-        replica.shard(),
-        replica.isFresh(),
-        replica.raftTerm(),
-        replica.data().applied(),
-        replica.snapshotBytes(),
-        replica.snapshotReceived(),
-        leader == null ? "" : leader.getEndpoint().toString());
+/// @param leader the peer address of the node that it follows in shard 0, or empty
+record Report(Member member, String leader, List<Group> groups) {
+  /// The state of one of the node's replicas.
+  ///
+  /// @param id the replica's id in its Raft group
+  /// @param lead null unless it leads
+  record Group(
+      int shard,
+      int id,
+      boolean fresh,
+      long term,
+      long applied,
+      long snapshotBytes,
+      long snapshotReceived,
+      @Nullable Lead lead) {}
+
+  /// What only a shard's leader knows.
+  ///
+  /// @param gone the seats that are out of the committed configuration for good
+  /// @param load null until the server has measured it
+  record Lead(
+      List<Integer> voters, List<Integer> gone, long bytes, Partition.@Nullable Summary load) {}
+
+  Optional<Group> group(int shard) {
+    for (Group group : groups) {
+      if (group.shard == shard) {
+        return Optional.of(group);
+      }
+    }
+    return Optional.empty();
   }
 
-  /// Parses the result of [#toText], ignoring further fields.
-  static Report parse(String text) {
-    String[] fields = text.split(",", -1);
+  static Report parse(byte[] bytes) {
+    Packet.Reader in = new Packet.Reader(bytes);
     return new Report(
-        Member.parse(fields[0]),
-        Integer.parseInt(fields[1]),
-        Boolean.parseBoolean(fields[2]),
-        Long.parseLong(fields[3]),
-        Long.parseLong(fields[4]),
-        Long.parseLong(fields[5]),
-        Long.parseLong(fields[6]),
-        fields[7]);
+        Member.parse(in.text()),
+        in.text(),
+        in.list(
+            () ->
+                new Group(
+                    in.integer(),
+                    in.integer(),
+                    in.flag(),
+                    in.number(),
+                    in.number(),
+                    in.number(),
+                    in.number(),
+                    in.flag() ? readLead(in) : null)));
   }
 
-  String toText() {
-    return Stream.of(
-            member.toText(), shard, fresh, term, applied, snapshotBytes, snapshotReceived, leader)
-        .map(String::valueOf)
-        .collect(Collectors.joining(","));
+  private static Lead readLead(Packet.Reader in) {
+    return new Lead(
+        in.list(in::integer),
+        in.list(in::integer),
+        in.number(),
+        in.flag()
+            ? new Partition.Summary(
+                in.number(),
+                in.number(),
+                in.list(() -> new LayoutStatus.HotKey(in.text(), in.number())),
+                in.integer())
+            : null);
+  }
+
+  byte[] toBytes() {
+    Packet out = new Packet().text(member.toText()).text(leader);
+    return out.list(groups, group -> write(out, group)).toBytes();
+  }
+
+  private static void write(Packet out, Group group) {
+    Lead lead = group.lead;
+    out.integer(group.shard)
+        .integer(group.id)
+        .flag(group.fresh)
+        .number(group.term)
+        .number(group.applied)
+        .number(group.snapshotBytes)
+        .number(group.snapshotReceived)
+        .flag(lead != null);
+    if (lead != null) {
+      Partition.Summary load = lead.load;
+      out.list(lead.voters, out::integer)
+          .list(lead.gone, out::integer)
+          .number(lead.bytes)
+          .flag(load != null);
+      if (load != null) {
+        out.number(load.keys())
+            .number(load.commandsPerSecond())
+            .list(load.hotKeys(), key -> out.text(key.key()).number(key.commandsPerSecond()))
+            .integer(load.unfinished());
+      }
+    }
   }
 }

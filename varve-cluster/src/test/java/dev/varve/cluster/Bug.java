@@ -42,8 +42,13 @@ enum Bug {
     }
 
     @Override
-    public void isolate(Runnable task) {
-      real.isolate(task);
+    public void lock() {
+      real.lock();
+    }
+
+    @Override
+    public void unlock() {
+      real.unlock();
     }
   }
 }

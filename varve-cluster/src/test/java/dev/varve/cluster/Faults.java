@@ -2,7 +2,6 @@ package dev.varve.cluster;
 
 import dev.varve.cluster.storage.Disk;
 import dev.varve.server.client.RespClient;
-import dev.varve.server.cluster.ReplicaStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -142,7 +141,9 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
       Nodes.await(
           () -> "the node does not join",
           () ->
-              cluster.view(leader).stream().filter(ReplicaStatus::isOnline).count()
+              cluster.view(leader).stream()
+                      .filter(each -> each.shard() == 0 && each.isOnline())
+                      .count()
                   == cluster.members.size());
       interrupt(leader);
       return;

@@ -21,6 +21,13 @@ final class NodeMain {
     RAFT_LOG.setLevel(Level.parse(System.getProperty("varve.raft.log", "OFF")));
   }
 
+  /// Ends the process at a protocol step if the harness has left a file for it.
+  private static void crashAt(Path request) {
+    if (request.toFile().delete()) {
+      Runtime.getRuntime().halt(1);
+    }
+  }
+
   /// Takes the directory and, under the fault harness, a bug. Properties `route.PORT` name the
   /// proxies.
   public static void main(String[] arguments) {
@@ -45,7 +52,8 @@ final class NodeMain {
                 new Environment(
                     new VolatileLogs(),
                     peer -> new Address(peer.host(), Integer.getInteger("route." + peer.port())),
-                    Bug.valueOf(arguments[1])::inject));
+                    Bug.valueOf(arguments[1])::inject,
+                    step -> crashAt(Path.of(arguments[0] + ".crash-" + step))));
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
     while (node.isRunning()) {
       LockSupport.parkNanos(100_000_000);

@@ -104,17 +104,23 @@ final class Nodes {
   /// Returns whether all members are online, one leads, and this many vote.
   static boolean isHealthy(List<ReplicaStatus> view, int voters) {
     return view.stream().allMatch(ReplicaStatus::isOnline)
-        && view.stream().anyMatch(ReplicaStatus::isLeader)
-        && view.stream().filter(each -> !each.role().equals("learner")).count() == voters;
+        && view.stream().filter(ReplicaStatus::isLeader).count()
+            == view.stream().map(ReplicaStatus::shard).distinct().count()
+        && view.stream().filter(each -> each.shard() == 0 && !each.role().equals("learner")).count()
+            == voters;
   }
 
   /// Returns the number of different checksums, once every replica answers.
   static int distinctChecksums(int port) {
+    return distinctChecksums(port, 0);
+  }
+
+  static int distinctChecksums(int port, int shard) {
     AtomicReference<String> sums = new AtomicReference<>("");
     await(
         sums::get,
         () ->
-            sums.updateAndGet(_ -> call(port, "CLUSTER", "CHECKSUMS"))
+            sums.updateAndGet(_ -> call(port, "CLUSTER", "CHECKSUMS", "" + shard))
                 .matches("\\[\\d+, \\[(\\S+, \\w{16}(, )?)+]]"));
     return (int)
         Pattern.compile("\\w{16}")

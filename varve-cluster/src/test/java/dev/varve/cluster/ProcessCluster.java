@@ -164,7 +164,9 @@ final class ProcessCluster implements AutoCloseable {
                           leader.set(node);
                           List<ReplicaStatus> view = view(node);
                           return Nodes.isHealthy(view, members.size())
-                              && view.stream().anyMatch(each -> each.self() && each.isLeader());
+                              && view.stream()
+                                  .anyMatch(
+                                      each -> each.shard() == 0 && each.self() && each.isLeader());
                         })
                 && members.stream().allMatch(node -> Nodes.isHealthy(view(node), members.size())));
     return leader.get();

@@ -1,5 +1,7 @@
 package dev.varve.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.varve.cluster.group.Tuning;
 import dev.varve.kv.ByteSize;
 import dev.varve.server.cluster.ReplicaStatus;
@@ -15,6 +17,7 @@ import java.util.logging.Logger;
 final class TestCluster implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
 
+  String memory = "16MiB";
   private final Path root;
   private final Tuning tuning;
   private final Map<Integer, ClusterNode> running = new TreeMap<>();
@@ -67,7 +70,7 @@ final class TestCluster implements AutoCloseable {
         ServerConfig.defaults()
             .with("http-port", "0")
             .with("password-iterations", "1")
-            .with("store.memory", "16MiB")
+            .with("store.memory", memory)
             .with("store.segment", "1MiB")
             .with("backup-dir", root.resolve("backups-" + node).toString());
     running.put(node, ClusterNode.start(directory(node), config, tuning));
@@ -75,6 +78,26 @@ final class TestCluster implements AutoCloseable {
 
   void stop(int node) {
     running.remove(node).close();
+  }
+
+  /// Runs `CLUSTER REBALANCE` with these options, and waits until all nodes see the result.
+  void rebalance(String options) {
+    String plan = call(0, ("CLUSTER REBALANCE " + options).strip());
+    assertTrue(plan.startsWith("[") || plan.contains("are migrating"), plan);
+    awaitBalanced();
+  }
+
+  void awaitBalanced() {
+    Nodes.await(
+        () ->
+            running.values().stream()
+                .map(node -> node.failure() + " " + node.layout() + " " + node.replicas())
+                .toList()
+                .toString(),
+        () ->
+            running.values().stream().noneMatch(node -> node.layout().balancing())
+                && running.values().stream().map(node -> node.layout().slots()).distinct().count()
+                    == 1);
   }
 
   void awaitHealthy(int voters) {
@@ -87,7 +110,10 @@ final class TestCluster implements AutoCloseable {
         () ->
             running.values().stream()
                 .map(ClusterNode::replicas)
-                .allMatch(view -> view.size() == running.size() && Nodes.isHealthy(view, voters)));
+                .allMatch(
+                    view ->
+                        view.stream().filter(each -> each.shard() == 0).count() == running.size()
+                            && Nodes.isHealthy(view, voters)));
   }
 
   String call(int node, String command) {

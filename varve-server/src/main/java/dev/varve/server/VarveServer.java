@@ -1,5 +1,7 @@
 package dev.varve.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Cluster;
@@ -8,6 +10,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
 import dev.varve.server.pg.PgListener;
 import dev.varve.server.resp.RespListener;
+import dev.varve.server.session.Partitions;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
@@ -16,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -134,9 +136,11 @@ public final class VarveServer implements AutoCloseable {
     return service.hasFailed();
   }
 
-  /// Returns a future that completes when all commands evaluated so far have committed or failed.
-  public CompletableFuture<?> whenSettled() {
-    return service.readDatabases(_ -> true).exceptionally(_ -> false);
+  /// Returns the shards of a cluster's node.
+  ///
+  /// @throws NullPointerException for a standalone server
+  public Partitions partitions() {
+    return requireNonNull(service.partitions());
   }
 
   Service service() {

@@ -45,6 +45,7 @@ final class Proposer implements Committer {
     final List<Change> changes = new ArrayList<>();
     private final CompletableFuture<Long> index = new CompletableFuture<>();
     private long bytes;
+    private boolean foreign;
 
     @Override
     public void run(Status status) {
@@ -65,6 +66,11 @@ final class Proposer implements Committer {
   private long raftTerm;
 
   private boolean closed;
+
+  /// The first epoch of the current period of leading.
+  private long leadingSince;
+
+  private boolean awaitsForeign;
 
   Proposer(Consensus consensus, Consumer<WriteBatch> admission) {
     this.consensus = consensus;
@@ -89,12 +95,48 @@ final class Proposer implements Committer {
   /// In an even epoch, routing admits only commands that need no current data.
   @Override
   public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {
-    return term % 2 == 0 ? DONE : propose(term, List.of(), 0);
+    return term % 2 == 0 ? DONE : confirm(term);
+  }
+
+  /// A foreign entry does not make earlier reads wrong, and they must not queue behind it: it waits
+  /// for the shard's task, which may wait for them.
+  private synchronized CompletableFuture<?> confirm(long term) {
+    if (!awaitsForeign) {
+      return propose(term >= leadingSince ? term() : term, List.of(), 0);
+    }
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    consensus.confirm(
+        raftTerm,
+        confirmed -> {
+          var _ =
+              confirmed && term >= leadingSince()
+                  ? done.complete(true)
+                  : done.completeExceptionally(notLeader());
+        });
+    return done;
+  }
+
+  private synchronized long leadingSince() {
+    return leadingSince;
+  }
+
+  /// Replicates changes that the local shard did not evaluate. Later batches of this epoch fail.
+  synchronized CompletableFuture<Long> proposeForeign(long term, List<Change> changes) {
+    if (!leads(term) || awaitsForeign) {
+      return CompletableFuture.failedFuture(notLeader());
+    }
+    Round round = new Round();
+    round.changes.addAll(changes);
+    round.foreign = true;
+    waiting.add(round);
+    awaitsForeign = true;
+    advance();
+    return round.index;
   }
 
   /// Returns the log index at which the changes were applied.
   synchronized CompletableFuture<Long> propose(long term, List<Change> changes, long bytes) {
-    if (!leads(term)) {
+    if (!leads(term) || awaitsForeign) {
       return CompletableFuture.failedFuture(notLeader());
     }
     if (waiting.isEmpty() || waiting.getLast().bytes + bytes > MERGED_BYTES_MAX) {
@@ -136,7 +178,7 @@ final class Proposer implements Committer {
     if (round == null) {
       return;
     }
-    if (round.changes.isEmpty() && leads(term())) {
+    if (round.changes.isEmpty() && !round.foreign && leads(term())) {
       consensus.confirm(
           raftTerm,
           confirmed -> {
@@ -168,16 +210,22 @@ final class Proposer implements Committer {
 
   /// Applies a committed entry through `write`, and returns whether the local shard evaluated it.
   boolean apply(@Nullable Round round, long index, Runnable write) {
-    if (round != null && isActive(round)) {
+    boolean own = round != null && isActive(round);
+    if (round != null && own && !round.foreign) {
       write.run();
       finish(round, index);
       return true;
     }
-    isolate(
-        () -> {
-          write.run();
-          epoch.addAndGet(2);
-        });
+    lock();
+    try {
+      write.run();
+      epoch.addAndGet(2);
+    } finally {
+      unlock();
+    }
+    if (round != null && own) {
+      finish(round, index);
+    }
     return false;
   }
 
@@ -187,6 +235,7 @@ final class Proposer implements Committer {
         return;
       }
       active = null;
+      awaitsForeign &= !round.foreign;
       epoch.updateAndGet(value -> value | 1);
       advance();
     }
@@ -205,7 +254,8 @@ final class Proposer implements Committer {
       unsent = List.copyOf(waiting);
       active = null;
       waiting.clear();
-      epoch.updateAndGet(value -> (value | 1) + 1);
+      awaitsForeign = false;
+      leadingSince = epoch.updateAndGet(value -> (value | 1) + 1);
     }
     if (sent != null) {
       sent.index.completeExceptionally(
@@ -221,13 +271,13 @@ final class Proposer implements Committer {
   }
 
   @Override
-  public void isolate(Runnable task) {
+  public void lock() {
     evaluation.lock();
-    try {
-      task.run();
-    } finally {
-      evaluation.unlock();
-    }
+  }
+
+  @Override
+  public void unlock() {
+    evaluation.unlock();
   }
 
   @Override

@@ -6,6 +6,8 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.EnumOutter;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -79,6 +81,7 @@ public final class Replica implements AutoCloseable {
     node = new NodeImpl("shard-" + shard, self.peerId());
     machine =
         new ShardMachine(
+            shard,
             () -> new ShardStore(disk, directory),
             snapshots,
             proposer,
@@ -88,7 +91,7 @@ public final class Replica implements AutoCloseable {
 
   /// Reports the store to the listener and joins the group.
   public void start(Network network) {
-    listener.opened(machine.data.store());
+    listener.opened(machine.data.store(), proposer);
     NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet);
     options.setFsm(machine);
     new RaftSettings(log, votes, snapshots).configure(options, tuning);
@@ -194,6 +197,23 @@ public final class Replica implements AutoCloseable {
   /// Replicates changes that were decided in a committer term, and returns their log index.
   public CompletableFuture<Long> propose(long term, List<Change> changes) {
     return proposer.propose(term, changes, 0);
+  }
+
+  /// Replicates changes to tables that the local server caches, and starts a new committer term.
+  /// Until the future completes, other proposals fail without effect.
+  public CompletableFuture<Long> proposeForeign(long term, List<Change> changes) {
+    return proposer.proposeForeign(term, changes);
+  }
+
+  /// Returns the changes of a log entry, or null if the log does not have it.
+  public @Nullable List<Change> entry(long index) {
+    LogEntry entry = log.getEntry(index);
+    if (entry == null) {
+      return null;
+    }
+    return entry.getType() == EnumOutter.EntryType.ENTRY_TYPE_DATA
+        ? EntryCodec.decode(entry.getData())
+        : List.of();
   }
 
   public Committer committer() {

@@ -1,12 +1,13 @@
 package dev.varve.cluster.group;
 
 import dev.varve.kv.Store;
+import dev.varve.server.shard.Committer;
 import java.util.List;
 
 /// Receives the events of a [Replica].
 public interface ShardListener {
-  /// Reports the store that now holds the shard's data.
-  void opened(Store store);
+  /// Reports the store that now holds the shard's data, and the committer of its batches.
+  void opened(Store store, Committer committer);
 
   /// Must wait until the commands evaluated so far have their results.
   void drain();

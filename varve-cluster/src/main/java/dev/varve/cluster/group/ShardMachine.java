@@ -52,6 +52,9 @@ final class ShardMachine extends StateMachineAdapter {
   /// The bytes of the last snapshot that could not be linked.
   volatile long snapshotCost;
 
+  /// Begins every log message.
+  private final String name;
+
   private final Supplier<ShardStore> opener;
   private final Snapshots snapshots;
   private final Proposer proposer;
@@ -60,11 +63,13 @@ final class ShardMachine extends StateMachineAdapter {
   private volatile @Nullable Checksum checksum;
 
   ShardMachine(
+      int shard,
       Supplier<ShardStore> opener,
       Snapshots snapshots,
       Proposer proposer,
       ShardListener listener,
       LongSupplier appliedIndex) {
+    this.name = "Shard " + shard + ": ";
     this.opener = opener;
     this.snapshots = snapshots;
     this.proposer = proposer;
@@ -166,8 +171,8 @@ final class ShardMachine extends StateMachineAdapter {
               data.close();
             });
         data = opener.get();
-        listener.opened(data.store());
-        LOG.log(System.Logger.Level.INFO, "Installed the snapshot at index " + index);
+        listener.opened(data.store(), proposer);
+        LOG.log(System.Logger.Level.INFO, name + "installed the snapshot at index " + index);
       }
       snapshotReceived.set(0);
       return true;
@@ -179,14 +184,14 @@ final class ShardMachine extends StateMachineAdapter {
 
   @Override
   public void onLeaderStart(long term) {
-    LOG.log(System.Logger.Level.INFO, "Leading in term " + term);
+    LOG.log(System.Logger.Level.INFO, name + "leading in term " + term);
     proposer.leaderStarted(term);
   }
 
   @Override
   public void onLeaderStop(Status status) {
     proposer.leaderStopped();
-    LOG.log(System.Logger.Level.INFO, "No longer leading: " + status.getErrorMsg());
+    LOG.log(System.Logger.Level.INFO, name + "no longer leading: " + status.getErrorMsg());
   }
 
   @Override
@@ -194,7 +199,11 @@ final class ShardMachine extends StateMachineAdapter {
     leader = context.getLeaderId();
     LOG.log(
         System.Logger.Level.INFO,
-        "Following " + context.getLeaderId().getEndpoint() + " in term " + context.getTerm());
+        name
+            + "following "
+            + context.getLeaderId().getEndpoint()
+            + " in term "
+            + context.getTerm());
   }
 
   @Override

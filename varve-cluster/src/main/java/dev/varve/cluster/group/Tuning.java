@@ -9,11 +9,24 @@ import java.time.Duration;
 /// @param electionTimeout how long a follower waits for the leader before it starts an election
 /// @param maxStaleness how old the data of a `READONLY` read may be
 /// @param snapshotAfter the growth of the log after which a snapshot truncates it
-public record Tuning(Duration electionTimeout, Duration maxStaleness, ByteSize snapshotAfter) {
+/// @param replaceAfter how long a node may be unreachable before its shards move to others
+public record Tuning(
+    Duration electionTimeout,
+    Duration maxStaleness,
+    ByteSize snapshotAfter,
+    Duration replaceAfter) {
   public static final Tuning DEFAULTS =
       new Tuning(Duration.ofSeconds(1), Duration.ofSeconds(2), ByteSize.ofMebibytes(64));
 
+  /// Replaces a node after ten minutes.
+  public Tuning(Duration electionTimeout, Duration maxStaleness, ByteSize snapshotAfter) {
+    this(electionTimeout, maxStaleness, snapshotAfter, Duration.ofMinutes(10));
+  }
+
   public Tuning {
+    if (replaceAfter.toSeconds() < 5) {
+      throw new UsageException("a node can be replaced after 5 seconds at the earliest");
+    }
     if (electionTimeout.toMillis() < 100 || electionTimeout.toMillis() > 60_000) {
       throw new UsageException("the election timeout must be from 100 ms to 60 s");
     }

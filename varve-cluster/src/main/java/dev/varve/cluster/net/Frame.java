@@ -1,6 +1,7 @@
 package dev.varve.cluster.net;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.Any;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
@@ -44,7 +45,8 @@ record Frame(int id, Message message) {
           RpcRequests.InstallSnapshotRequest.getDefaultInstance(),
           RpcRequests.InstallSnapshotResponse.getDefaultInstance(),
           RpcRequests.GetFileRequest.getDefaultInstance(),
-          RpcRequests.GetFileResponse.getDefaultInstance());
+          RpcRequests.GetFileResponse.getDefaultInstance(),
+          Any.getDefaultInstance());
 
   private static final List<Class<?>> CLASSES =
       TYPES.stream().<Class<?>>map(Message::getClass).toList();

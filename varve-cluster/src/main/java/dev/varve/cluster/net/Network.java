@@ -1,5 +1,6 @@
 package dev.varve.cluster.net;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.varve.kv.UsageException;
@@ -28,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// A node's connections to its peers, shared by all Raft groups.
@@ -50,6 +52,8 @@ public final class Network implements AutoCloseable {
           Thread.ofPlatform().daemon().name("varve-peer-worker-", 0).factory());
   private final ChannelGroup accepted = new DefaultChannelGroup(loop);
   private final Map<Address, Link> links = new ConcurrentHashMap<>();
+  private final Map<String, Function<byte[], CompletableFuture<byte[]>>> services =
+      new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
   private final SslContext clientTls;
   private final SslContext serverTls;
@@ -68,7 +72,7 @@ public final class Network implements AutoCloseable {
 
   /// Starts serving Raft requests, and the questions of [#ask] through `answers`.
   public void listen(InetSocketAddress address, UnaryOperator<String> answers) {
-    Requests requests = new Requests(workers, answers);
+    Requests requests = new Requests(workers, answers, services);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -118,6 +122,29 @@ public final class Network implements AutoCloseable {
     CompletableFuture<Message> response = new CompletableFuture<>();
     send(peer, StringValue.of(question), timeout.toMillis(), response);
     return response.thenApply(message -> ((StringValue) message).getValue());
+  }
+
+  /// Serves the calls of a name. `service` runs on the network's thread and must not block.
+  public void handle(String name, Function<byte[], CompletableFuture<byte[]>> service) {
+    services.put(name, service);
+  }
+
+  /// Calls a service of a peer. The future completes on the network's thread.
+  public CompletableFuture<byte[]> call(
+      Address peer, String name, byte[] request, Duration timeout) {
+    CompletableFuture<Message> response = new CompletableFuture<>();
+    try {
+      send(peer, Requests.wrap(name, request), timeout.toMillis(), response);
+    } catch (RejectedExecutionException e) {
+      response.completeExceptionally(e);
+    }
+    return response.thenApply(
+        message -> {
+          if (message instanceof Any result) {
+            return result.getValue().toByteArray();
+          }
+          throw new IllegalStateException(peer + " failed: " + ((StringValue) message).getValue());
+        });
   }
 
   /// Never blocks, and never completes `response` within the call, since JRaft holds locks.

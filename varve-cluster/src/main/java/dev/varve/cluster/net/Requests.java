@@ -1,5 +1,7 @@
 package dev.varve.cluster.net;
 
+import static java.util.Objects.requireNonNull;
+
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
@@ -9,10 +11,15 @@ import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
+import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// Passes a peer's request to the Raft group that it names. JRaft's remote administration is not
@@ -22,7 +29,13 @@ final class Requests {
   private final Executor workers;
   private final UnaryOperator<String> answers;
 
-  Requests(Executor workers, UnaryOperator<String> answers) {
+  private final Map<String, Function<byte[], CompletableFuture<byte[]>>> services;
+
+  Requests(
+      Executor workers,
+      UnaryOperator<String> answers,
+      Map<String, Function<byte[], CompletableFuture<byte[]>>> services) {
+    this.services = services;
     this.appends = new AppendEntriesRequestProcessor(workers);
     this.workers = workers;
     this.answers = answers;
@@ -32,9 +45,27 @@ final class Requests {
     Responder responder = new Responder(respond);
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
       appends.handleRequest(responder, append); // Appends must stay in order.
+    } else if (request instanceof Any call) {
+      var _ =
+          CompletableFuture.completedFuture(call.getValue().toByteArray())
+              .thenCompose(
+                  bytes ->
+                      requireNonNull(services.get(call.getTypeUrl()), "unknown service")
+                          .apply(bytes))
+              .whenComplete(
+                  (result, error) ->
+                      respond.accept(
+                          error == null ? wrap("", result) : StringValue.of(error.toString())));
     } else {
       workers.execute(() -> handleBlocking(request, responder));
     }
+  }
+
+  static Message wrap(String name, byte[] bytes) {
+    return Any.newBuilder()
+        .setTypeUrl(name)
+        .setValue(UnsafeByteOperations.unsafeWrap(bytes))
+        .build();
   }
 
   private void handleBlocking(Message request, Responder responder) {

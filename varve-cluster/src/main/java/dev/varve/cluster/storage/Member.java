@@ -8,7 +8,8 @@ import java.util.HexFormat;
 ///
 /// @param id stored with the node's votes, so that a node that loses them becomes a new member
 /// @param address where clients connect
-public record Member(int id, Address address, int peerPort, Goal goal) {
+/// @param zone shared by nodes that may fail together; empty if none was given
+public record Member(int id, Address address, int peerPort, Goal goal, String zone) {
   /// The intended role. The leader changes the Raft configuration until it matches.
   public enum Goal {
     VOTER,
@@ -23,11 +24,19 @@ public record Member(int id, Address address, int peerPort, Goal goal) {
         HexFormat.fromHexDigits(words[0]),
         Address.parse(words[1]),
         Integer.parseInt(words[2]),
-        Goal.valueOf(words[3]));
+        Goal.valueOf(words[3]),
+        words.length > 4 ? words[4] : "");
   }
 
   public String toText() {
-    return name() + " " + address + " " + peerPort + " " + goal;
+    return name()
+        + " "
+        + address
+        + " "
+        + peerPort
+        + " "
+        + goal
+        + (zone.isEmpty() ? "" : " " + zone);
   }
 
   /// Returns the id as users see it.
@@ -44,7 +53,12 @@ public record Member(int id, Address address, int peerPort, Goal goal) {
   }
 
   public Member with(Goal changed) {
-    return new Member(id, address, peerPort, changed);
+    return new Member(id, address, peerPort, changed, zone);
+  }
+
+  /// Returns this node as a voter of a data shard, where it has the id of its seat.
+  public Member seated(int seat) {
+    return new Member(seat, address, peerPort, Goal.VOTER, zone);
   }
 
   public boolean isRemoved() {

@@ -4,6 +4,8 @@ import dev.varve.kv.BlockCompression;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.Entry;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
@@ -12,6 +14,8 @@ import dev.varve.kv.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -56,6 +60,20 @@ public final class RaftStore implements AutoCloseable {
   public int assignNodeId() {
     state.put(NODE_ID, Disk.bytes(new SecureRandom().nextInt(1, Integer.MAX_VALUE)));
     return nodeId();
+  }
+
+  /// Returns the latest seat that this node had in each data shard; negative if it was given up.
+  public Map<Integer, Integer> seats() {
+    Map<Integer, Integer> seats = new TreeMap<>();
+    for (Entry entry : state.entries(KeyRange.prefix(new byte[] {'s'}), Integer.MAX_VALUE)) {
+      seats.put(ByteBuffer.wrap(entry.key()).getInt(1), (int) Disk.number(entry.value(), 0));
+    }
+    return seats;
+  }
+
+  /// Records a seat durably.
+  public void saveSeat(int shard, int seat) {
+    write(new WriteBatch().put(state, key('s', shard, 0), Disk.bytes(seat)));
   }
 
   /// Commits durably and returns true, or halts the node and throws.

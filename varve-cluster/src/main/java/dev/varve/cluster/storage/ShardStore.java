@@ -33,6 +33,8 @@ public final class ShardStore implements AutoCloseable {
   private static final String LAYER_PREFIX = "varve:layer:";
   private static final String LAYER = "varve.cluster";
   private static final String MEMBERS = LAYER_PREFIX + LAYER + ":members";
+  private static final String LAYOUT = LAYER_PREFIX + LAYER + ":layout";
+  private static final byte[] CURRENT = {'l'};
   private static final byte[] APPLIED = {'a'};
 
   /// Puts into this keyspace are published messages, and are not stored.
@@ -47,15 +49,19 @@ public final class ShardStore implements AutoCloseable {
   private final Store store;
   private final Keyspace position;
   private final Keyspace memberTable;
+  private final Keyspace layoutTable;
   private final Map<String, Keyspace> keyspaces = new HashMap<>();
   private volatile long applied;
   private volatile List<Member> members;
+  private volatile Layout layout;
 
   /// Opens or creates the store in a shard's directory.
   public ShardStore(Disk disk, Path shard) {
     store = disk.store(directory(shard)).options(disk.options()).open();
     position = store.layerKeyspace(LAYER, "position", KeyspaceOptions.of(EngineKind.ARRAY));
     memberTable = store.layerKeyspace(LAYER, "members", KeyspaceOptions.of(EngineKind.RBTREE));
+    layoutTable = store.layerKeyspace(LAYER, "layout", KeyspaceOptions.of(EngineKind.RBTREE));
+    layout = readLayout();
     applied = Disk.number(position.get(APPLIED), 0);
     members = readMembers();
   }
@@ -83,6 +89,29 @@ public final class ShardStore implements AutoCloseable {
         .toList();
   }
 
+  /// Returns the cluster's layout, if this is shard 0.
+  public Layout layout() {
+    return layout;
+  }
+
+  private Layout readLayout() {
+    byte[] stored = layoutTable.get(CURRENT);
+    return stored == null ? Layout.INITIAL : Layout.parse(stored);
+  }
+
+  /// Returns the change that replaces the layout.
+  public static Change save(Layout changed) {
+    return new Change.Put(LAYOUT, CURRENT, changed.toBytes());
+  }
+
+  /// Returns the size of the keys' files and memtables.
+  public long keyBytes() {
+    return store.layerKeyspaces("redis").values().stream()
+        .map(Keyspace::stats)
+        .mapToLong(stats -> stats.fileBytes() + stats.memoryBytes())
+        .sum();
+  }
+
   /// Returns the change that adds or updates a member.
   public static Change save(Member member) {
     return new Change.Put(MEMBERS, member.name().getBytes(UTF_8), member.toText().getBytes(UTF_8));
@@ -90,7 +119,12 @@ public final class ShardStore implements AutoCloseable {
 
   /// Makes the data the initial state of a new cluster.
   void found(Member founder) {
-    apply(Snapshots.FIRST, List.of(new Change.DeleteRange(MEMBERS, KeyRange.all()), save(founder)));
+    apply(
+        Snapshots.FIRST,
+        List.of(
+            new Change.DeleteRange(MEMBERS, KeyRange.all()),
+            new Change.Delete(LAYOUT, CURRENT),
+            save(founder)));
   }
 
   /// Applies a log entry atomically. Keyspaces are created first, which is safe to repeat.
@@ -104,6 +138,9 @@ public final class ShardStore implements AutoCloseable {
     store.write(batch, Durability.NONE);
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == memberTable.id())) {
       members = readMembers();
+    }
+    if (batch.keyspaces().stream().anyMatch(each -> each.id() == layoutTable.id())) {
+      layout = readLayout();
     }
     applied = index;
   }

@@ -50,8 +50,14 @@ public final class Snapshots {
 
   /// Creates the shard from a copy of `source`, with `founder` as its only voter.
   public void found(Store source, Member founder) {
-    SnapshotStorage storage = offline();
+    Disk.access(shard, () -> disk.fileSystem().createDirectories(directory()));
     source.checkpoint(ShardStore.directory(shard));
+    found(founder);
+  }
+
+  /// Creates the shard from the data in its directory, if any.
+  public void found(Member founder) {
+    SnapshotStorage storage = offline();
     Disk.access(
         shard,
         () -> {

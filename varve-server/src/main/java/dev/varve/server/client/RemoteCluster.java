@@ -1,14 +1,17 @@
 package dev.varve.server.client;
 
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.cluster.Sharding;
 import dev.varve.server.reply.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Administers a cluster through one node. Only [#replicas] works on a follower.
+/// Administers a cluster through one node. Only [#replicas] and [#layout] work on a follower.
 ///
 /// @threads one at a time
 public final class RemoteCluster implements AutoCloseable {
@@ -22,6 +25,35 @@ public final class RemoteCluster implements AutoCloseable {
   /// See [Cluster#replicas].
   public List<ReplicaStatus> replicas() {
     return List.of(requests.json(ReplicaStatus[].class, "CLUSTER", "STATUS"));
+  }
+
+  /// See [Sharding#layout].
+  public LayoutStatus layout() {
+    return requests.json(LayoutStatus.class, "CLUSTER", "LAYOUT");
+  }
+
+  /// See [Sharding#rebalance].
+  public List<String> rebalance(int shards, int replicas, boolean dryRun) {
+    List<Object> words = new ArrayList<>(List.of("CLUSTER", "REBALANCE"));
+    words.addAll(shards == 0 ? List.of() : List.of("SHARDS", shards));
+    words.addAll(replicas == 0 ? List.of() : List.of("REPLICAS", replicas));
+    words.addAll(dryRun ? List.of("DRYRUN") : List.of());
+    return Requests.items(requests.call(words.toArray())).stream().map(Requests::text).toList();
+  }
+
+  /// See [Sharding#migrate].
+  public void migrate(int first, int last, int shard) {
+    requests.call("CLUSTER", "MIGRATE", first, last, shard);
+  }
+
+  /// See [Sharding#cancelMigrations].
+  public void cancelMigrations() {
+    requests.call("CLUSTER", "CANCEL");
+  }
+
+  /// See [Sharding#limitMigrations].
+  public void limitMigrations(long bytesPerSecond) {
+    requests.call("CLUSTER", "MIGRATIONRATE", bytesPerSecond);
   }
 
   /// See [Cluster#promote].
@@ -40,8 +72,8 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /// See [Cluster#checksums].
-  public Cluster.Checksums checksums() {
-    List<Reply> reply = Requests.items(requests.call("CLUSTER", "CHECKSUMS"));
+  public Cluster.Checksums checksums(int shard) {
+    List<Reply> reply = Requests.items(requests.call("CLUSTER", "CHECKSUMS", shard));
     List<Reply> pairs = Requests.items(reply.get(1));
     Map<String, String> sums = new TreeMap<>();
     for (int i = 0; i < pairs.size(); i += 2) {

@@ -15,7 +15,10 @@ public interface Cluster {
   /// The server's table of published messages. Its puts are replicated but not stored.
   String MESSAGES = "messages";
 
-  /// Returns the committer of the server's shard.
+  /// Returns the cluster's shards. The other methods concern shard 0 or the whole cluster.
+  Sharding sharding();
+
+  /// Returns the committer of shard 0.
   Committer committer();
 
   /// Returns whether the shard may evaluate writes and linearizable reads in this committer term.
@@ -49,8 +52,8 @@ public interface Cluster {
   /// Makes a voter the leader.
   void transferLeadership(String node);
 
-  /// Returns the checksum of each replica's data at one log index.
-  Checksums checksums();
+  /// Returns the checksum of each replica of a shard at one log index.
+  Checksums checksums(int shard);
 
   /// The result of comparing replicas.
   ///

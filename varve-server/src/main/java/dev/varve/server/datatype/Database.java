@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Database {
   public static final int KEY_BYTES_MAX = 65_000;
 
-  private static final int KEY_PREFIX = 10;
+  static final int KEY_PREFIX = 10;
   private static final int EXPIRY_PREFIX = 12;
   private static final long POSITIONS = (long) Slots.COUNT << 32;
   private static final int RANDOM_SAMPLE = 16;
@@ -43,8 +43,9 @@ public final class Database {
   }
 
   void load() {
+    int initial = index == Databases.INTERNAL ? Integer.MAX_VALUE : index;
     byte[] state =
-        Objects.requireNonNullElse(storage.state.get(stateKey), Bytes.ofLongs(index, 0, 0));
+        Objects.requireNonNullElse(storage.state.get(stateKey), Bytes.ofLongs(initial, 0, 0));
     generation = (int) Bytes.longAt(state, 0);
     size = Bytes.longAt(state, 8);
     expiring = Bytes.longAt(state, 16);
@@ -113,6 +114,12 @@ public final class Database {
     return stored;
   }
 
+  /// Returns the stored keys of the slots from `first` to `last`.
+  KeyRange slots(int first, int last) {
+    return KeyRange.of(
+        storedKey((long) first << 32, Bytes.EMPTY), storedKey((last + 1L) << 32, Bytes.EMPTY));
+  }
+
   private byte[] expiryKey(long time, byte[] key) {
     byte[] stored = Bytes.after(EXPIRY_PREFIX, key);
     Bytes.putInt(stored, 0, generation);
@@ -163,9 +170,13 @@ public final class Database {
     int removed = 0;
     try (Scan scan = storage.expiry.scan(KeyRange.of(expiryFloor, end), false)) {
       for (; removed < limit && scan.next(); removed += Storage.weight(expiryFloor)) {
-        owner.expiredKeys++;
         expiryFloor = scan.key();
-        entry(Bytes.tail(expiryFloor, EXPIRY_PREFIX)).delete();
+        byte[] key = Bytes.tail(expiryFloor, EXPIRY_PREFIX);
+        if (owner.reserved.test(key)) {
+          return removed;
+        }
+        owner.expiredKeys++;
+        entry(key).delete();
       }
     }
     if (removed < limit) {

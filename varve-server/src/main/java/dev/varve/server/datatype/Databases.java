@@ -2,20 +2,29 @@ package dev.varve.server.datatype;
 
 import dev.varve.server.shard.View;
 import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The numbered databases of one shard.
 public final class Databases {
   public static final int COUNT = 16;
 
+  /// The index of a database that clients cannot select. It holds the replies to request ids.
+  public static final int INTERNAL = COUNT;
+
   /// The most entries that one step of expiry or cleanup removes.
   private static final int STEP = 512;
 
   final Storage storage;
-  final KeyListener listener;
+  KeyListener listener;
+
+  /// Keys that expiry must leave alone for now.
+  Predicate<byte[]> reserved = _ -> false;
+
   long expiredKeys;
 
   private final View view;
-  private final Database[] databases = new Database[COUNT];
+  private final Database[] databases = new Database[COUNT + 1];
   private long epoch;
   private long now;
 
@@ -59,13 +68,40 @@ public final class Databases {
     return databases[index];
   }
 
+  /// Makes [#maintain] stop at an expired key that `test` accepts.
+  public void reserve(Predicate<byte[]> test) {
+    reserved = test;
+  }
+
+  /// Returns the key under a stored key, or null if its database was flushed.
+  @Nullable DatabaseKey keyOf(byte[] stored) {
+    for (int index = 0; index < databases.length; index++) {
+      if (databases[index].generation() == Bytes.intAt(stored, 0)) {
+        return new DatabaseKey(index, Bytes.tail(stored, Database.KEY_PREFIX));
+      }
+    }
+    return null;
+  }
+
+  Entry entry(DatabaseKey key) {
+    return get(key.database()).entry(key.key());
+  }
+
+  /// Removes all data of all databases at once.
+  public void clear() {
+    for (Database database : databases) {
+      database.replace(database.generation(), 0, 0);
+    }
+    storage.discardAll();
+  }
+
   /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
   public boolean maintain(long nowMillis) {
     begin(nowMillis);
     int left = STEP;
-    for (int i = 0; i < COUNT && left > 0; i++) {
+    for (int i = 0; i < databases.length && left > 0; i++) {
       left -= databases[turn].removeExpired(left);
-      turn = (turn + 1) % COUNT;
+      turn = (turn + 1) % databases.length;
     }
     return storage.clean(STEP) || left <= 0;
   }
@@ -87,7 +123,7 @@ public final class Databases {
       return;
     }
     byte[] prefix = database.prefix();
-    int newest = Arrays.stream(databases).mapToInt(Database::generation).max().orElse(0);
+    int newest = Arrays.stream(databases, 0, COUNT).mapToInt(Database::generation).max().orElse(0);
     database.replace(Math.incrementExact(newest), 0, 0);
     if (Arrays.stream(databases).allMatch(each -> each.size() == 0)) {
       storage.discardAll();

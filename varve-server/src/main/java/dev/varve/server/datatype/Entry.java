@@ -185,6 +185,22 @@ public final class Entry {
     replaceHeader(header);
   }
 
+  /// Returns the id of the stored value's parts, even if it has expired.
+  long storedId() {
+    return stored.id();
+  }
+
+  /// Replaces the record, or removes it if `replacement` is empty. The caller sees to the parts.
+  void install(byte[] replacement) {
+    if (replacement.length == 0) {
+      db.storage().keys.delete(storedKey);
+    } else {
+      db.storage().keys.put(storedKey, replacement);
+    }
+    db.changed(key, stored, replacement.length == 0 ? Header.ABSENT : Header.of(replacement));
+    db.notifyChanged(key);
+  }
+
   private void replaceHeader(Header header) {
     if (stored.id() != 0 && stored.id() != header.id()) {
       db.storage().discardValue(stored.id());

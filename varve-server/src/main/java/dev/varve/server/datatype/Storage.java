@@ -10,7 +10,9 @@ import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.Table;
 import dev.varve.server.shard.View;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 
 /// The tables that all databases share, the allocator of value ids, and the queue of deleted data
 /// that awaits cleanup.
@@ -20,8 +22,8 @@ final class Storage {
   private static final long DELETED_VALUE = 0;
   private static final long FLUSHED_DATABASE = 1;
 
-  final Table keys;
-  final Table parts;
+  final ObservedTable keys;
+  final ObservedTable parts;
   final Table expiry;
   final Table state;
   final Allowance allowance;
@@ -33,8 +35,8 @@ final class Storage {
   Storage(View view, Allowance allowance) {
     this.allowance = allowance;
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
-    keys = view.table("keys", lsm);
-    parts = view.table("parts", lsm);
+    keys = new ObservedTable(view.table("keys", lsm));
+    parts = new ObservedTable(view.table("parts", lsm));
     expiry = view.table("expiry", lsm);
     state = view.table("state", KeyspaceOptions.of(EngineKind.RBTREE));
   }
@@ -64,6 +66,25 @@ final class Storage {
     lastId++;
     saveHeader();
     return lastId;
+  }
+
+  long lastId() {
+    return lastId;
+  }
+
+  /// Keeps ids up to `id` from being allocated again.
+  void reserveIds(long id) {
+    if (id > lastId) {
+      lastId = id;
+      saveHeader();
+    }
+  }
+
+  /// Returns the ids of the `count` values that were discarded last.
+  List<Long> lastDiscarded(long count) {
+    return LongStream.range(queueTail - count, queueTail)
+        .mapToObj(position -> Bytes.longAt(requireNonNull(parts.get(jobKey(position))), Long.BYTES))
+        .toList();
   }
 
   long backlog() {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   private final AtomicReference<Status> backupStatus = new AtomicReference<>(new Status(0, null));
   private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
   private volatile boolean closed;
+  private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
 
   public Maintenance(Store store, ServerConfig config) {
     this.store = store;
@@ -68,6 +70,11 @@ public final class Maintenance implements Executor, AutoCloseable {
     if (config.number(Setting.BACKUP_INTERVAL) > 0 && config.path(Setting.BACKUP_DIR) == null) {
       throw new UsageException("backup-interval needs backup-dir");
     }
+  }
+
+  /// Lets `provider` choose the store of each backup. Call it before [#start].
+  public void backUpThrough(Function<Function<Store, BackupReport>, BackupReport> provider) {
+    source = provider;
   }
 
   /// Starts the schedules.
@@ -126,7 +133,12 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
   public BackupReport backup(String name, BackupOptions options) {
-    return store.backup(backupDirectory(name), options, _ -> !closed);
+    Path directory = backupDirectory(name);
+    Function<Store, BackupReport> backup =
+        from ->
+            from.backup(
+                directory, from == store ? options : new BackupOptions(true, false), _ -> !closed);
+    return source == null ? backup.apply(store) : source.apply(backup);
   }
 
   private Path backupDirectory(String name) {

@@ -1,6 +1,7 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +30,9 @@ final class Blocking {
           Comparator.comparingLong(Wait::deadline).thenComparingLong(wait -> wait.call.session.id));
   private final LinkedHashSet<DatabaseKey> ready = new LinkedHashSet<>();
 
+  /// Keys whose waiters could not run, because a transaction or migration held one of their keys.
+  private final Set<DatabaseKey> deferred = new LinkedHashSet<>();
+
   Blocking(Service service) {
     this.service = service;
   }
@@ -36,6 +41,7 @@ final class Blocking {
     Session session = first.session;
     Call call = new Call(session, first.entry, request.retry);
     call.retry = true;
+    call.route = first.route;
     long timeout = request.timeoutMillis == 0 ? Long.MAX_VALUE : request.timeoutMillis;
     session.blocked = new Wait(call, now() + Math.min(timeout, Long.MAX_VALUE / 2));
     byDeadline.add(session.blocked);
@@ -53,8 +59,13 @@ final class Blocking {
   }
 
   void unblock(Session session, Reply reply) {
+    Wait wait = session.blocked;
     cancel(session);
-    session.resume(reply, Output.OnFailure.REPLACE);
+    // A timeout reports that the keys stayed empty, which only their shard's leader can confirm.
+    boolean local =
+        wait != null && (service.routing == null || service.routing.staysLocal(wait.call));
+    session.resume(
+        reply, Output.OnFailure.REPLACE, local && wait != null ? wait.call.shard() : null);
   }
 
   void expire() {
@@ -80,6 +91,22 @@ final class Blocking {
     waiters.keys().stream().filter(key -> key.database() == database).forEach(ready::add);
   }
 
+  /// Retries the commands whose shard has a new leader, or no longer has their keys.
+  void retryRerouted() {
+    for (Wait wait : byDeadline) {
+      if (service.routing != null && !service.routing.staysLocal(wait.call)) {
+        deferred.addAll(waiters.keysOf(wait.call.session));
+      }
+    }
+    serveDeferred();
+  }
+
+  void serveDeferred() {
+    ready.addAll(deferred);
+    deferred.clear();
+    serveReady();
+  }
+
   /// Retries the waiters of all changed keys. Call it between commands.
   void serveReady() {
     while (!ready.isEmpty()) {
@@ -89,14 +116,26 @@ final class Blocking {
 
   /// Stops once the key is consumed, so that a push costs the same however many clients wait.
   private void serve(DatabaseKey key) {
-    boolean existed = exists(key);
+
     List<Session> served = new ArrayList<>();
     try {
       for (Session session : waiters.sessionsOf(key)) {
-        if (session.isOpen() && retry(Objects.requireNonNull(session.blocked).call)) {
+        Call call = Objects.requireNonNull(session.blocked).call;
+        Route route = service.routing == null ? call.route : service.routing.reroute(call);
+        if (route instanceof Route.Wait) {
+          deferred.add(key);
+          continue;
+        } else if (route instanceof Route.Refused(String error)) {
           served.add(session);
-          service.shard.endCommand();
-          if (existed && !exists(key)) {
+          session.resume(Reply.error(error), Output.OnFailure.KEEP, null);
+          continue;
+        }
+        call.route = route;
+        boolean existed = exists(call, key);
+        if (session.isOpen() && retry(call)) {
+          served.add(session);
+          call.shard().endCommand();
+          if (existed && !exists(call, key)) {
             ready.remove(key);
             break;
           }
@@ -107,9 +146,9 @@ final class Blocking {
     }
   }
 
-  private boolean exists(DatabaseKey key) {
-    service.databases.begin(System.currentTimeMillis());
-    return key.existsIn(service.databases);
+  private static boolean exists(Call call, DatabaseKey key) {
+    call.databases().begin(System.currentTimeMillis());
+    return key.existsIn(call.databases());
   }
 
   /// Runs a blocked command again and returns whether it replied.
@@ -118,14 +157,14 @@ final class Blocking {
     call.blockOn = null;
     Reply reply = service.dispatcher.runAlone(call);
     if (call.blockOn == null) {
-      call.session.resume(reply, Output.OnFailure.REPLACE);
+      call.session.resume(reply, Output.OnFailure.REPLACE, call.shard());
       return true;
     }
     // Bookkeeping by a command that still waits wakes nobody, or retries would never end.
     while (ready.size() > readyBefore) {
       ready.removeLast();
     }
-    service.shard.endCommand();
+    call.shard().endCommand();
     return false;
   }
 }

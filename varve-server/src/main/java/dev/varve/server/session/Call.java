@@ -4,7 +4,9 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Shard;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,8 @@ final class Call implements Context {
   /// In a cluster, the shard's term when the command was admitted.
   long term;
 
+  Route route = Route.ANYWHERE;
+
   /// Set if the handler asked to block.
   Blocking.@Nullable Request blockOn;
 
@@ -38,9 +42,22 @@ final class Call implements Context {
     this.args = args;
   }
 
+  /// Returns the shard in which the command runs.
+  Shard shard() {
+    return route instanceof Route.Local local ? local.partition().shard() : service.shard;
+  }
+
+  /// Returns the shard whose batch the reply must wait for, or null if there is none.
+  @Nullable Shard replyShard() {
+    boolean sharded = service.partitions != null && service.partitions.isSharded();
+    boolean independent =
+        route instanceof Route.Anywhere && sharded && !entry.name().equals("config|set");
+    return route instanceof Route.Spread || independent ? null : shard();
+  }
+
   @Override
   public Databases databases() {
-    return service.databases;
+    return route instanceof Route.Local local ? local.partition().databases() : service.databases;
   }
 
   @Override
@@ -55,6 +72,12 @@ final class Call implements Context {
 
   @Override
   public boolean mayReadAllKeys() {
+    if (service.partitions != null
+        && Routing.isData(entry)
+        && route instanceof Route.Local local
+        && (!local.partition().ownsEverything() || service.partitions.isSharded())) {
+      throw Partition.patternsUnsupported();
+    }
     User user = service.users.find(session.user);
     return user != null && user.readsAllKeys(entry.command(), args);
   }
@@ -77,7 +100,6 @@ final class Call implements Context {
     if (inTransaction) {
       throw Transactions.notAllowed();
     }
-    session.offloaded = true;
     CompletableFuture<T> result =
         service
             .shard
@@ -90,6 +112,13 @@ final class Call implements Context {
                   return work.get();
                 },
                 workers);
+    return await(result, finish);
+  }
+
+  /// Suspends the session until `result` completes, and then runs `finish` on the shard's thread.
+  /// Returns a placeholder for the handler to return.
+  <T> Reply await(CompletableFuture<T> result, Function<T, Reply> finish) {
+    session.offloaded = true;
     var _ =
         result.whenCompleteAsync(
             (_, _) -> service.dispatcher.resume(this, () -> finish.apply(result.join())),

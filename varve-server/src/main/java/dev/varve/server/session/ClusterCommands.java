@@ -1,18 +1,47 @@
 package dev.varve.server.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Sharding;
+import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.transaction.Coordinator;
+import dev.varve.server.transaction.Priority;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// `CLUSTER` and the connection modes of a cluster. A standalone server rejects them.
 final class ClusterCommands {
   private static final String ADMIN = "admin no_multi";
 
+  private static final int REQUEST_ID_BYTES_MAX = 128;
+  private static final Set<String> FOR_THE_LEADER =
+      Set.of(
+          "cluster|forget",
+          "cluster|promote",
+          "cluster|transfer",
+          "cluster|checksums",
+          "cluster|rebalance",
+          "cluster|migrate",
+          "cluster|cancel",
+          "cluster|migrationrate");
+
   private ClusterCommands() {}
+
+  /// Returns whether only the leader of shard 0 can run a command.
+  static boolean needsLeader(String name) {
+    return FOR_THE_LEADER.contains(name);
+  }
 
   static void addTo(CommandTable table) {
     describe(table, "slots", "Returns the nodes of each slot range.", Topology::slots);
@@ -34,16 +63,153 @@ final class ClusterCommands {
     change(table, "promote", "Makes a learner a voter.", Cluster::promote);
     change(table, "transfer", "Makes a voter the leader.", Cluster::transferLeadership);
     table.add(
-        "cluster|checksums",
-        2,
+        "cluster|checksums [shard]",
+        -2,
         ADMIN,
         "Returns a log index and each replica's checksum at it.",
-        (call, _) ->
-            call.offload(
-                call.service.maintenance(), cluster(call)::checksums, ClusterCommands::checksums));
+        (call, args) -> {
+          Cluster cluster = cluster(call);
+          int shard = args.size() == 2 ? 0 : (int) args.between(2, 0, Integer.MAX_VALUE);
+          return call.offload(
+              call.service.maintenance(),
+              () -> cluster.checksums(shard),
+              ClusterCommands::checksums);
+        });
+    addSharding(table);
+    addTransactions(table);
     mode(table, "readonly", "Allows reads from a follower.", session -> session.staleReads = true);
     mode(table, "readwrite", "Ends READONLY.", session -> session.staleReads = false);
     mode(table, "asking", "Succeeds in a cluster; Varve never replies ASK.", _ -> {});
+  }
+
+  private static void addSharding(CommandTable table) {
+    table.add(
+        "cluster|layout",
+        2,
+        "@dangerous",
+        "Returns the slot map, load, hot keys and migrations as JSON.",
+        ClusterCommands::layout);
+    table.add(
+        "cluster|rebalance [SHARDS count] [REPLICAS count] [DRYRUN]",
+        -2,
+        ADMIN,
+        "Starts balancing the cluster and returns the plan.",
+        ClusterCommands::rebalance);
+    table.add(
+        "cluster|migrate first last shard",
+        5,
+        ADMIN,
+        "Queues the migration of a slot range.",
+        (call, args) -> {
+          int first = (int) args.between(2, 0, Slots.COUNT - 1);
+          int last = (int) args.between(3, first, Slots.COUNT - 1);
+          int shard = (int) args.between(4, 1, Integer.MAX_VALUE);
+          return administer(call, sharding -> sharding.migrate(first, last, shard));
+        });
+    table.add(
+        "cluster|cancel",
+        2,
+        ADMIN,
+        "Stops balancing and cancels all migrations.",
+        (call, _) -> administer(call, Sharding::cancelMigrations));
+    table.add(
+        "cluster|migrationrate bytes",
+        3,
+        ADMIN,
+        "Limits the bytes that a migration copies per second.",
+        (call, args) -> {
+          long rate = args.between(2, 1024, Long.MAX_VALUE);
+          return administer(call, sharding -> sharding.limitMigrations(rate));
+        });
+  }
+
+  /// Hot keys are names of keys, so they need the permission to read all keys.
+  private static Reply layout(Call call, Args args) {
+    LayoutStatus layout = cluster(call).sharding().layout();
+    return Texts.json(call.mayReadAllKeys() ? layout : layout.withoutHotKeys());
+  }
+
+  private static Reply rebalance(Call call, Args args) {
+    Map<String, Integer> options = new HashMap<>();
+    for (int at = 2; at < args.size(); at++) {
+      String name = args.word(at);
+      options.put(
+          name,
+          switch (name) {
+            case "shards", "replicas" -> (int) args.between(++at, 1, Slots.COUNT);
+            case "dryrun" -> 1;
+            default -> throw CommandException.syntax();
+          });
+    }
+    Sharding sharding = cluster(call).sharding();
+    return call.offload(
+        call.service.readWorkers,
+        () ->
+            Texts.bulks(
+                sharding
+                    .rebalance(
+                        options.getOrDefault("shards", 0),
+                        options.getOrDefault("replicas", 0),
+                        options.containsKey("dryrun"))
+                    .stream()));
+  }
+
+  private static Reply administer(Call call, Consumer<Sharding> action) {
+    Sharding sharding = cluster(call).sharding();
+    return call.offload(
+        call.service.readWorkers,
+        () -> {
+          action.accept(sharding);
+          return Reply.OK;
+        });
+  }
+
+  private static void addTransactions(CommandTable table) {
+    table.add(
+        "cluster|requestid id",
+        3,
+        "fast @connection",
+        "Makes the next write or EXEC apply once, however often it is sent with this id.",
+        (call, args) -> {
+          var _ = cluster(call);
+          if (args.get(2).length == 0 || args.get(2).length > REQUEST_ID_BYTES_MAX) {
+            throw CommandException.error(
+                "a request id has 1 to " + REQUEST_ID_BYTES_MAX + " bytes");
+          }
+          call.session.requestId = (call.session.user + " " + args.text(2)).getBytes(ISO_8859_1);
+          return Reply.OK;
+        });
+    table.add(
+        "cluster|priority LOW|NORMAL|HIGH|URGENT",
+        3,
+        "fast @connection",
+        "Sets the priority of the connection's transactions across shards.",
+        (call, args) -> {
+          var _ = cluster(call);
+          call.session.priority =
+              Stream.of(Priority.values())
+                  .filter(each -> each.name().equalsIgnoreCase(args.word(2)))
+                  .findFirst()
+                  .orElseThrow(CommandException::syntax);
+          return Reply.OK;
+        });
+    table.add(
+        "cluster|transactions",
+        2,
+        "",
+        "Returns statistics of the transactions that this node coordinates, as JSON.",
+        (call, _) -> Texts.json(coordinator(call).statistics()));
+    table.add(
+        "cluster|indoubt",
+        2,
+        ADMIN,
+        "Lists unfinished transactions: id, shard, state, home shard, and age in milliseconds.",
+        (call, _) -> call.offload(call.service.readWorkers, coordinator(call)::inDoubt));
+  }
+
+  private static Coordinator coordinator(Call call) {
+    var _ = cluster(call);
+    return requireNonNull(call.service.partitions).coordinator;
   }
 
   private static Cluster cluster(Call call) {
@@ -60,7 +226,10 @@ final class ClusterCommands {
         2,
         "",
         summary,
-        (call, _) -> reply.apply(new Topology(cluster(call).replicas())));
+        (call, _) -> {
+          var _ = cluster(call);
+          return reply.apply(call.service.topology());
+        });
   }
 
   private static void change(

@@ -8,6 +8,7 @@ import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.RequestParser;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,7 @@ final class Dispatcher {
 
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
   private static final Set<String> NEVER_QUEUED =
-      Set.of("exec", "discard", "multi", "watch", "quit", "reset");
+      Set.of("exec", "discard", "multi", "watch", "quit", "reset", "cluster|requestid");
   private static final Set<String> WHILE_SUBSCRIBED =
       Set.of(
           "subscribe",
@@ -49,6 +50,10 @@ final class Dispatcher {
           Map.entry("cluster|forget", 3),
           Map.entry("cluster|promote", 3),
           Map.entry("cluster|transfer", 3),
+          Map.entry("cluster|rebalance", 7),
+          Map.entry("cluster|migrate", 5),
+          Map.entry("cluster|cancel", 2),
+          Map.entry("cluster|migrationrate", 3),
           Map.entry("flushall", 1),
           Map.entry("flushdb", 1),
           Map.entry("swapdb", 3),
@@ -71,10 +76,11 @@ final class Dispatcher {
 
   void dispatch(Session session, Args args) {
     long bytes = RequestParser.size(args);
-    if (bytes > SHARED_BATCH_BYTES) {
-      service.shard.submit();
-    }
     Call call = admit(session, args);
+    Shard shard = call == null ? service.shard : call.shard();
+    if (bytes > SHARED_BATCH_BYTES) {
+      shard.submit();
+    }
     if (call != null) {
       if (session.multi != null && !NEVER_QUEUED.contains(call.entry.name())) {
         session.multi.add(call, bytes);
@@ -84,10 +90,10 @@ final class Dispatcher {
       }
     }
     service.pubSub.deliverPublished();
-    service.shard.endCommand();
+    shard.endCommand();
     service.blocking.serveReady();
     if (bytes > SHARED_BATCH_BYTES) {
-      service.shard.submit();
+      shard.submit();
     }
   }
 
@@ -134,7 +140,7 @@ final class Dispatcher {
     }
   }
 
-  private void authorize(Call call) {
+  void authorize(Call call) {
     User user = call.session.loggedIn ? service.users.find(call.session.user) : null;
     if (user == null) {
       if (!call.entry.command().has(Flag.NO_AUTH)) {
@@ -166,10 +172,14 @@ final class Dispatcher {
 
   private void evaluate(Call call) {
     Reply reply = runAlone(call);
+    if (call.session.requestId != null
+        && (call.entry.command().has(Flag.WRITE) || call.entry.name().equals("exec"))) {
+      call.session.requestId = null;
+    }
     if (call.blockOn != null) {
       service.blocking.suspend(call, call.blockOn);
     } else if (!call.session.offloaded) {
-      call.session.reply(reply, call.entry.onFailure());
+      call.session.reply(reply, call.entry.onFailure(), call.replyShard());
     }
   }
 
@@ -180,34 +190,41 @@ final class Dispatcher {
     } catch (RuntimeException | Error e) {
       call.blockOn = null;
       call.entry.stats().record(0, true);
-      return undo(e);
+      return undo(call, e);
     }
   }
 
-  private Reply undo(Throwable failure) {
+  private Reply undo(Call call, Throwable failure) {
+    call.shard().view().rollback(0);
+    return errorReply(failure);
+  }
+
+  Reply errorReply(Throwable failure) {
     if (service.routing != null && failure instanceof CorruptionException corruption) {
       service.routing.cluster.reportCorruption(corruption);
     }
-    service.shard.view().rollback(0);
     return Errors.reply(failure);
   }
 
   /// Runs a command. Errors of the command become its reply; errors of the store are thrown.
   Reply run(Call call, long nowMillis) {
-    int savepoint = service.shard.view().savepoint();
+    int savepoint = call.shard().view().savepoint();
     long began = System.nanoTime();
     Reply reply;
     try {
       if (call.inTransaction || call.retry) {
         authorize(call); // The rules may have changed while it waited.
-        if (service.routing != null) {
-          service.routing.checkDeferred(call);
-        }
       }
-      service.databases.begin(nowMillis);
-      reply = call.entry.action().run(call, call.args);
+      if (service.routing != null) {
+        service.routing.checkCurrent(call);
+      }
+      call.databases().begin(nowMillis);
+      reply =
+          call.route instanceof Route.Spread && service.spreading != null
+              ? service.spreading.start(call)
+              : call.entry.action().run(call, call.args);
     } catch (CommandException e) {
-      service.shard.view().rollback(savepoint);
+      call.shard().view().rollback(savepoint);
       reply = e.reply();
     }
     call.session.activeAt = System.nanoTime();
@@ -232,10 +249,11 @@ final class Dispatcher {
         service.routing.checkResumed(call);
       }
     } catch (RuntimeException | Error e) {
-      reply = undo(e);
+      reply = undo(call, e);
     }
     audit(call, reply);
-    call.session.resume(reply, call.entry.onFailure());
+    call.session.resume(
+        reply, call.entry.onFailure(), call.route instanceof Route.Spread ? null : call.shard());
   }
 
   private void audit(Call call, Reply reply) {
@@ -250,16 +268,17 @@ final class Dispatcher {
         failed
             ? call.entry.name()
             : String.join(" ", Texts.from(call.args, 0).stream().limit(words).toList());
-    service.shard.afterCommit(
-        failure ->
-            service.audit.record(
-                "admin",
-                user,
-                Texts.address(call.session.remote),
-                detail,
-                failed || (failure != null && call.entry.onFailure() != Output.OnFailure.KEEP)
-                    ? "error"
-                    : "ok"));
+    call.shard()
+        .afterCommit(
+            failure ->
+                service.audit.record(
+                    "admin",
+                    user,
+                    Texts.address(call.session.remote),
+                    detail,
+                    failed || (failure != null && call.entry.onFailure() != Output.OnFailure.KEEP)
+                        ? "error"
+                        : "ok"));
   }
 
   /// Holds back writes, or all commands, as `CLIENT PAUSE` does.

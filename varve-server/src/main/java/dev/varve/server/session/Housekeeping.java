@@ -3,11 +3,18 @@ package dev.varve.server.session;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MemoryReservation;
+import dev.varve.server.cluster.Sharding;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.partition.Partition;
+import dev.varve.server.shard.Shard;
 import dev.varve.server.shard.Table;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Periodic work on the shard's thread: timeouts, expiry, cleanup and memory accounting.
@@ -24,7 +31,7 @@ final class Housekeeping implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("varve-timer").factory());
   private @Nullable Table probe;
   private long ticks;
-  private boolean cleaning;
+  private final Set<Shard> cleaning = new HashSet<>();
   private boolean cleanupFailed;
 
   Housekeeping(Service service, MemoryReservation reservation) {
@@ -51,6 +58,7 @@ final class Housekeeping implements AutoCloseable {
   private void chargeBuffers() {
     long growth =
         service.shard.view().cacheBytes()
+            + (service.partitions == null ? 0 : service.partitions.cacheBytes())
             + Math.max(0, service.buffers.total())
             - reservation.bytes();
     if (growth < 0) {
@@ -63,6 +71,7 @@ final class Housekeeping implements AutoCloseable {
   private void tick() {
     if (service.routing != null) {
       service.routing.tick();
+      var _ = service.dispatcher.checkPause();
     }
     service.blocking.expire();
     if (++ticks % TICKS_PER_SECOND == 0) {
@@ -75,8 +84,22 @@ final class Housekeeping implements AutoCloseable {
       }
     }
     service.shard.endCommand();
-    if (!cleaning) {
-      clean();
+    if (service.partitions == null) {
+      cleanUnlessBusy(service.shard, service.databases, () -> true);
+      return;
+    }
+    Sharding sharding = service.partitions.sharding();
+    for (Partition partition : service.partitions.led()) {
+      cleanUnlessBusy(
+          partition.shard(),
+          partition.databases(),
+          () -> partition.leads() && sharding.writeRefusal() == null);
+    }
+  }
+
+  private void cleanUnlessBusy(Shard shard, Databases databases, BooleanSupplier mayWrite) {
+    if (!cleaning.contains(shard)) {
+      clean(shard, databases, mayWrite);
     }
   }
 
@@ -101,28 +124,34 @@ final class Housekeeping implements AutoCloseable {
   }
 
   /// Runs one step, and queues the next after the waiting clients.
-  private void clean() {
-    cleaning = false;
-    if (service.dispatcher.checkPause() || timer.isShutdown() || !service.leads()) {
+  private void clean(Shard shard, Databases databases, BooleanSupplier mayWrite) {
+    cleaning.remove(shard);
+    if (service.dispatcher.checkPause() || timer.isShutdown() || !mayWrite.getAsBoolean()) {
       return;
     }
+    boolean more = false;
     try {
-      cleaning = service.databases.maintain(System.currentTimeMillis());
+      more = databases.maintain(System.currentTimeMillis());
       cleanupFailed = false;
     } catch (RuntimeException e) {
-      service.shard.view().rollback(0);
+      shard.view().rollback(0);
       LOG.log(
           cleanupFailed ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
           "Cannot remove expired or deleted data",
           e);
       cleanupFailed = true;
     }
-    if (cleaning) {
+    if (more) {
+      cleaning.add(shard);
       // Waiting for the commit keeps a backlog from delaying the replies in the same batch.
-      service.shard.afterCommit(
-          failure -> service.shard.execute(failure == null ? this::clean : () -> cleaning = false));
+      shard.afterCommit(
+          failure ->
+              shard.execute(
+                  failure == null
+                      ? () -> clean(shard, databases, mayWrite)
+                      : () -> cleaning.remove(shard)));
     }
-    service.shard.endCommand();
+    shard.endCommand();
     service.blocking.serveReady();
   }
 

@@ -2,7 +2,6 @@ package dev.varve.server.session;
 
 import dev.varve.kv.StoreStats;
 import dev.varve.server.config.Setting;
-import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.Reply;
@@ -41,7 +40,7 @@ final class Info {
     sections.put("Memory", this::memory);
     sections.put("Persistence", this::persistence);
     sections.put("Stats", this::stats);
-    sections.put("Replication", () -> new Topology(service.replicas()).replication());
+    sections.put("Replication", () -> service.topology().replication());
     sections.put("Commandstats", this::commands);
     sections.put(
         "Cluster", () -> new Fields().put("cluster_enabled", service.routing == null ? 0 : 1));
@@ -136,10 +135,13 @@ final class Info {
         .put("total_net_input_bytes", stats.inputBytes)
         .put("total_net_output_bytes", stats.outputBytes)
         .put("rejected_connections", stats.rejectedConnections)
-        .put("expired_keys", service.databases.expiredKeys())
+        .put(
+            "expired_keys", service.ownDatabases().stream().mapToLong(Databases::expiredKeys).sum())
         .put("evicted_keys", 0)
         .put("evicted_clients", stats.evictedClients)
-        .put("cleanup_backlog", service.databases.cleanupBacklog())
+        .put(
+            "cleanup_backlog",
+            service.ownDatabases().stream().mapToLong(Databases::cleanupBacklog).sum())
         .put("pubsub_channels", service.pubSub.index(PubSub.Kind.CHANNEL).keys().size())
         .put("pubsub_patterns", service.pubSub.index(PubSub.Kind.PATTERN).keys().size())
         .put("total_error_replies", stats.errorReplies)
@@ -168,11 +170,16 @@ final class Info {
 
   private Fields keyspace() {
     Fields fields = new Fields();
+    List<Databases> own = service.ownDatabases();
     for (int i = 0; i < Databases.COUNT; i++) {
-      Database database = service.databases.get(i);
-      if (database.size() > 0) {
-        fields.put(
-            "db" + i, "keys=" + database.size() + ",expires=" + database.expiring() + ",avg_ttl=0");
+      long keys = 0;
+      long expiring = 0;
+      for (Databases databases : own) {
+        keys += databases.get(i).size();
+        expiring += databases.get(i).expiring();
+      }
+      if (keys > 0) {
+        fields.put("db" + i, "keys=" + keys + ",expires=" + expiring + ",avg_ttl=0");
       }
     }
     return fields;

@@ -2,9 +2,11 @@ package dev.varve.server.session;
 
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
+import dev.varve.server.shard.Shard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Consecutive replies of one session that wait for the same batch.
 public final class Output {
@@ -15,17 +17,27 @@ public final class Output {
     DROP
   }
 
+  /// Null if the replies depend on no batch.
+  final @Nullable Shard shard;
+
   final long batch;
   final OnFailure onFailure;
   long bytes;
   boolean last;
+  volatile boolean ready;
   private final boolean resp3;
   private final List<Reply> replies = new ArrayList<>();
 
-  Output(long batch, OnFailure onFailure, boolean resp3) {
-    this.batch = batch;
+  Output(@Nullable Shard shard, OnFailure onFailure, boolean resp3) {
+    this.shard = shard;
+    this.batch = shard == null ? 0 : shard.batchNumber();
     this.onFailure = onFailure;
     this.resp3 = resp3;
+  }
+
+  /// Returns whether a reply that waits for the open batch of `source` can be added.
+  boolean accepts(@Nullable Shard source) {
+    return source == shard && (source == null ? !ready : batch == source.batchNumber());
   }
 
   public List<Reply> replies() {

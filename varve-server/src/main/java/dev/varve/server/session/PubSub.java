@@ -1,7 +1,9 @@
 package dev.varve.server.session;
 
 import dev.varve.server.auth.User;
+import dev.varve.server.command.Args;
 import dev.varve.server.command.Keys;
+import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
@@ -59,12 +61,7 @@ final class PubSub {
           "pubsub fast",
           Keys.NONE,
           "Sends a message and returns the number of receivers.",
-          (call, args) -> {
-            if (call.service.routing != null) {
-              call.service.routing.replicate(kind, args.get(1), args.get(2));
-            }
-            return call.service.pubSub.publish(kind, checked(args.text(1)), args.get(2));
-          });
+          (call, args) -> call.service.pubSub.publish(call.service, kind, args));
       table.add(
           prefix + "channels [pattern]",
           -2,
@@ -152,6 +149,15 @@ final class PubSub {
             kind ->
                 index(kind).keysOf(session).stream()
                     .allMatch(name -> user.allowsChannel(name, kind == Kind.PATTERN)));
+  }
+
+  /// Runs `PUBLISH` or `SPUBLISH`.
+  Reply publish(Service service, Kind kind, Args args) {
+    String channel = checked(args.text(1));
+    if (service.routing != null) {
+      service.routing.replicate(kind, args.get(1), args.get(2));
+    }
+    return publish(kind, channel, args.get(2));
   }
 
   Reply publish(Kind kind, String channel, byte[] message) {

@@ -6,102 +6,106 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.server.auth.User;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
-import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
-import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Table;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/// Decides whether a cluster's node runs a command, redirects it, or holds it during an election.
+/// Decides whether a cluster's node runs a command, coordinates it, redirects it, or holds it.
 ///
 /// @threads the shard's thread only
 final class Routing {
   /// Most clients do not retry `CLUSTERDOWN`, so commands wait this long for a leader.
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /// How long a command waits for a locked or moving key.
+  private static final long KEY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private static final int MESSAGE_HEADER = 1 + Integer.BYTES;
+
+  private static final Set<String> LOCAL =
+      Set.of("config|set", "acl|getuser", "acl|list", "acl|users", "acl|save");
 
   final Cluster cluster;
   private final Service service;
+  private final Partitions partitions;
+  private final Sharding sharding;
   private final Table messages;
   private final Set<Session> held = new LinkedHashSet<>();
+  private final Map<Integer, Long> leaderSeenAt = new HashMap<>();
   private long messageNumber;
-  private long leaderSeenAt = System.nanoTime();
   private long checkedTerm;
 
-  // Read once per command, so that holding and redirecting agree.
-  private long observedTerm;
-  private boolean leads;
-  private boolean fresh;
-  private @Nullable String leader;
+  /// Decided once per command, so that holding and redirecting agree.
+  private Route route = Route.ANYWHERE;
 
-  Routing(Service service, Cluster cluster) {
+  Routing(Service service, Cluster cluster, Partitions partitions) {
     this.service = service;
     this.cluster = cluster;
+    this.partitions = partitions;
+    sharding = cluster.sharding();
     messages = service.shard.view().table(Cluster.MESSAGES, KeyspaceOptions.of(EngineKind.ARRAY));
     cluster.onMessages(values -> service.shard.execute(() -> values.forEach(this::deliver)));
   }
 
-  private void observe() {
-    observedTerm = service.shard.term();
-    leads = cluster.leads(observedTerm);
-    leader = leads ? null : cluster.remoteLeader();
-    fresh = leads || cluster.isFresh();
-  }
-
-  private boolean awaitsLeader() {
-    return !leads && leader == null && System.nanoTime() - leaderSeenAt < HOLD_NANOS;
-  }
-
   /// Returns whether the session's next command must wait. Precedes every [#check].
   boolean holds(Session session, Args args) {
-    observe();
-    CommandTable.Entry entry = awaitsLeader() ? service.commands.find(args) : null;
-    if (entry == null || !needsLeader(session, entry)) {
-      return false;
+    CommandTable.Entry entry = service.commands.find(args);
+    route =
+        entry == null || !session.loggedIn || !entry.command().accepts(args.size())
+            ? Route.ANYWHERE
+            : decide(session, entry, args);
+    if (route instanceof Route.Wait) {
+      session.heldSince = session.heldSince == 0 ? System.nanoTime() : session.heldSince;
+      if (System.nanoTime() - session.heldSince < KEY_WAIT_NANOS) {
+        held.add(session);
+        return true;
+      }
+      route =
+          new Route.Refused(
+              "TRYAGAIN the command had no effect: a transaction in doubt or a migration holds a"
+                  + " key");
     }
-    held.add(session);
-    return true;
+    session.heldSince = 0;
+    return false;
   }
 
   /// Throws the redirection if this node must not run the command.
   void check(Call call) {
     call.term = service.shard.term();
-    if (!mayRun(call)) {
-      throw redirection(call);
+    if (route instanceof Route.Refused(String error)) {
+      throw new CommandException(error);
     }
+    call.route = route;
   }
 
-  /// Aborts a queued or blocked command if leadership was lost since it was admitted.
-  void checkDeferred(Call call) {
-    if (!mayRun(call)) {
+  /// Aborts a command if leadership was lost since it was routed.
+  void checkCurrent(Call call) {
+    if (call.route instanceof Route.Local local && !local.isValid()) {
       throw new NotCommittedException("the leader changed");
     }
-  }
-
-  private boolean mayRun(Call call) {
-    if (observedTerm != service.shard.term()) {
-      observe();
-    }
-    return leads || !needsLeader(call.session, call.entry);
   }
 
   /// Rejects the result of a worker's read if another leader may have written meanwhile.
   void checkResumed(Call call) {
     if (call.term != service.shard.term()
+        && !(call.route instanceof Route.Spread)
         && call.entry.command().has(Flag.READONLY)
         && !call.session.staleReads) {
       call.session.closePager();
@@ -109,62 +113,212 @@ final class Routing {
     }
   }
 
-  private boolean needsLeader(Session session, CommandTable.Entry entry) {
-    Command<?> command = entry.command();
-    return switch (entry.name()) {
-      case "exec" ->
-          session.multi != null
-              && session.multi.calls.stream().anyMatch(call -> needsLeader(session, call.entry));
-      case "config|set", "acl|getuser", "acl|list", "acl|users", "acl|save" -> false;
-      case "cluster|forget", "cluster|promote", "cluster|transfer", "cluster|checksums" -> true;
-      default ->
-          entry.onFailure() == Output.OnFailure.REPLACE
-              && !(session.staleReads
-                  && fresh
-                  && command.has(Flag.READONLY)
-                  && !command.has(Flag.BLOCKING));
-    };
+  /// Returns whether a blocked command's shard still has the same leader and its keys.
+  boolean staysLocal(Call call) {
+    return call.route instanceof Route.Local local
+        && local.partition().leads()
+        && local.isValid()
+        && keys(call.entry, call.args).stream().allMatch(local.partition()::isAvailable);
   }
 
-  private CommandException redirection(Call call) {
-    if (leader == null) {
-      return new CommandException(
-          "CLUSTERDOWN the command had no effect: this node cannot reach a leader");
+  /// Returns where a blocked command can run now.
+  Route reroute(Call call) {
+    Route found = decide(call.session, call.entry, call.args);
+    return found instanceof Route.Spread
+        ? new Route.Refused("TRYAGAIN the command had no effect: its keys have moved")
+        : found;
+  }
+
+  static boolean isData(CommandTable.Entry entry) {
+    return entry.command().handler() instanceof Handler;
+  }
+
+  /// Returns whether a command reads or writes replicated state, which is in shard 0 unless it is a
+  /// data command.
+  static boolean isReplicated(CommandTable.Entry entry) {
+    return entry.onFailure() == Output.OnFailure.REPLACE
+        ? !LOCAL.contains(entry.name())
+        : ClusterCommands.needsLeader(entry.name());
+  }
+
+  private Route decide(Session session, CommandTable.Entry entry, Args args) {
+    if (!isReplicated(entry)) {
+      return Route.ANYWHERE;
     }
-    List<Keys.Use> keys = call.entry.command().keys().find(call.args);
-    int slot = keys.isEmpty() ? 0 : Slots.of(call.args.get(keys.getFirst().index()));
-    return new CommandException("MOVED " + slot + " " + leader);
+    boolean exec = entry.name().equals("exec");
+    Transactions.Multi multi = session.multi;
+    boolean sharded = partitions.isSharded();
+    if (exec ? multi == null : multi != null && sharded) {
+      return Route.ANYWHERE;
+    }
+    boolean writes = exec && multi != null ? multi.writes() : entry.command().has(Flag.WRITE);
+    String refusal = writes ? sharding.writeRefusal() : null;
+    if (refusal != null) {
+      return new Route.Refused(refusal);
+    }
+    if (exec && multi != null) {
+      return decideExec(session, multi, sharded);
+    }
+    boolean stale = allowsStale(session, entry);
+    if (!isData(entry) && !entry.name().equals("watch")) {
+      return sharded && entry.name().endsWith("publish") && !partitions.first.leads()
+          ? Route.SPREAD
+          : inShard(0, List.of(), stale, 0);
+    }
+    if (!sharded && multi != null) {
+      return inShard(0, List.of(), stale, slotOf(keys(entry, args)));
+    }
+
+    List<byte[]> keys = keys(entry, args);
+    if (keys.isEmpty()) {
+      Route first = sharded ? Route.SPREAD : inShard(0, keys, stale, 0);
+      return first instanceof Route.Local
+              && (partitions.first.hasLocks() || !partitions.first.ownsEverything())
+          ? Route.SPREAD
+          : first;
+    }
+    int shard = shardOfAll(keys);
+    if (shard < 0 || (writes && session.requestId != null)) {
+      return Route.SPREAD;
+    }
+    Route found = inShard(shard, keys, stale, slotOf(keys));
+    return sharded && entry.name().equals("watch") && found instanceof Route.Refused
+        ? Route.SPREAD
+        : found;
+  }
+
+  private Route decideExec(Session session, Transactions.Multi multi, boolean sharded) {
+    List<byte[]> keys = new ArrayList<>();
+    session.stamps.keySet().forEach(key -> keys.add(key.key()));
+    boolean stale = true;
+    boolean needsFirst = false;
+    boolean wide = false;
+    for (Call call : multi.calls) {
+      if (isReplicated(call.entry)) {
+        List<byte[]> own = isData(call.entry) ? keys(call.entry, call.args) : List.of();
+        keys.addAll(own);
+        stale &= allowsStale(session, call.entry);
+        needsFirst |= !isData(call.entry);
+        wide |= isData(call.entry) && own.isEmpty();
+      }
+    }
+    if (multi.broken || (keys.isEmpty() && !needsFirst && !wide)) {
+      return Route.ANYWHERE;
+    }
+    int shard = keys.isEmpty() ? 0 : shardOfAll(keys);
+    if (shard < 0
+        || (needsFirst && shard != 0)
+        || (wide && sharded)
+        || (session.requestId != null && multi.writes())) {
+      return Route.SPREAD;
+    }
+    Route found = inShard(shard, keys, stale, slotOf(keys));
+    if (wide && found instanceof Route.Local && partitions.first.hasLocks()) {
+      return Route.WAIT;
+    }
+    return sharded && !keys.isEmpty() && found instanceof Route.Refused ? Route.SPREAD : found;
+  }
+
+  private static boolean allowsStale(Session session, CommandTable.Entry entry) {
+    return session.staleReads
+        && entry.command().has(Flag.READONLY)
+        && !entry.command().has(Flag.BLOCKING);
+  }
+
+  static List<byte[]> keys(CommandTable.Entry entry, Args args) {
+    List<Keys.Use> uses = entry.command().keys().find(args);
+    return uses.size() == 1
+        ? List.of(args.get(uses.getFirst().index()))
+        : uses.stream().map(use -> args.get(use.index())).toList();
+  }
+
+  private static int slotOf(List<byte[]> keys) {
+    return keys.isEmpty() ? 0 : Slots.of(keys.getFirst());
+  }
+
+  /// Returns the shard of all keys, or -1 if they have several.
+  private int shardOfAll(List<byte[]> keys) {
+    int shard = shardOf(slotOf(keys));
+    for (int i = 1; i < keys.size(); i++) {
+      if (shardOf(Slots.of(keys.get(i))) != shard) {
+        return -1;
+      }
+    }
+    return shard;
+  }
+
+  /// A shard that this node leads may know of a migration before the slot map does.
+  private int shardOf(int slot) {
+    int mapped = sharding.shardOf(slot);
+    Partition presumed = partitions.get(mapped);
+    if (presumed == null || !presumed.leads() || !presumed.serves(slot)) {
+      for (Partition partition : partitions.all()) {
+        if (partition.leads() && partition.serves(slot)) {
+          return partition.id();
+        }
+      }
+    }
+    return mapped;
+  }
+
+  private Route inShard(int shard, List<byte[]> keys, boolean stale, int slot) {
+    Partition partition = partitions.get(shard);
+    if (partition != null && (partition.leads() || (stale && sharding.isFresh(shard)))) {
+      partition.enter();
+      for (byte[] key : keys) {
+        if (!partition.isAvailable(key)) {
+          return Route.WAIT;
+        }
+      }
+      if (!keys.isEmpty() && partition.load().count()) {
+        partition.load().sample(keys.getFirst());
+      }
+      return new Route.Local(partition);
+    }
+    String leader = sharding.remoteLeader(shard);
+    if (leader != null) {
+      return new Route.Refused("MOVED " + slot + " " + leader);
+    }
+    return System.nanoTime() - leaderSeenAt.computeIfAbsent(shard, _ -> System.nanoTime())
+            < HOLD_NANOS
+        ? Route.WAIT
+        : new Route.Refused(
+            "CLUSTERDOWN the command had no effect: this node cannot reach a leader");
   }
 
   static boolean isRedirection(Reply reply) {
-    return reply instanceof Reply.Failure(String text) && text.matches("(MOVED|CLUSTERDOWN) .*");
+    return reply instanceof Reply.Failure(String text)
+        && text.matches("(MOVED|CLUSTERDOWN|TRYAGAIN) .*");
   }
 
-  /// Resumes held sessions and applies changes of leadership and users to the others.
+  void resumeHeld() {
+    if (!held.isEmpty()) {
+      held.forEach(Session::schedule);
+      held.clear();
+    }
+  }
+
+  /// Resumes held sessions and applies changes of leadership, slots and users to the others.
   void tick() {
-    observe();
-    if (leads || leader != null) {
-      leaderSeenAt = System.nanoTime();
+    partitions.all().forEach(Partition::tick);
+    for (int shard : sharding.shards()) {
+      Partition partition = partitions.get(shard);
+      if ((partition != null && partition.leads()) || sharding.remoteLeader(shard) != null) {
+        leaderSeenAt.put(shard, System.nanoTime());
+      }
     }
-    if (awaitsLeader()) {
-      return;
-    }
-    held.forEach(Session::schedule);
-    held.clear();
+    resumeHeld();
     if (checkedTerm != service.shard.term()) {
       checkedTerm = service.shard.term();
       service.sessions.values().forEach(this::recheck);
-      // Another leader may have written the keys that sessions still wait for.
-      IntStream.range(0, Databases.COUNT).forEach(service.blocking::replaced);
     }
+    service.blocking.retryRerouted();
   }
 
   private void recheck(Session session) {
     User user = service.users.find(session.user);
     if (user == null || (session.subscriptions > 0 && !service.pubSub.permits(user, session))) {
       session.kill(null);
-    } else if (!leads && session.blocked != null) {
-      service.blocking.unblock(session, redirection(session.blocked.call()).reply());
     }
   }
 

@@ -82,7 +82,7 @@ final class ServerCommands {
         1,
         "fast @admin @dangerous",
         "Returns the replication role.",
-        (call, _) -> new Topology(call.service.replicas()).role());
+        (call, _) -> call.service.topology().role());
     table.addStored(
         "wait replicas timeout",
         3,
@@ -92,7 +92,7 @@ final class ServerCommands {
         (call, args) -> {
           var _ = args.integer(1);
           var _ = timeoutMillis(args, 2);
-          return Reply.of(new Topology(call.service.replicas()).voters() / 2);
+          return Reply.of(call.service.topology().voters() / 2);
         });
     table.add(
         "save",

@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.kv.BackupReport;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
@@ -7,12 +8,14 @@ import dev.varve.server.auth.AuditLog;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Users;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.maintenance.Maintenance;
+import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
@@ -41,7 +44,10 @@ public final class Service implements AutoCloseable {
   final AuditLog audit;
   final SqlService sql;
   final Buffers buffers;
+  final @Nullable Partitions partitions;
   final @Nullable Routing routing;
+  final @Nullable Spreading spreading;
+  final KeyListener changes = new Changes();
   final CommandTable commands = new CommandTable();
   final Dispatcher dispatcher = new Dispatcher(this);
   final Transactions transactions = new Transactions();
@@ -96,9 +102,32 @@ public final class Service implements AutoCloseable {
             clientBytes);
     users = new Users(shard.view(), config);
     logins = new Logins(config, System::nanoTime);
-    databases = new Databases(shard.view(), new Changes(), clientBytes / 4 * 3);
-    routing = cluster == null ? null : new Routing(this, cluster);
+    if (cluster == null) {
+      partitions = null;
+      routing = null;
+      spreading = null;
+      databases = new Databases(shard.view(), changes, clientBytes / 4 * 3);
+    } else {
+      Partitions local = new Partitions(this, cluster, committer, clientBytes);
+      partitions = local;
+      routing = new Routing(this, cluster, local);
+      spreading = new Spreading(this, local);
+      databases = local.first.databases();
+      maintenance.backUpThrough(
+          backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store));
+    }
     housekeeping = new Housekeeping(this, store.memoryReservation());
+  }
+
+  private static BackupReport backUpAllShards(
+      Partitions local, Function<Store, BackupReport> backup) {
+    return local
+        .sharding()
+        .withCopyOfFirstShard(
+            copy -> {
+              local.whole().copyTo(copy);
+              return backup.apply(copy);
+            });
   }
 
   /// Passes changes of keys on to watching and blocked sessions.
@@ -117,6 +146,9 @@ public final class Service implements AutoCloseable {
   }
 
   public void start() {
+    if (partitions != null) {
+      partitions.coordinator.start();
+    }
     housekeeping.start();
     shard.start();
     maintenance.start();
@@ -146,6 +178,30 @@ public final class Service implements AutoCloseable {
   /// Returns the replicas of the cluster; none for a standalone server.
   public List<ReplicaStatus> replicas() {
     return routing == null ? List.of() : routing.cluster.replicas();
+  }
+
+  /// Returns the slot map, load and migrations of the cluster, or null for a standalone server.
+  public @Nullable LayoutStatus layout() {
+    return partitions == null ? null : partitions.sharding().layout();
+  }
+
+  /// Returns this node's shards, or null for a standalone server.
+  public @Nullable Partitions partitions() {
+    return partitions;
+  }
+
+  /// Returns the databases whose keys this node counts as its own. Call it on the shard's thread.
+  public List<Databases> ownDatabases() {
+    List<Databases> own =
+        partitions == null || !partitions.isSharded()
+            ? List.of(databases)
+            : partitions.led().stream().map(Partition::databases).toList();
+    own.forEach(each -> each.begin(System.currentTimeMillis()));
+    return own;
+  }
+
+  Topology topology() {
+    return new Topology(replicas(), partitions == null ? List.of() : partitions.sharding().slots());
   }
 
   String mode() {
@@ -231,11 +287,17 @@ public final class Service implements AutoCloseable {
   public void close() {
     drain();
     sql.close();
+    if (partitions != null) {
+      partitions.coordinator.close();
+    }
     maintenance.close();
     passwordWorker.close();
     readWorkers.close();
     housekeeping.close();
     shard.close();
+    if (partitions != null) {
+      partitions.all().forEach(Partition::close);
+    }
     audit.close();
   }
 }

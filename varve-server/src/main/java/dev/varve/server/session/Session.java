@@ -2,13 +2,18 @@ package dev.varve.server.session;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
+import dev.varve.server.shard.Shard;
 import dev.varve.server.sql.ScriptSession;
+import dev.varve.server.transaction.Priority;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,6 +59,17 @@ public final class Session {
   /// Whether `READONLY` allows reads from a follower.
   boolean staleReads;
 
+  /// In a cluster, the versions of the watched keys.
+  final Map<DatabaseKey, Long> stamps = new HashMap<>();
+
+  Priority priority = Priority.NORMAL;
+
+  /// The name under which the next write is applied only once.
+  byte @Nullable [] requestId;
+
+  /// When routing began to hold the next command, or 0.
+  long heldSince;
+
   /// How many of the coming replies `CLIENT REPLY` suppresses.
   long repliesToSkip;
 
@@ -72,6 +88,10 @@ public final class Session {
   private final Transport transport;
   private final Queue<Pipeline> pipelines = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  /// Shards commit independently, so a later output can be ready first.
+  private final Queue<Output> unsent = new ConcurrentLinkedQueue<>();
+
   private final Runnable turn = this::runTurn;
   private volatile @Nullable List<Reply> farewell;
   private @Nullable Pipeline current;
@@ -177,6 +197,8 @@ public final class Session {
       anonymousSince = System.nanoTime();
     }
     user = User.DEFAULT;
+    requestId = null;
+    priority = Priority.NORMAL;
     loggedIn = initial != null && initial.isOpen();
     closePager();
   }
@@ -230,8 +252,24 @@ public final class Session {
     return pipelines.isEmpty();
   }
 
-  /// Completes the current request.
+  /// Returns whether the client has closed its side. Any thread may ask.
+  boolean hasLeft() {
+    return farewell != null || account.isClosed();
+  }
+
+  void watch(DatabaseKey key, long stamp) {
+    if (isOpen() && stamps.putIfAbsent(key, stamp) == null) {
+      account.add(key.heapBytes());
+    }
+  }
+
   void reply(Reply reply, Output.OnFailure onFailure) {
+    boolean sharded = service.partitions != null && service.partitions.isSharded();
+    reply(reply, onFailure, sharded && onFailure == Output.OnFailure.KEEP ? null : service.shard);
+  }
+
+  /// Completes the current request. The reply waits for the open batch of `shard`, if given.
+  void reply(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
     if (reply instanceof Reply.Failure) {
       service.stats().errorReplies.increment();
     }
@@ -242,7 +280,7 @@ public final class Session {
     if (repliesToSkip > 0) {
       repliesToSkip--;
     } else {
-      append(reply, onFailure);
+      append(reply, onFailure, shard);
     }
     current = null;
     if (quitting) {
@@ -251,11 +289,11 @@ public final class Session {
   }
 
   /// Completes a request that was blocked or offloaded. Its wait does not count as latency.
-  void resume(Reply reply, Output.OnFailure onFailure) {
+  void resume(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
     activeAt = System.nanoTime();
     waitingSince = activeAt;
     offloaded = false;
-    reply(reply, onFailure);
+    reply(reply, onFailure, shard);
     if (ended) {
       closePager();
     }
@@ -264,7 +302,7 @@ public final class Session {
 
   /// Sends a reply or message once the open batch is durable.
   void send(Reply reply, Output.OnFailure onFailure) {
-    append(reply, onFailure);
+    append(reply, onFailure, service.shard);
     countOutput();
   }
 
@@ -273,10 +311,10 @@ public final class Session {
     uncountedBytes = 0;
   }
 
-  private void append(Reply reply, Output.OnFailure onFailure) {
+  private void append(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
     if (isOpen()) {
       long bytes = ReplyEncoder.size(reply);
-      Output open = output(onFailure);
+      Output open = output(onFailure, shard);
       open.replies().add(reply);
       open.bytes += bytes;
       uncountedBytes += bytes;
@@ -286,15 +324,19 @@ public final class Session {
     }
   }
 
-  private Output output(Output.OnFailure onFailure) {
-    long batch = service.shard.batchNumber();
+  private Output output(Output.OnFailure onFailure, @Nullable Shard shard) {
     if (output == null
-        || output.batch != batch
+        || !output.accepts(shard)
         || output.onFailure != onFailure
         || output.resp3() != resp3) {
-      Output created = new Output(batch, onFailure, resp3);
+      Output created = new Output(shard, onFailure, resp3);
       long since = current == null ? System.nanoTime() : waitingSince;
-      service.shard.afterCommit(failure -> deliver(created, since, failure));
+      unsent.add(created);
+      if (shard == null) {
+        service.shard.execute(() -> deliver(created, since, null));
+      } else {
+        shard.afterCommit(failure -> deliver(created, since, failure));
+      }
       output = created;
     }
     return output;
@@ -311,13 +353,18 @@ public final class Session {
     if (ready.onFailure != Output.OnFailure.DROP) {
       service.stats().latency().record(System.nanoTime() - since, ready.replies().size());
     }
-    transport.send(ready);
+    synchronized (unsent) {
+      ready.ready = true;
+      while (!unsent.isEmpty() && unsent.element().ready) {
+        transport.send(unsent.remove());
+      }
+    }
   }
 
   /// Closes the connection after the replies so far.
   void end() {
     if (!ended) {
-      output(Output.OnFailure.KEEP).last = true;
+      output(Output.OnFailure.KEEP, service.shard).last = true;
       release();
     }
   }

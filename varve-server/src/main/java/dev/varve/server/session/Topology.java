@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.Reply;
@@ -9,22 +10,38 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Describes the replicas of a shard that owns all slots, in the formats of Redis Cluster.
+/// Describes a cluster in the formats of Redis Cluster. These give a node one role, so with several
+/// shards every node is a master, of the slots that it leads.
 final class Topology {
-  private static final int LAST_SLOT = Slots.COUNT - 1;
+  private final List<ReplicaStatus> all;
+  private final List<LayoutStatus.Range> ranges;
 
+  /// The replicas of shard 0, which are all nodes.
   private final List<ReplicaStatus> replicas;
 
-  /// @param replicas empty for a standalone server
-  Topology(List<ReplicaStatus> replicas) {
-    this.replicas =
-        replicas.stream()
-            .sorted(Comparator.comparingInt(each -> each.isLeader() ? 0 : each.self() ? 1 : 2))
+  private final boolean sharded;
+
+  /// @param all empty for a standalone server
+  Topology(List<ReplicaStatus> all, List<LayoutStatus.Range> ranges) {
+    this.all =
+        all.stream()
+            .sorted(
+                Comparator.comparingInt(ReplicaStatus::shard)
+                    .thenComparingInt(
+                        each -> each.isLeader() ? 0 : each.self() ? 1 : each.isReachable() ? 2 : 3))
             .toList();
+    this.ranges = ranges;
+    replicas = of(0);
+    sharded = ranges.stream().anyMatch(range -> range.shard() != 0);
   }
 
-  /// Returns the leader, or this node during an election: clients fail on an unassigned slot,
-  /// whereas this node holds their commands and then redirects them.
+  /// Returns a shard's replicas. The first is the leader, or any during an election: clients fail
+  /// on an unassigned slot, whereas a replica holds their commands and then redirects them.
+  private List<ReplicaStatus> of(int shard) {
+    List<ReplicaStatus> found = all.stream().filter(each -> each.shard() == shard).toList();
+    return found.isEmpty() && shard != 0 ? List.of(self()) : found;
+  }
+
   private ReplicaStatus primary() {
     return replicas.getFirst();
   }
@@ -34,11 +51,16 @@ final class Topology {
   }
 
   private Stream<ReplicaStatus> secondaries() {
-    return replicas.stream().skip(1).filter(ReplicaStatus::isOnline);
+    return sharded ? Stream.empty() : replicas.stream().skip(1).filter(ReplicaStatus::isOnline);
   }
 
   long voters() {
-    return replicas.stream().filter(each -> !each.role().equals("learner")).count();
+    return ranges.stream()
+        .mapToLong(
+            range ->
+                of(range.shard()).stream().filter(each -> !each.role().equals("learner")).count())
+        .min()
+        .orElse(0);
   }
 
   /// Clients expect 40 digits.
@@ -51,31 +73,53 @@ final class Topology {
   }
 
   Reply slots() {
-    List<Reply> range = new ArrayList<>(Texts.items(0, LAST_SLOT));
-    Stream.concat(Stream.of(primary()), secondaries())
+    return Reply.array(ranges.stream().map(this::slotRange).toList());
+  }
+
+  private Reply slotRange(LayoutStatus.Range range) {
+    List<ReplicaStatus> nodes = of(range.shard());
+    List<Reply> items = new ArrayList<>(Texts.items(range.first(), range.last()));
+    Stream.concat(
+            Stream.of(nodes.getFirst()), nodes.stream().skip(1).filter(ReplicaStatus::isOnline))
         .forEach(
             each ->
-                range.add(
+                items.add(
                     Reply.array(
                         Texts.items(each.host(), each.port(), id(each), new Fields().toMap()))));
-    return Reply.array(Reply.array(range));
+    return Reply.array(items);
   }
 
   Reply shards() {
     return Reply.array(
-        new Fields()
-            .put("slots", Reply.array(Texts.items(0, LAST_SLOT)))
-            .put("nodes", Reply.array(replicas.stream().map(this::shardNode).toList()))
-            .toMap());
+        ranges.stream().map(LayoutStatus.Range::shard).distinct().map(this::shard).toList());
   }
 
-  private Reply shardNode(ReplicaStatus node) {
+  private Reply shard(int shard) {
+    List<ReplicaStatus> nodes = of(shard);
+    return new Fields()
+        .put(
+            "slots",
+            Reply.array(
+                ranges.stream()
+                    .filter(range -> range.shard() == shard)
+                    .flatMap(range -> Texts.items(range.first(), range.last()).stream())
+                    .toList()))
+        .put(
+            "nodes",
+            Reply.array(
+                nodes.stream()
+                    .map(node -> shardNode(node, node.equals(nodes.getFirst())))
+                    .toList()))
+        .toMap();
+  }
+
+  private Reply shardNode(ReplicaStatus node, boolean primary) {
     return new Fields()
         .put("id", id(node))
         .put("port", node.port())
         .put("ip", node.host())
         .put("endpoint", node.host())
-        .put("role", node.equals(primary()) ? "master" : "replica")
+        .put("role", primary ? "master" : "replica")
         .put("replication-offset", node.applied())
         .put("health", node.isOnline() ? "online" : node.isReachable() ? "loading" : "fail")
         .toMap();
@@ -86,7 +130,7 @@ final class Topology {
   }
 
   private String line(ReplicaStatus node) {
-    boolean primary = node.equals(primary());
+    boolean primary = sharded || node.equals(primary());
     String flags =
         (node.self() ? "myself," : "")
             + (primary ? "master" : "slave")
@@ -100,31 +144,40 @@ final class Topology {
             primary ? "-" : id(primary()),
             node.term(),
             node.isReachable() ? "connected" : "disconnected",
-            primary ? " 0-" + LAST_SLOT : "");
+            ranges.stream()
+                .filter(range -> of(range.shard()).getFirst().id().equals(node.id()))
+                .map(range -> " " + range.first() + "-" + range.last())
+                .collect(Collectors.joining()));
   }
 
   Reply info() {
-    boolean up = primary().isLeader();
+    int served =
+        ranges.stream()
+            .filter(range -> of(range.shard()).getFirst().isLeader())
+            .mapToInt(range -> range.last() - range.first() + 1)
+            .sum();
     return new Reply.Verbatim(
         new Fields()
-            .put("cluster_state", up ? "ok" : "fail")
+            .put("cluster_state", served == Slots.COUNT ? "ok" : "fail")
             .put("cluster_slots_assigned", Slots.COUNT)
-            .put("cluster_slots_ok", up ? Slots.COUNT : 0)
+            .put("cluster_slots_ok", served)
             .put("cluster_slots_pfail", 0)
-            .put("cluster_slots_fail", up ? 0 : Slots.COUNT)
+            .put("cluster_slots_fail", Slots.COUNT - served)
             .put("cluster_known_nodes", replicas.size())
-            .put("cluster_size", 1)
+            .put(
+                "cluster_size",
+                ranges.stream().map(range -> of(range.shard()).getFirst().id()).distinct().count())
             .put("cluster_current_epoch", primary().term())
             .put("cluster_my_epoch", self().term())
             .toText(":", "\r\n"));
   }
 
   Reply status() {
-    return Texts.json(replicas);
+    return Texts.json(all);
   }
 
   private boolean follows() {
-    return !replicas.isEmpty() && !self().isLeader();
+    return !replicas.isEmpty() && !sharded && !self().isLeader();
   }
 
   private long offset() {

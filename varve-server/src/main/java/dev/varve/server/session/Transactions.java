@@ -5,6 +5,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Keys;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -36,6 +37,7 @@ final class Transactions {
 
     void add(Call call, long size) {
       call.inTransaction = true;
+      call.route = Route.ANYWHERE;
       calls.add(call);
       bytes += size;
       call.session.account.add(size);
@@ -75,7 +77,7 @@ final class Transactions {
         "skip_slowlog @transaction",
         Keys.NONE,
         "Runs the queued commands atomically.",
-        (call, _) -> call.service.transactions.exec(call.session));
+        (call, _) -> call.service.transactions.exec(call));
     table.add(
         "discard",
         1,
@@ -92,7 +94,7 @@ final class Transactions {
         traits,
         Keys.range(1, -1, 1, Keys.Access.ANY),
         "Makes the next EXEC fail if one of the keys changes.",
-        (call, args) -> call.service.transactions.watch(call.session, args));
+        (call, args) -> call.service.transactions.watch(call, args));
     table.add(
         "unwatch",
         1,
@@ -121,9 +123,17 @@ final class Transactions {
     return session.multi;
   }
 
-  private Reply watch(Session session, Args args) {
+  private Reply watch(Call call, Args args) {
+    Session session = call.session;
     if (session.multi != null) {
       throw CommandException.error("WATCH inside MULTI is not allowed");
+    }
+    if (call.route instanceof Route.Local local) {
+      for (byte[] name : args.from(1)) {
+        DatabaseKey key = new DatabaseKey(session.database, name);
+        session.watch(key, local.partition().stamps().of(key, call.databases()));
+      }
+      return Reply.OK;
     }
     Watch watch =
         watches.computeIfAbsent(
@@ -138,18 +148,19 @@ final class Transactions {
     return Reply.OK;
   }
 
-  private Reply exec(Session session) {
+  private Reply exec(Call exec) {
+    Session session = exec.session;
     Multi multi = requireMulti(session, "EXEC");
     if (multi.bytes > Dispatcher.SHARED_BATCH_BYTES) {
-      session.service.shard.submit();
+      exec.shard().submit();
     }
     long now = System.currentTimeMillis();
     try {
       if (multi.broken) {
         return Reply.error("EXECABORT Transaction discarded because of previous errors.");
       }
-      return watchHolds(session, now)
-          ? runAll(session.service, multi.calls, now)
+      return watchHolds(session, now) && stampsHold(exec)
+          ? runAll(exec, multi.calls, now)
           : Reply.NULL_ARRAY;
     } finally {
       discard(session);
@@ -157,11 +168,13 @@ final class Transactions {
   }
 
   /// Runs the commands. A limit or a storage error undoes all of them.
-  private static Reply runAll(Service service, List<Call> calls, long now) {
+  private static Reply runAll(Call exec, List<Call> calls, long now) {
+    Service service = exec.service;
     List<Reply> replies = new ArrayList<>(calls.size());
     long bytes = 0;
     try {
       for (Call call : calls) {
+        call.route = exec.route;
         replies.add(service.dispatcher.run(call, now));
         bytes += ReplyEncoder.size(replies.getLast());
         if (bytes > service.config().number(Setting.MAX_CLIENT_BUFFER)) {
@@ -169,11 +182,20 @@ final class Transactions {
         }
       }
     } catch (RuntimeException | Error e) {
-      service.shard.view().rollback(0);
+      exec.shard().view().rollback(0);
       service.pubSub.dropPublished();
       return aborted(Errors.reply(e));
     }
     return Reply.array(replies);
+  }
+
+  private static boolean stampsHold(Call exec) {
+    return !(exec.route instanceof Route.Local local)
+        || exec.session.stamps.entrySet().stream()
+            .allMatch(
+                each ->
+                    local.partition().stamps().of(each.getKey(), exec.databases())
+                        == each.getValue());
   }
 
   private boolean watchHolds(Session session, long now) {
@@ -198,6 +220,8 @@ final class Transactions {
   }
 
   private void unwatch(Session session) {
+    session.stamps.keySet().forEach(key -> session.account.add(-key.heapBytes()));
+    session.stamps.clear();
     watchers.removeAll(session);
     watches.remove(session);
     invalidated.remove(session);

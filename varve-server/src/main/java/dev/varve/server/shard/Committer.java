@@ -36,8 +36,9 @@ public interface Committer {
     return false;
   }
 
-  /// Runs one task of the shard. No other leader's writes may reach the store meanwhile.
-  default void isolate(Runnable task) {
-    task.run();
-  }
+  /// Keeps other leaders' writes from reaching the store until [#unlock].
+  default void lock() {}
+
+  /// Ends the task that called [#lock].
+  default void unlock() {}
 }

@@ -2,7 +2,7 @@ package dev.varve.server.shard;
 
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ final class MergedScan implements Scan {
   private byte @Nullable [] value;
 
   /// @param overlays newest first
-  MergedScan(Keyspace keyspace, List<Overlay> overlays, KeyRange range, boolean reverse) {
+  MergedScan(KeyspaceView keyspace, List<Overlay> overlays, KeyRange range, boolean reverse) {
     this.overlays = overlays;
     this.reverse = reverse;
     for (Overlay overlay : overlays) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the shard's thread only
 public final class PendingView implements View {
-  private static final String LAYER = "redis";
+  static final String LAYER = "redis";
 
   /// Heap bytes of a pending write besides its key and value.
   private static final int WRITE_OVERHEAD = 112;
@@ -133,7 +133,7 @@ public final class PendingView implements View {
   }
 
   /// Returns the heap bytes of the open batch; 0 if it has no writes.
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 

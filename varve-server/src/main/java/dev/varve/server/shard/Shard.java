@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Runs tasks on one thread against a [PendingView] and commits their writes in batches.
 ///
 /// A batch is submitted when no task is waiting or it is full. The next one is evaluated while the
-/// [Committer] makes it durable.
+/// [Committer] makes it durable. The shards of a cluster's node share the first one's thread.
 ///
 /// @threads [#execute], [#call], [#lastRejection], [#hasCrashed] and [#close] are safe; the rest is
 ///   for tasks
 public final class Shard implements Executor, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Shard.class.getName());
+
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
   private static final int BATCH_BYTES = 512 << 10;
   private static final int BATCH_COMMANDS = 1024;
@@ -46,10 +45,10 @@ public final class Shard implements Executor, AutoCloseable {
 
   private final Committer committer;
   private final PendingView view;
-  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Evaluator evaluator;
   private final Queue<Unapplied> unapplied = new ArrayDeque<>();
   private final InFlight inFlight = new InFlight(this::onCommit);
-  private final Thread thread = new Thread(this::run, "varve-shard");
+
   private List<Completion> completions = new ArrayList<>();
   private long batchNumber;
   private int commands;
@@ -57,24 +56,47 @@ public final class Shard implements Executor, AutoCloseable {
   private long generation;
   private volatile @Nullable Throwable lastRejection;
   private volatile boolean awaitsCommit;
-  private volatile boolean closing;
+  private boolean entered;
 
   /// Creates a shard. Until [#start], the calling thread may use its view.
   ///
   /// @param commandBytesMax the most that one command may write
   public Shard(Store store, Committer committer, long cacheBytes, long commandBytesMax) {
+    this(new Evaluator(), store, committer, cacheBytes, commandBytesMax);
+  }
+
+  private Shard(
+      Evaluator evaluator,
+      Store store,
+      Committer committer,
+      long cacheBytes,
+      long commandBytesMax) {
+    this.evaluator = evaluator;
     this.committer = committer;
     this.view = new PendingView(store, cacheBytes, commandBytesMax + BATCH_BYTES);
     this.term = committer.term();
+    evaluator.shards.add(this);
+  }
+
+  /// Creates a shard on this one's thread. A task must [#enter] it before using its view.
+  public Shard sibling(Store store, Committer other, long cacheBytes, long commandBytesMax) {
+    return new Shard(evaluator, store, other, cacheBytes, commandBytesMax);
+  }
+
+  /// Waits for the commits of a sibling, and takes it off the thread.
+  public void detach() {
+    settle();
+    endTask();
+    evaluator.shards.remove(this);
   }
 
   public void start() {
-    thread.start();
+    evaluator.start();
   }
 
   /// Returns whether an error, such as lack of memory between commands, has ended the thread.
   public boolean hasCrashed() {
-    return !closing && thread.getState() == Thread.State.TERMINATED;
+    return evaluator.hasCrashed();
   }
 
   public PendingView view() {
@@ -83,13 +105,12 @@ public final class Shard implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
-    tasks.add(task);
-    LockSupport.unpark(thread);
+    evaluator.execute(task);
   }
 
   /// Runs `work` atomically on the shard's thread and returns its result once it is durable.
   public <T> CompletableFuture<T> call(Supplier<T> work) {
-    if (closing) {
+    if (evaluator.isClosing()) {
       return CompletableFuture.failedFuture(
           new RejectedExecutionException("the server is stopping"));
     }
@@ -97,6 +118,7 @@ public final class Shard implements Executor, AutoCloseable {
     execute(
         () -> {
           try {
+            enter();
             T value = work.get();
             afterCommit(
                 failure -> {
@@ -193,47 +215,51 @@ public final class Shard implements Executor, AutoCloseable {
     }
   }
 
-  private void run() {
-    while (!closing || !tasks.isEmpty()) {
-      Runnable task = tasks.poll();
-      if (task != null) {
-        committer.isolate(() -> evaluate(task));
-      } else if (!isBatchEmpty()) {
-        submitOrWait();
-      } else {
-        LockSupport.park(this);
-      }
-    }
+  /// Submits the open batch and waits for all outcomes.
+  void settle() {
     submit();
     awaitInFlight(0);
   }
 
-  private void submitOrWait() {
-    awaitsCommit = committer.prefersFullBatches();
-    if (awaitsCommit && inFlight.size() > 0) {
-      LockSupport.park(this);
-    } else {
-      submit();
+  /// Submits the open batch of an idle thread, or has the thread woken when that is due.
+  boolean submitIfDue() {
+    awaitsCommit = !isBatchEmpty();
+    if (!awaitsCommit || (committer.prefersFullBatches() && inFlight.size() > 0)) {
+      return false;
     }
-    awaitsCommit = false;
+    submit();
+    return true;
   }
 
-  private void evaluate(Runnable task) {
+  /// Brings the view up to date, and isolates it from other leaders until the task ends.
+  public void enter() {
+    if (entered) {
+      return;
+    }
+    committer.lock();
+    entered = true;
     if (committer.term() != term) {
       submit();
     }
     if (isBatchEmpty()) {
       refreshView();
     }
+  }
+
+  /// Tasks on other shards also count toward the batch, so that a quiet shard does not starve.
+  void endTask() {
     try {
-      task.run();
-    } catch (RuntimeException | Error e) {
-      view.rollback(0);
-      LOG.log(System.Logger.Level.ERROR, "A task failed and its writes were undone", e);
-    }
-    endCommand();
-    if (commands >= EARLY_COMMANDS && inFlight.size() == 0) {
-      submit();
+      if (entered || !isBatchEmpty()) {
+        endCommand();
+        if (commands >= EARLY_COMMANDS && inFlight.size() == 0) {
+          submit();
+        }
+      }
+    } finally {
+      if (entered) {
+        entered = false;
+        committer.unlock();
+      }
     }
   }
 
@@ -247,19 +273,13 @@ public final class Shard implements Executor, AutoCloseable {
 
   private void onCommit() {
     if (awaitsCommit) {
-      LockSupport.unpark(thread);
+      evaluator.wake();
     }
   }
 
   /// Runs the waiting tasks, waits for their commits and stops the thread.
   @Override
   public void close() {
-    closing = true;
-    LockSupport.unpark(thread);
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    evaluator.close();
   }
 }

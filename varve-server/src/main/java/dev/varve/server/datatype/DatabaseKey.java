@@ -1,18 +1,17 @@
-package dev.varve.server.session;
+package dev.varve.server.datatype;
 
-import dev.varve.server.datatype.Databases;
 import java.util.Arrays;
 
 /// A key in a numbered database. It is comparable so that hash collisions stay cheap.
-record DatabaseKey(int database, byte[] key) implements Comparable<DatabaseKey> {
+public record DatabaseKey(int database, byte[] key) implements Comparable<DatabaseKey> {
   /// Heap bytes of registering a session under a key or channel, besides the name.
-  static final int OVERHEAD = 320;
+  public static final int OVERHEAD = 320;
 
-  long heapBytes() {
+  public long heapBytes() {
     return OVERHEAD + (long) key.length;
   }
 
-  boolean existsIn(Databases databases) {
+  public boolean existsIn(Databases databases) {
     return databases.get(database).exists(key);
   }
 

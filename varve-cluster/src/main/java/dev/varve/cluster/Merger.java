@@ -1,0 +1,83 @@
+package dev.varve.cluster;
+
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.storage.RaftLog;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.storage.Snapshots;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import dev.varve.server.partition.Image;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Merges the replicas of a stopped node into one store, for recovery.
+record Merger(Disk disk, NodeDirectory directory, RaftStore raft) {
+  /// Passes `use` a temporary copy of shard 0.
+  static <T> T withCopy(Disk disk, NodeDirectory directory, Store first, Function<Store, T> use) {
+    Path copy = directory.state().resolve("merged");
+    Disk.delete(copy);
+    try {
+      first.checkpoint(copy);
+      try (Store store = disk.store(copy).options(disk.options()).open()) {
+        return use.apply(store);
+      }
+    } finally {
+      Disk.delete(copy);
+    }
+  }
+
+  /// Passes `use` a temporary store with the keys of all shards.
+  <T> T merge(ShardStore first, Function<Store, T> use) {
+    Layout layout = first.layout();
+    List<ShardStore> opened = new ArrayList<>();
+    Map<Integer, Image> images = new TreeMap<>(Map.of(0, new Image(first.store(), 0)));
+    try {
+      for (Layout.Shard shard : layout.shards()) {
+        if (layout.slotsOf(shard.id()) == 0) {
+          continue;
+        } else if (raft.seats().getOrDefault(shard.id(), 0) <= 0) {
+          throw new UsageException(
+              "this node has no replica of shard " + shard.id() + "; use another node or a backup");
+        }
+        new Snapshots(disk, directory.shard(shard.id())).replay(new RaftLog(raft, shard.id()));
+        opened.add(new ShardStore(disk, directory.shard(shard.id())));
+        images.put(shard.id(), new Image(opened.getLast().store(), shard.id()));
+      }
+      return withCopy(
+          disk,
+          directory,
+          first.store(),
+          merged -> {
+            Image target = new Image(merged, 0);
+            target.clear();
+            images.forEach((id, image) -> copy(image, slots(layout, id), images, target));
+            return use.apply(merged);
+          });
+    } finally {
+      opened.forEach(ShardStore::close);
+    }
+  }
+
+  private static BitSet slots(Layout layout, int shard) {
+    BitSet slots = new BitSet();
+    layout.slots().stream()
+        .filter(range -> range.shard() == shard)
+        .forEach(range -> slots.set(range.first(), range.last() + 1));
+    return slots;
+  }
+
+  private static void copy(Image source, BitSet slots, Map<Integer, Image> all, Image target) {
+    source.resolve(all);
+    source.select(slots);
+    for (byte[] page = source.nextPage(); page.length > 0; page = source.nextPage()) {
+      target.add(page);
+    }
+  }
+}

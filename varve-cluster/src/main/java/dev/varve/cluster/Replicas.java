@@ -1,0 +1,167 @@
+package dev.varve.cluster;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.group.ShardListener;
+import dev.varve.cluster.group.Tuning;
+import dev.varve.cluster.net.Network;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.Layout;
+import dev.varve.cluster.storage.Member;
+import dev.varve.cluster.storage.RaftLog;
+import dev.varve.cluster.storage.RaftStore;
+import dev.varve.cluster.storage.Snapshots;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// This node's replicas: one of shard 0, and one for each of its seats in the layout.
+///
+/// @threads one changes them; reads are safe
+final class Replicas implements AutoCloseable {
+  private final NodeDirectory directory;
+  private final Disk disk;
+  private final RaftStore raft;
+  private final Network network;
+  private final Tuning tuning;
+  private final IntFunction<ShardListener> listeners;
+  private final Replica first;
+  private final Map<Integer, Replica> data = new ConcurrentSkipListMap<>();
+
+  /// Cached, since JRaft's lock must not be taken on the server's or the network's thread.
+  private final Map<Integer, List<Integer>> voters = new ConcurrentHashMap<>();
+
+  Replicas(
+      NodeDirectory directory,
+      Disk disk,
+      RaftStore raft,
+      Network network,
+      Tuning tuning,
+      Member self,
+      IntFunction<ShardListener> listeners) {
+    this.directory = directory;
+    this.disk = disk;
+    this.raft = raft;
+    this.network = network;
+    this.tuning = tuning;
+    this.listeners = listeners;
+    first = new Replica(0, self, tuning, disk, directory.shard(0), raft, listeners.apply(0));
+  }
+
+  void start() {
+    first.start(network);
+    raft.seats()
+        .forEach(
+            (shard, seat) -> {
+              if (seat > 0) {
+                start(shard, seat);
+              } else {
+                erase(shard);
+              }
+            });
+  }
+
+  Replica first() {
+    return first;
+  }
+
+  @Nullable Replica get(int shard) {
+    return shard == 0 ? first : data.get(shard);
+  }
+
+  /// Returns all replicas in the order of their shards.
+  List<Replica> all() {
+    return Stream.concat(Stream.of(first), data.values().stream()).toList();
+  }
+
+  static List<Integer> ids(Configuration configuration) {
+    return configuration.getPeers().stream().map(PeerId::getIdx).toList();
+  }
+
+  /// Returns the voters of a local replica as of the last [#refreshVoters].
+  List<Integer> voters(int shard) {
+    return get(shard) == null ? List.of() : voters.getOrDefault(shard, List.of());
+  }
+
+  void refreshVoters() {
+    all().forEach(replica -> voters.put(replica.shard(), ids(replica.configuration())));
+  }
+
+  /// Creates and deletes replicas to match the layout. After a crash the layout may be older than
+  /// one that was followed before, which the increasing ids of seats make harmless.
+  void follow(Layout layout) {
+    for (Replica replica : data.values()) {
+      int seat = replica.self().id();
+      if (seat < layout.nextId()
+          && layout.shard(replica.shard()).stream()
+              .flatMap(shard -> shard.seats().stream())
+              .noneMatch(each -> each.id() == seat)) {
+        remove(replica.shard());
+        replica.close();
+        raft.saveSeat(replica.shard(), -seat);
+        erase(replica.shard());
+      }
+    }
+    for (Layout.Shard shard : layout.shards()) {
+      for (Layout.Seat seat : shard.seats()) {
+        if (seat.node() == first.self().id()
+            && !data.containsKey(shard.id())
+            && seat.id() > Math.abs(raft.seats().getOrDefault(shard.id(), 0))) {
+          create(shard, seat.id());
+        }
+      }
+    }
+  }
+
+  private synchronized void remove(int shard) {
+    data.remove(shard);
+  }
+
+  /// Visits the replicas, none of which is deleted meanwhile.
+  synchronized void forEachOpen(Consumer<Replica> visitor) {
+    all().forEach(visitor);
+  }
+
+  private void create(Layout.Shard shard, int seat) {
+    erase(shard.id());
+    if (shard.founder() == seat) {
+      new Snapshots(disk, directory.shard(shard.id())).found(first.self().seated(seat));
+    }
+    raft.saveSeat(shard.id(), seat);
+    start(shard.id(), seat);
+  }
+
+  private void start(int shard, int seat) {
+    Replica replica =
+        new Replica(
+            shard,
+            first.self().seated(seat),
+            tuning,
+            disk,
+            directory.shard(shard),
+            raft,
+            listeners.apply(shard));
+    try {
+      replica.start(network);
+    } finally {
+      data.put(shard, replica);
+    }
+  }
+
+  private void erase(int shard) {
+    RaftLog log = new RaftLog(raft, shard);
+    log.reset(1);
+    Disk.delete(directory.shard(shard));
+  }
+
+  @Override
+  public void close() {
+    all().reversed().forEach(Replica::close);
+  }
+}

@@ -1,0 +1,205 @@
+package dev.varve.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.net.Network;
+import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.Layout;
+import dev.varve.kv.Store;
+import dev.varve.server.VarveServer;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Sharding;
+import dev.varve.server.partition.Request;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.transaction.WholeShards;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the server's questions about shards, and routes its requests to their leaders.
+///
+/// @threads safe
+final class ShardService implements Sharding {
+  static final String REQUEST = "shard";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  final Controller controller;
+  final Mover mover;
+  private final Status status;
+  private final Replicas replicas;
+  private final Network network;
+  private final ServerHolder holder;
+  private final Consumer<String> onStep;
+  private final Disk disk;
+  private final NodeDirectory directory;
+  private volatile Supplier<@Nullable String> refusal = () -> null;
+
+  ShardService(
+      Status status,
+      Controller controller,
+      Network network,
+      ServerHolder holder,
+      Consumer<String> onStep,
+      Disk disk,
+      NodeDirectory directory) {
+    this.status = status;
+    this.replicas = status.replicas();
+    this.controller = controller;
+    this.network = network;
+    this.holder = holder;
+    this.onStep = onStep;
+    this.disk = disk;
+    this.directory = directory;
+    mover = new Mover(controller, status, this);
+  }
+
+  /// Passes a request to the local server.
+  CompletableFuture<byte[]> handle(byte[] request) {
+    VarveServer server = holder.server();
+    return server == null
+        ? CompletableFuture.completedFuture(Request.retry("a node is starting"))
+        : server.partitions().handle(request);
+  }
+
+  /// See [WholeShards#cut]. Blocks.
+  Map<Integer, Long> cut() {
+    VarveServer server = holder.server();
+    if (server == null) {
+      throw new NotCommittedException("the node is starting");
+    }
+    return server.partitions().whole().cut();
+  }
+
+  /// Sets the source of [#writeRefusal].
+  void refuseWrites(Supplier<@Nullable String> source) {
+    refusal = source;
+  }
+
+  @Override
+  public boolean isSharded() {
+    return !controller.layout().shards().isEmpty();
+  }
+
+  @Override
+  public int shardOf(int slot) {
+    return controller.layout().shardOf(slot);
+  }
+
+  @Override
+  public List<LayoutStatus.Range> slots() {
+    return controller.layout().slots();
+  }
+
+  @Override
+  public List<Integer> shards() {
+    return Stream.concat(
+            Stream.of(0),
+            controller.layout().shards().stream()
+                .filter(shard -> shard.founder() == 0)
+                .map(Layout.Shard::id))
+        .toList();
+  }
+
+  @Override
+  public boolean isDeleted(int shard) {
+    Layout layout = controller.layout();
+    return shard != 0 && shard < layout.nextShard() && layout.shard(shard).isEmpty();
+  }
+
+  @Override
+  public boolean leads(int shard, long term) {
+    Replica replica = replicas.get(shard);
+    return replica != null && replica.leads(term);
+  }
+
+  @Override
+  public @Nullable String remoteLeader(int shard) {
+    return status.peers().remoteLeader(shard).map(node -> node.address().toString()).orElse(null);
+  }
+
+  @Override
+  public boolean isFresh(int shard) {
+    Replica replica = replicas.get(shard);
+    return replica != null && replica.isFresh();
+  }
+
+  @Override
+  public long appliedIndex(int shard) {
+    return requireNonNull(replicas.get(shard)).data().applied();
+  }
+
+  @Override
+  public CompletableFuture<byte[]> send(int shard, byte[] request) {
+    Replica local = replicas.get(shard);
+    if (local != null && local.leads()) {
+      return handle(request).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return status
+        .peers()
+        .remoteLeader(shard)
+        .map(leader -> network.call(leader.peerAddress(), REQUEST, request, TIMEOUT))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new NotCommittedException("shard " + shard + " has no leader")));
+  }
+
+  @Override
+  public @Nullable String writeRefusal() {
+    return refusal.get();
+  }
+
+  @Override
+  public void reached(String step) {
+    onStep.accept(step);
+  }
+
+  @Override
+  public LayoutStatus layout() {
+    return status.describe(mover.copied());
+  }
+
+  private void requireWritable() {
+    String error = writeRefusal();
+    if (error != null) {
+      throw new CommandException(error);
+    }
+  }
+
+  @Override
+  public List<String> rebalance(int shards, int voters, boolean dryRun) {
+    requireWritable();
+    return controller.rebalance(shards, voters, dryRun);
+  }
+
+  @Override
+  public void migrate(int first, int last, int shard) {
+    requireWritable();
+    controller.migrate(first, last, shard);
+  }
+
+  @Override
+  public void cancelMigrations() {
+    requireWritable();
+    controller.cancelMigrations();
+  }
+
+  @Override
+  public void limitMigrations(long bytesPerSecond) {
+    controller.edit(draft -> draft.bytesPerSecond = bytesPerSecond);
+  }
+
+  @Override
+  public <T> T withCopyOfFirstShard(Function<Store, T> use) {
+    return Merger.withCopy(disk, directory, replicas.first().data().store(), use);
+  }
+}

@@ -1,0 +1,64 @@
+package dev.varve.server.cluster;
+
+import java.util.List;
+
+/// Where a cluster's slots and load are, and what is moving.
+///
+/// @param balancing whether replicas, leaders or slots are still to be moved
+public record LayoutStatus(
+    List<Range> slots,
+    List<ShardLoad> shards,
+    List<Node> nodes,
+    List<Move> migrations,
+    boolean balancing) {
+  /// Returns a copy that names no key.
+  public LayoutStatus withoutHotKeys() {
+    return new LayoutStatus(
+        slots,
+        shards.stream()
+            .map(
+                each ->
+                    new ShardLoad(
+                        each.shard,
+                        each.slots,
+                        each.keys,
+                        each.bytes,
+                        each.commandsPerSecond,
+                        List.of()))
+            .toList(),
+        nodes,
+        migrations,
+        balancing);
+  }
+
+  /// Consecutive slots of one shard.
+  public record Range(int first, int last, int shard) {}
+
+  /// The size and load of a shard, as its leader last reported them.
+  ///
+  /// @param slots how many it owns
+  /// @param bytes the size of its data files and memtables
+  public record ShardLoad(
+      int shard, int slots, long keys, long bytes, long commandsPerSecond, List<HotKey> hotKeys) {}
+
+  /// A frequently used key. The rate is estimated from a sample.
+  public record HotKey(String key, long commandsPerSecond) {}
+
+  /// A member of the cluster.
+  ///
+  /// @param state `online`, `unreachable` or `leaving`
+  public record Node(String id, String address, String zone, String state) {}
+
+  /// A migration of the slots `first` to `last` between two shards.
+  ///
+  /// @param state `queued`, `copying`, `switching` or `cancelling`
+  public record Move(
+      int id,
+      int first,
+      int last,
+      int from,
+      int to,
+      int slotsDone,
+      long bytesCopied,
+      String state) {}
+}

@@ -1,0 +1,56 @@
+package dev.varve.server.datatype;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.shard.Scan;
+import dev.varve.server.shard.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reports the keys that are written to a table, including writes that are later undone.
+final class ObservedTable implements Table {
+  final List<Consumer<byte[]>> observers = new ArrayList<>();
+  private final Table table;
+
+  ObservedTable(Table table) {
+    this.table = table;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return table.get(key);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    table.put(key, value);
+    report(key);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    table.delete(key);
+    report(key);
+  }
+
+  private void report(byte[] key) {
+    for (int i = 0; i < observers.size(); i++) {
+      observers.get(i).accept(key);
+    }
+  }
+
+  @Override
+  public void deleteRange(KeyRange range) {
+    if (!observers.isEmpty()) {
+      throw CommandException.error("a database cannot be emptied while its keys are being copied");
+    }
+    table.deleteRange(range);
+  }
+
+  @Override
+  public Scan scan(KeyRange range, boolean reverse) {
+    return table.scan(range, reverse);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.varve.server.partition;
+
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.Effects;
+import dev.varve.server.reply.Packet;
+import java.util.List;
+import java.util.UUID;
+
+/// A transaction as one of its shards knows it.
+final class Hold {
+  final UUID id;
+
+  /// The shard that records the decision.
+  final int home;
+
+  /// The names to lock, in all databases. None means the whole shard.
+  final List<byte[]> keys;
+
+  /// The time that the transaction's commands see.
+  final long millis = System.currentTimeMillis();
+
+  long heardAt = System.nanoTime();
+  boolean locked;
+
+  /// Whether the intent is written, so that only the home's decision can end the transaction.
+  boolean prepared;
+
+  boolean resolving;
+  Effects effects = Effects.NONE;
+
+  /// One bit for each database to empty.
+  int flushed;
+
+  Hold(UUID id, int home, List<byte[]> keys) {
+    this.id = id;
+    this.home = home;
+    this.keys = keys;
+  }
+
+  boolean isExclusive() {
+    return keys.isEmpty();
+  }
+
+  byte[] toIntent() {
+    Packet out = new Packet().integer(home);
+    effects.writeTo(out.list(keys, out::bytes).integer(flushed));
+    return out.toBytes();
+  }
+
+  static Hold ofIntent(UUID id, byte[] intent) {
+    Packet.Reader in = new Packet.Reader(intent);
+    Hold hold = new Hold(id, in.integer(), in.list(in::bytes));
+    hold.flushed = in.integer();
+    hold.effects = Effects.read(in);
+    hold.prepared = true;
+    return hold;
+  }
+
+  void applyTo(Databases databases) {
+    effects.applyTo(databases);
+    for (int index = 0; index < Databases.COUNT; index++) {
+      if ((flushed & (1 << index)) != 0) {
+        databases.flush(index);
+      }
+    }
+  }
+}

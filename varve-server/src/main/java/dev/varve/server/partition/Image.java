@@ -1,0 +1,107 @@
+package dev.varve.server.partition;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.Store;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.datatype.SlotCopy;
+import dev.varve.server.shard.StoreView;
+import dev.varve.server.shard.Table;
+import dev.varve.server.shard.View;
+import java.util.BitSet;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The keys in a shard's store, outside a running server. Backups and recovery merge several images
+/// into one standalone store.
+public final class Image implements AutoCloseable {
+  private static final int PAGE_BYTES = 256 << 10;
+
+  private static final KeyListener NOBODY =
+      new KeyListener() {
+        @Override
+        public void changed(int database, byte[] key) {}
+
+        @Override
+        public void replaced(int database) {}
+      };
+
+  private final @Nullable Snapshot snapshot;
+  private final Databases databases;
+  private final Ownership ownership;
+  private final Table transactions;
+  private final BitSet unread;
+  private @Nullable SlotCopy copy;
+  long usedAt = System.nanoTime();
+
+  /// Opens a store for reading and writing, and creates the tables that it lacks.
+  public Image(Store store, int shard) {
+    this(store, shard, null);
+  }
+
+  Image(Store store, int shard, @Nullable Snapshot snapshot) {
+    this.snapshot = snapshot;
+    View view = new StoreView(store, snapshot);
+    databases = new Databases(view, NOBODY, Long.MAX_VALUE);
+    ownership = new Ownership(view, shard);
+    transactions = Participant.table(view);
+    unread = ownership.slots();
+  }
+
+  /// Returns the slots that the shard owns.
+  public BitSet slots() {
+    return ownership.slots();
+  }
+
+  /// Makes [#nextPage] read exactly these slots.
+  public void select(BitSet slots) {
+    unread.clear();
+    unread.or(slots);
+  }
+
+  /// Returns the next page of keys, which is empty at the end.
+  public byte[] nextPage() {
+    usedAt = System.nanoTime();
+    while (true) {
+      byte[] page = copy == null ? new byte[0] : copy.page(PAGE_BYTES);
+      int first = unread.nextSetBit(0);
+      if (page.length > 0 || first < 0) {
+        return page;
+      }
+      int end = unread.nextClearBit(first);
+      unread.clear(first, end);
+      copy = new SlotCopy(databases, first, end - 1);
+    }
+  }
+
+  /// Adds a page of another image.
+  public void add(byte[] page) {
+    SlotCopy.receive(databases, page);
+  }
+
+  /// Applies the intents of the transactions that have committed in their home's image.
+  public void resolve(Map<Integer, Image> images) {
+    for (Hold hold : Participant.intents(transactions)) {
+      Image home = images.get(hold.home);
+      if (home != null && Participant.hasCommitted(home.transactions, hold.id)) {
+        hold.applyTo(databases);
+        transactions.delete(Participant.intentKey(hold.id));
+      }
+    }
+  }
+
+  /// Removes all keys and transactions, and makes the store own all slots.
+  public void clear() {
+    databases.clear();
+    ownership.clear();
+    transactions.deleteRange(KeyRange.all());
+  }
+
+  @Override
+  public void close() {
+    if (snapshot != null) {
+      snapshot.close();
+    }
+  }
+}

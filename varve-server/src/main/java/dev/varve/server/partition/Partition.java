@@ -1,0 +1,335 @@
+package dev.varve.server.partition;
+
+import dev.varve.kv.Store;
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.command.Args;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.datatype.Slots;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Packet;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.shard.Shard;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The data of one shard on this node, with its slots and its locks.
+///
+/// @threads the shard's thread only, except [#handle], [#dryRun] and [#summary]
+public final class Partition {
+  private static final long PIN_IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /// A larger request gets its own batch, so that its rejection fails no other command.
+  private static final int SHARED_BATCH_BYTES = 64 << 10;
+
+  /// What the leader reports about the shard.
+  ///
+  /// @param unfinished the transactions that it still takes part in
+  public record Summary(
+      long keys, long commandsPerSecond, List<LayoutStatus.HotKey> hotKeys, int unfinished) {}
+
+  final Host host;
+  final Ownership ownership;
+  final Participant participant;
+
+  /// Less than the limit of a batch, since a committed intent must fit into one.
+  final long intentBytesMax;
+
+  private final int id;
+  private final Store store;
+  private final Shard shard;
+  private final Committer committer;
+  private final Databases databases;
+  private final Transfer transfer;
+  private final Stamps stamps = new Stamps();
+  private final Load load = new Load();
+  private final Map<UUID, Image> pins = new HashMap<>();
+  private volatile @Nullable Summary summary;
+  private long loadedAt = -1;
+  private boolean closed;
+
+  /// Opens the tables.
+  ///
+  /// @param readBytesMax the most data that one command may hold in memory
+  public Partition(
+      int id, Store store, Shard shard, Committer committer, Host host, long readBytesMax) {
+    this.id = id;
+    this.store = store;
+    this.shard = shard;
+    this.committer = committer;
+    this.host = host;
+    intentBytesMax = Math.min(24 << 20, store.options().memory().bytes() / 20);
+    databases = new Databases(shard.view(), new Changes(), readBytesMax);
+    ownership = new Ownership(shard.view(), id);
+    participant = new Participant(this);
+    transfer = new Transfer(this);
+    databases.reserve(key -> !isAvailable(key));
+  }
+
+  private final class Changes implements KeyListener {
+    @Override
+    public void changed(int database, byte[] key) {
+      stamps.changed(database, key);
+      host.changed(database, key);
+    }
+
+    @Override
+    public void replaced(int database) {
+      stamps.replaced(database);
+      host.replaced(database);
+    }
+  }
+
+  public int id() {
+    return id;
+  }
+
+  public Shard shard() {
+    return shard;
+  }
+
+  public Databases databases() {
+    return databases;
+  }
+
+  public Stamps stamps() {
+    return stamps;
+  }
+
+  public Load load() {
+    return load;
+  }
+
+  /// Returns the latest report, or null unless this node leads.
+  public @Nullable Summary summary() {
+    return summary;
+  }
+
+  /// Returns the error for a command that would read keys which it does not name.
+  public static CommandException patternsUnsupported() {
+    return CommandException.error("patterns that name other keys are not supported across shards");
+  }
+
+  static NotCommittedException notLeader() {
+    return new NotCommittedException("a shard's leader changed");
+  }
+
+  /// Makes the data usable for the current task.
+  public void enter() {
+    shard.enter();
+    if (loadedAt != shard.view().discards()) {
+      loadedAt = shard.view().discards();
+      ownership.load();
+      participant.load();
+      transfer.dropCopy();
+      stamps.replaced(0);
+    }
+  }
+
+  /// Returns whether this node leads the shard, and if so enters it.
+  public boolean leads() {
+    if (closed || !host.sharding().leads(id, committer.term())) {
+      return false;
+    }
+    enter();
+    return host.sharding().leads(id, shard.term());
+  }
+
+  /// Returns whether the shard owns the slot and admits commands for it.
+  public boolean serves(int slot) {
+    return ownership.serves(slot);
+  }
+
+  /// Returns whether the shard serves the key and no transaction holds it.
+  public boolean isAvailable(byte[] key) {
+    return serves(Slots.of(key)) && !participant.locks.isLocked(key);
+  }
+
+  /// Returns whether a transaction holds any key.
+  public boolean hasLocks() {
+    return !participant.locks.isEmpty();
+  }
+
+  /// Returns whether the shard is the first, and has never taken part in a migration.
+  public boolean ownsEverything() {
+    return id == 0 && ownership.move().attempt() == 0;
+  }
+
+  /// Answers a request whose kind and shard have been read.
+  public CompletableFuture<byte[]> handle(Request kind, Packet.Reader in, int bytes) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    shard.execute(
+        () -> {
+          if (bytes > SHARED_BATCH_BYTES && leads()) {
+            shard.submit();
+          }
+          if (leads()) {
+            guarded(response, () -> dispatch(kind, in, response));
+          } else {
+            response.complete(Request.retry(String.valueOf(notLeader().getMessage())));
+          }
+        });
+    return response;
+  }
+
+  private void dispatch(Request kind, Packet.Reader in, CompletableFuture<byte[]> response) {
+    switch (kind) {
+      case STEP -> participant.step(Step.read(in), response);
+      case FINISH -> {
+        participant.finish(in.id(), in.flag());
+        respond(response, Request.done());
+      }
+      case RESOLVE -> respond(response, participant.resolve(in.id()));
+      case HEARTBEAT -> {
+        participant.heartbeat(in.id());
+        response.complete(Request.done().toBytes());
+      }
+      case IN_DOUBT -> respond(response, participant.inDoubt());
+      case PIN -> pin(participant.require(in.id()).id, in.flag(), response);
+      case PINNED_PAGE -> {
+        Image pin = pins.get(in.id());
+        if (pin == null) {
+          throw notLeader();
+        }
+        response.complete(Request.done().bytes(pin.nextPage()).toBytes());
+      }
+      case PUBLISH ->
+          respond(
+              response,
+              Request.done()
+                  .reply(host.publish(new Args(in.list(in::bytes).toArray(byte[][]::new)))));
+      case UNPIN -> {
+        Optional.ofNullable(pins.remove(in.id())).ifPresent(Image::close);
+        response.complete(Request.done().toBytes());
+      }
+      default -> respond(response, transfer.handle(kind, in));
+    }
+  }
+
+  /// The store has all writes from before the lock once the open batch has committed.
+  private void pin(UUID transaction, boolean keep, CompletableFuture<byte[]> response) {
+    shard.afterCommit(
+        failure ->
+            shard.execute(
+                () -> {
+                  if (failure != null || !leads()) {
+                    response.complete(Request.retry(String.valueOf(notLeader().getMessage())));
+                    return;
+                  }
+                  long index = host.sharding().appliedIndex(id);
+                  Image image = new Image(store, id, store.snapshot());
+                  response.complete(
+                      Request.done().number(index).bytes(image.slots().toByteArray()).toBytes());
+                  if (keep) {
+                    pins.put(transaction, image);
+                  } else {
+                    image.close();
+                  }
+                }));
+  }
+
+  /// Runs `work`. If it fails, undoes its writes and responds with the error.
+  void guarded(CompletableFuture<byte[]> response, Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException | Error e) {
+      shard.view().rollback(0);
+      response.complete(failure(e));
+    }
+  }
+
+  private byte[] failure(Throwable cause) {
+    return cause instanceof NotCommittedException
+        ? Request.retry(String.valueOf(cause.getMessage()))
+        : Request.rejected(((Reply.Failure) host.errorReply(cause)).text());
+  }
+
+  /// Responds once the open batch has committed.
+  void respond(CompletableFuture<byte[]> response, Packet result) {
+    shard.afterCommit(
+        failure ->
+            response.complete(
+                failure == null
+                    ? result.toBytes()
+                    : failure.outcomeUnknown()
+                        ? Request.unknown(String.valueOf(failure.cause().getMessage()))
+                        : failure(failure.cause())));
+  }
+
+  /// Reports a protocol step once the open batch has committed.
+  void afterCommit(String step) {
+    shard.afterCommit(
+        failure -> {
+          if (failure == null) {
+            host.sharding().reached(step);
+          }
+        });
+  }
+
+  /// Runs `task` after the waiting ones.
+  void later(Runnable task) {
+    shard.execute(
+        () -> {
+          if (!closed) {
+            enter();
+            task.run();
+          }
+        });
+  }
+
+  /// Runs operations on any replica and undoes them. They must first overwrite the keys they read.
+  public CompletableFuture<List<Operation.Result>> dryRun(
+      List<Operation> operations, boolean resp3) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          enter();
+          return new Interpreter(this, new Hold(new UUID(0, 0), id, List.of()), resp3)
+              .tentatively(operations);
+        },
+        shard);
+  }
+
+  /// Does the periodic work.
+  public void tick() {
+    load.tick();
+    pins.values()
+        .removeIf(
+            pin -> {
+              boolean idle = System.nanoTime() - pin.usedAt > PIN_IDLE_NANOS;
+              if (idle) {
+                pin.close();
+              }
+              return idle;
+            });
+    if (!leads()) {
+      if (summary != null) {
+        summary = null;
+        enter(); // Fails the requests that wait for locks.
+      }
+      return;
+    }
+    participant.tick(host.sharding().writeRefusal() == null);
+    databases.begin(System.currentTimeMillis());
+    long keys =
+        IntStream.range(0, Databases.COUNT).mapToLong(index -> databases.get(index).size()).sum();
+    summary = new Summary(keys, load.commandsPerSecond, load.hotKeys, participant.unfinished());
+    shard.endCommand();
+  }
+
+  /// Ends all use of the store by this object.
+  public void close() {
+    closed = true;
+    participant.locks.clear();
+    pins.values().forEach(Image::close);
+    pins.clear();
+  }
+}

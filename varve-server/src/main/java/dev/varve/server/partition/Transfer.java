@@ -1,0 +1,140 @@
+package dev.varve.server.partition;
+
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.SlotCopy;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Packet;
+import dev.varve.server.shard.NotCommittedException;
+import java.util.BitSet;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// A shard's side of migrations. Every request names its attempt, and a shard rejects those of
+/// attempts before the latest that it has seen, so a deposed driver can do no harm.
+final class Transfer {
+  private static final int PAGE_BYTES = 128 << 10;
+
+  /// The digest is computed while the slots are fenced, so it covers only their first bytes.
+  private static final int DIGEST_BYTES = 1 << 20;
+
+  private final Partition partition;
+  private final Ownership ownership;
+
+  /// Changes are tracked in memory, so a new leader cannot continue a copy.
+  private @Nullable SlotCopy copy;
+
+  Transfer(Partition partition) {
+    this.partition = partition;
+    this.ownership = partition.ownership;
+  }
+
+  void dropCopy() {
+    if (copy != null) {
+      copy.close();
+      copy = null;
+    }
+  }
+
+  Packet handle(Request kind, Packet.Reader in) {
+    Ownership.Move asked =
+        new Ownership.Move(in.number(), Ownership.Role.NONE, in.integer(), in.integer());
+    Ownership.Move move = ownership.move();
+    boolean starts = kind == Request.SEND || kind == Request.RECEIVE || kind == Request.ABANDON;
+    if (starts ? asked.attempt() <= move.attempt() : asked.attempt() != move.attempt()) {
+      throw new NotCommittedException("the attempt is over");
+    }
+    Databases databases = partition.databases();
+    databases.begin(System.currentTimeMillis());
+    Packet out = Request.done();
+    switch (kind) {
+      case SEND -> start(asked.as(Ownership.Role.SENDING));
+      case RECEIVE -> start(asked.as(Ownership.Role.RECEIVING));
+      case ABANDON -> start(asked);
+      case READ_PAGE -> {
+        byte[] page = requireCopy().page(PAGE_BYTES);
+        boolean current = requireCopy().isCurrent();
+        out.bytes(page)
+            .integer(checksum(page))
+            .flag(requireCopy().isScanned())
+            .flag(current)
+            .flag(
+                current
+                    && move.role() == Ownership.Role.FENCED
+                    && !partition.participant.locks.anyWithin(move));
+      }
+      case WRITE_PAGE -> {
+        byte[] page = in.bytes();
+        require(
+            move.role() == Ownership.Role.RECEIVING && checksum(page) == in.integer(),
+            "a page is corrupt or late");
+        SlotCopy.receive(databases, page);
+      }
+      case FENCE -> {
+        var _ = requireCopy();
+        ownership.save(move.as(in.flag() ? Ownership.Role.FENCED : Ownership.Role.SENDING));
+        partition.host.keysReleased();
+      }
+      case DIGEST -> {
+        try (SlotCopy stored = new SlotCopy(databases, move.first(), move.last())) {
+          out.integer(checksum(stored.page(DIGEST_BYTES)));
+        }
+      }
+      case SWITCH -> switchOwner(move);
+      case PURGE -> {
+        require(owned(asked) == 0, "the slots to purge are in use");
+        out.integer(SlotCopy.purge(databases, asked.first(), asked.last()));
+      }
+      default -> throw new IllegalArgumentException("not part of a migration: " + kind);
+    }
+    return out;
+  }
+
+  private void start(Ownership.Move move) {
+    boolean sends = move.role() == Ownership.Role.SENDING;
+    require(
+        move.role() == Ownership.Role.NONE
+            || owned(move) == (sends ? move.last() - move.first() + 1 : 0),
+        "the shard's slots differ from the slot map");
+    if (partition.participant.isFlushing()) {
+      throw new NotCommittedException("a database is being emptied");
+    }
+    ownership.save(move);
+    dropCopy();
+    copy = sends ? new SlotCopy(partition.databases(), move.first(), move.last()) : null;
+    partition.host.keysReleased();
+  }
+
+  private void switchOwner(Ownership.Move move) {
+    require(move.role() != Ownership.Role.SENDING, "the slots are not fenced");
+    if (move.role() != Ownership.Role.NONE) {
+      BitSet slots = ownership.slots();
+      slots.set(move.first(), move.last() + 1, move.role() == Ownership.Role.RECEIVING);
+      ownership.save(move.as(Ownership.Role.NONE), slots);
+      dropCopy();
+      partition.host.keysReleased();
+    }
+  }
+
+  private int owned(Ownership.Move move) {
+    return ownership.slots().get(move.first(), move.last() + 1).cardinality();
+  }
+
+  private SlotCopy requireCopy() {
+    if (copy == null) {
+      throw new NotCommittedException("the source's leader changed");
+    }
+    return copy;
+  }
+
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw CommandException.error(problem);
+    }
+  }
+
+  private static int checksum(byte[] page) {
+    CRC32C sum = new CRC32C();
+    sum.update(page, 0, page.length);
+    return (int) sum.getValue();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.varve.server.session;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.Store;
+import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.Sharding;
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Handler;
+import dev.varve.server.partition.Host;
+import dev.varve.server.partition.Partition;
+import dev.varve.server.partition.Request;
+import dev.varve.server.reply.Packet;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.Shard;
+import dev.varve.server.transaction.Coordinator;
+import dev.varve.server.transaction.WholeShards;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The shards of which a cluster's node has a replica.
+///
+/// @threads the public methods are safe; the rest is for the shard's thread
+public final class Partitions implements Host {
+  private static final long CACHE_BYTES_MAX = 64 << 20;
+
+  final Partition first;
+  final Coordinator coordinator;
+  private final Service service;
+  private final Sharding sharding;
+  private final Map<Integer, Partition> byId = new ConcurrentHashMap<>();
+  private final long commandBytes;
+  private boolean waking;
+
+  Partitions(Service service, Cluster cluster, Committer committer, long commandBytes) {
+    this.service = service;
+    this.sharding = cluster.sharding();
+    this.commandBytes = commandBytes;
+    first = open(0, service.store(), service.shard, committer);
+    coordinator = new Coordinator(sharding, first);
+  }
+
+  private Partition open(int id, Store store, Shard shard, Committer committer) {
+    Partition partition = new Partition(id, store, shard, committer, this, commandBytes / 4 * 3);
+    byId.put(id, partition);
+    return partition;
+  }
+
+  /// Starts serving a replica.
+  public CompletableFuture<?> attach(int id, Store store, Committer committer) {
+    return CompletableFuture.runAsync(
+        () -> {
+          long cacheBytes = Math.min(CACHE_BYTES_MAX, store.options().memory().bytes() / 96);
+          Shard shard = service.shard.sibling(store, committer, cacheBytes, commandBytes);
+          shard.enter();
+          var _ = open(id, store, shard, committer);
+        },
+        service.shard);
+  }
+
+  /// Ends all use of a replica's store.
+  public CompletableFuture<?> detach(int id) {
+    return CompletableFuture.runAsync(
+        () -> {
+          Partition partition = byId.remove(id);
+          if (partition != null) {
+            partition.close();
+            partition.shard().detach();
+          }
+        },
+        service.shard);
+  }
+
+  /// Answers a [Request] from any node.
+  public CompletableFuture<byte[]> handle(byte[] request) {
+    Packet.Reader in = new Packet.Reader(request);
+    Request kind = Request.values()[in.code()];
+    Partition partition = byId.get(in.integer());
+    return partition == null || service.stopRequest().isDone()
+        ? CompletableFuture.completedFuture(Request.retry("a shard's leader changed"))
+        : partition.handle(kind, in, request.length);
+  }
+
+  /// Returns what this node reports about a shard that it leads, or null.
+  public Partition.@Nullable Summary summary(int id) {
+    Partition partition = byId.get(id);
+    return partition == null ? null : partition.summary();
+  }
+
+  /// Returns a future that completes when a shard's commands so far have committed or failed.
+  public CompletableFuture<?> whenSettled(int id) {
+    return byId.getOrDefault(id, first).shard().call(() -> true).exceptionally(_ -> false);
+  }
+
+  /// Returns the operations on all shards.
+  public WholeShards whole() {
+    return new WholeShards(coordinator);
+  }
+
+  /// Returns the statistics of the transactions that this node coordinates.
+  public Coordinator.Statistics statistics() {
+    return coordinator.statistics();
+  }
+
+  @Nullable Partition get(int id) {
+    return byId.get(id);
+  }
+
+  Collection<Partition> all() {
+    return byId.values();
+  }
+
+  List<Partition> led() {
+    return all().stream().filter(Partition::leads).toList();
+  }
+
+  /// Returns whether keys may be in other shards than the first.
+  boolean isSharded() {
+    return sharding.isSharded();
+  }
+
+  long cacheBytes() {
+    return all().stream()
+        .filter(each -> each != first)
+        .mapToLong(each -> each.shard().view().cacheBytes())
+        .sum();
+  }
+
+  @Override
+  public Sharding sharding() {
+    return sharding;
+  }
+
+  @Override
+  public @Nullable Handler handler(Args args) {
+    CommandTable.Entry entry = service.commands.find(args);
+    return entry != null && entry.command().handler() instanceof Handler handler ? handler : null;
+  }
+
+  @Override
+  public Reply publish(Args args) {
+    Reply receivers =
+        service.pubSub.publish(
+            service, args.is(0, "publish") ? PubSub.Kind.CHANNEL : PubSub.Kind.SHARD, args);
+    service.pubSub.deliverPublished();
+    return receivers;
+  }
+
+  @Override
+  public Reply errorReply(Throwable failure) {
+    return service.dispatcher.errorReply(failure);
+  }
+
+  @Override
+  public void keysReleased() {
+    Routing routing = requireNonNull(service.routing);
+    routing.resumeHeld();
+    if (!waking && service.stats().blockedClients.get() > 0) {
+      waking = true;
+      service.shard.execute(
+          () -> {
+            waking = false;
+            service.blocking.serveDeferred();
+          });
+    }
+  }
+
+  @Override
+  public void changed(int database, byte[] key) {
+    service.changes.changed(database, key);
+  }
+
+  @Override
+  public void replaced(int database) {
+    service.changes.replaced(database);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.varve.server.shard;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+
+/// The thread that runs the tasks of all shards of a server.
+///
+/// @threads [#execute] is safe; the rest is for tasks, or for the time before [#start]
+final class Evaluator {
+  private static final System.Logger LOG = System.getLogger(Evaluator.class.getName());
+
+  /// Every task uses the first.
+  final List<Shard> shards = new ArrayList<>();
+
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Thread thread = new Thread(this::run, "varve-shard");
+  private volatile boolean closing;
+
+  void start() {
+    thread.start();
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
+  boolean hasCrashed() {
+    return !closing && thread.getState() == Thread.State.TERMINATED;
+  }
+
+  void execute(Runnable task) {
+    tasks.add(task);
+    wake();
+  }
+
+  void wake() {
+    LockSupport.unpark(thread);
+  }
+
+  private void run() {
+    while (!closing || !tasks.isEmpty()) {
+      Runnable task = tasks.poll();
+      if (task != null) {
+        evaluate(task);
+      } else if (!submitDue()) {
+        LockSupport.park(this);
+      }
+    }
+    shards.forEach(Shard::settle);
+  }
+
+  private boolean submitDue() {
+    boolean submitted = false;
+    for (int i = 0; i < shards.size(); i++) {
+      submitted |= shards.get(i).submitIfDue();
+    }
+    return submitted;
+  }
+
+  private void evaluate(Runnable task) {
+    try {
+      shards.getFirst().enter();
+      task.run();
+    } catch (RuntimeException | Error e) {
+      shards.forEach(shard -> shard.view().rollback(0));
+      LOG.log(System.Logger.Level.ERROR, "A task failed and its writes were undone", e);
+    }
+    for (int i = 0; i < shards.size(); i++) {
+      shards.get(i).endTask();
+    }
+  }
+
+  void close() {
+    closing = true;
+    wake();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
