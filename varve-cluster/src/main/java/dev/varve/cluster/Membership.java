@@ -92,7 +92,8 @@ final class Membership {
       Member member = find(seat.id()).orElse(null);
       if (member == null || member.isRemoved() || !seat.leaving()) {
         continue;
-      } else if (member.id() == replica.self().id()) {
+      }
+      if (member.id() == replica.self().id()) {
         leaves = complete;
       } else if ((complete || peers.replica(shard.id(), member).isEmpty())
           && survivesWithout(member)) {

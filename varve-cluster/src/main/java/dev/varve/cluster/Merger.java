@@ -42,7 +42,8 @@ record Merger(Disk disk, NodeDirectory directory, RaftStore raft) {
       for (Layout.Shard shard : layout.shards()) {
         if (layout.slotsOf(shard.id()) == 0) {
           continue;
-        } else if (raft.seats().getOrDefault(shard.id(), 0) <= 0) {
+        }
+        if (raft.seats().getOrDefault(shard.id(), 0) <= 0) {
           throw new UsageException(
               "this node has no replica of shard " + shard.id() + "; use another node or a backup");
         }

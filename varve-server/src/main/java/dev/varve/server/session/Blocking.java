@@ -125,7 +125,8 @@ final class Blocking {
         if (route instanceof Route.Wait) {
           deferred.add(key);
           continue;
-        } else if (route instanceof Route.Refused(String error)) {
+        }
+        if (route instanceof Route.Refused(String error)) {
           served.add(session);
           session.resume(Reply.error(error), Output.OnFailure.KEEP, null);
           continue;
