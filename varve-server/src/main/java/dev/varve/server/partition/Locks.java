@@ -49,6 +49,7 @@ final class Locks {
     return held.all || (!held.keys.isEmpty() && held.keys.contains(ByteBuffer.wrap(key)));
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // Each wraps a whole key.
   boolean anyWithin(Ownership.Move move) {
     return held.all || held.keys.stream().anyMatch(key -> move.covers(Slots.of(key.array())));
   }
