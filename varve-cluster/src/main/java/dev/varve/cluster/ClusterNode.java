@@ -361,7 +361,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /// Returns the port of the PostgreSQL protocol, unless it is off or the store is being replaced.
   public OptionalInt pgPort() {
-    VarveServer current = server;
+    VarveServer current = holder.server();
     return current == null ? OptionalInt.empty() : current.pgPort();
   }
 
