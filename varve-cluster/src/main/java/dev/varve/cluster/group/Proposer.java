@@ -109,7 +109,7 @@ final class Proposer implements Committer {
         raftTerm,
         confirmed -> {
           var _ =
-              confirmed && term >= leadingSince()
+              (confirmed && term >= leadingSince())
                   ? done.complete(true)
                   : done.completeExceptionally(notLeader());
         });

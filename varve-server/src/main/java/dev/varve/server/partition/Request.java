@@ -65,6 +65,12 @@ public enum Request {
     return new Packet().code(ordinal()).integer(shard);
   }
 
+  /// Reads the kind of a request.
+  @SuppressWarnings("EnumOrdinal")
+  public static Request read(Packet.Reader in) {
+    return values()[in.code()];
+  }
+
   /// Sends a request. The future fails with [NotCommittedException] or [CommandException] if it had
   /// no effect; after another failure its outcome is unknown.
   public static CompletableFuture<Packet.Reader> send(Sharding sharding, Packet request) {

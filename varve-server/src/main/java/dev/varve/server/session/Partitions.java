@@ -79,7 +79,7 @@ public final class Partitions implements Host {
   /// Answers a [Request] from any node.
   public CompletableFuture<byte[]> handle(byte[] request) {
     Packet.Reader in = new Packet.Reader(request);
-    Request kind = Request.values()[in.code()];
+    Request kind = Request.read(in);
     Partition partition = byId.get(in.integer());
     return partition == null || service.stopRequest().isDone()
         ? CompletableFuture.completedFuture(Request.retry("a shard's leader changed"))

@@ -151,7 +151,7 @@ final class Routing {
     if (exec ? multi == null : multi != null && sharded) {
       return Route.ANYWHERE;
     }
-    boolean writes = exec && multi != null ? multi.writes() : entry.command().has(Flag.WRITE);
+    boolean writes = (exec && multi != null) ? multi.writes() : entry.command().has(Flag.WRITE);
     String refusal = writes ? sharding.writeRefusal() : null;
     if (refusal != null) {
       return new Route.Refused(refusal);

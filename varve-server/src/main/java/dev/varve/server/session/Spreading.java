@@ -126,7 +126,7 @@ final class Spreading {
         coordinator
             .run(script, session.priority, session::hasLeft)
             .thenCompose(data -> publish(multi, data));
-    return exec.await(replies.handle((_, _) -> replies), done -> finish(multi, done));
+    return exec.await(replies.handle((_, _) -> true), _ -> finish(multi, replies));
   }
 
   private static boolean isPublish(Call call) {
