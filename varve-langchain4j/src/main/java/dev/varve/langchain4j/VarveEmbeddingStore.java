@@ -188,7 +188,9 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
   }
 
   private static String where(@Nullable Filter filter, List<Object> parameters) {
-    return filter == null ? "" : " WHERE " + new FilterSql(parameters).condition(filter);
+    return filter == null
+        ? ""
+        : " WHERE text IS NOT NULL AND (" + new FilterSql(parameters).condition(filter) + ")";
   }
 
   private static EmbeddingMatch<TextSegment> match(List<@Nullable Object> row) {

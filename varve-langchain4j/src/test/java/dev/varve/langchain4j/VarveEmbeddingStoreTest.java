@@ -38,6 +38,7 @@ class VarveEmbeddingStoreTest {
   @Test
   void the_manual_example_survives_a_restart(@TempDir Path directory) {
     EmbeddingModel model = new TrigramEmbedder();
+    List<EmbeddingMatch<TextSegment>> matches;
     try (Database database = Database.open(directory)) {
       EmbeddingStore<TextSegment> store =
           new VarveEmbeddingStore(database, "documents", model.dimension());
@@ -50,9 +51,9 @@ class VarveEmbeddingStoreTest {
               .filter(metadataKey("room").isEqualTo("kitchen"))
               .maxResults(3)
               .build();
-      List<EmbeddingMatch<TextSegment>> matches = store.search(request).matches();
-      assertThat(matches).extracting(EmbeddingMatch::embedded).containsExactly(segment);
+      matches = store.search(request).matches();
     }
+    assertThat(matches).extracting(match -> match.embedded().text()).containsExactly("a red mug");
     try (Database database = Database.open(directory)) {
       assertThatThrownBy(() -> new VarveEmbeddingStore(database, "documents", 3))
           .hasMessageContaining("vector(3), but has vector(64)");
@@ -128,6 +129,42 @@ class VarveEmbeddingStoreTest {
     assertThat(search(Integer.MAX_VALUE, chain)).hasSize(300);
     store.removeAll(metadataKey("n").isIn(IntStream.range(3, 2000).boxed().toList()));
     assertThat(search(10, null)).hasSize(3);
+  }
+
+  @Test
+  void random_filters_agree_with_langchain4j_and_never_match_a_bare_embedding() {
+    Random random = new Random(2);
+    List<TextSegment> segments = new ArrayList<>();
+    for (int i = 0; i < 27; i++) {
+      Metadata metadata = new Metadata().put("a", i % 3).put("b", i / 3 % 3 * 1.0);
+      segments.add(TextSegment.from("n" + i, metadata.remove(List.of("a", "b", "c").get(i / 9))));
+      store.add(EAST, segments.getLast());
+    }
+    store.add("bare", EAST);
+    for (int round = 0; round < 200; round++) {
+      Filter filter = randomFilter(random, 3);
+      assertThat(search(100, filter))
+          .as("%s", filter)
+          .extracting(EmbeddingMatch::embedded)
+          .containsExactlyInAnyOrderElementsOf(
+              segments.stream().filter(segment -> filter.test(segment.metadata())).toList());
+    }
+    store.removeAll(metadataKey("c").isNotEqualTo(1));
+    assertThat(search(100, null)).extracting(EmbeddingMatch::embeddingId).containsExactly("bare");
+  }
+
+  private static Filter randomFilter(Random random, int depth) {
+    var key = metadataKey(random.nextBoolean() ? "a" : "b");
+    int value = random.nextInt(3);
+    return switch (random.nextInt(depth == 0 ? 4 : 9)) {
+      case 0 -> key.isNotEqualTo(value);
+      case 1 -> key.isLessThan(value);
+      case 2 -> key.isIn(value, 2);
+      case 3 -> key.isNotIn(value, 2);
+      case 4 -> Filter.not(randomFilter(random, depth - 1));
+      case 5, 6 -> randomFilter(random, depth - 1).and(randomFilter(random, depth - 1));
+      default -> randomFilter(random, depth - 1).or(randomFilter(random, depth - 1));
+    };
   }
 
   @Test
