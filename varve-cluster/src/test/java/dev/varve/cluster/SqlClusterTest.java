@@ -1,0 +1,258 @@
+package dev.varve.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.server.client.RemoteCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(900)
+final class SqlClusterTest {
+  private static final List<Integer> ALL = List.of(0, 1, 2);
+
+  @TempDir Path root;
+
+  private static List<Integer> without(int node) {
+    return ALL.stream().filter(each -> each != node).toList();
+  }
+
+  private static void awaitVoters(SqlNodes nodes, int node) {
+    Nodes.await(
+        () -> "the nodes do not all vote",
+        () -> {
+          try (RemoteCluster remote =
+              new RemoteCluster(Nodes.connect(nodes.redisPort(node)), null, "")) {
+            return Nodes.isHealthy(remote.replicas(), ALL.size());
+          } catch (RuntimeException e) {
+            return false;
+          }
+        });
+  }
+
+  /// The second and third nodes join after the tables exist, so they receive a snapshot.
+  @Test
+  void tables_and_indexes_follow_the_leader() throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<ClusterNode> running = new ArrayList<>();
+    try {
+      running.add(SqlNodes.start(nodes.path(0), nodes.ports.get(0)));
+      nodes.createSchema();
+      without(0)
+          .forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      int first = nodes.awaitLeader(ALL);
+      try (Connection old = nodes.connect(first)) {
+        try {
+          SqlNodes.run(old, "BEGIN; INSERT INTO log VALUES (1)");
+        } catch (SQLException e) {
+          assertTrue(e.getSQLState().matches("57P01|25006"), e::toString);
+        }
+        lead(nodes, (first + 1) % ALL.size());
+        assertThrows(
+            SQLException.class, () -> SqlNodes.run(old, "INSERT INTO log VALUES (2); COMMIT"));
+      }
+      assertEquals("", nodes.onLeader("SELECT * FROM log"));
+      nodes.checkIndexes();
+      nodes.onLeader(
+          "ALTER TABLE docs ADD IF NOT EXISTS extra INT DEFAULT 7; INSERT INTO docs (body, n)"
+              + " VALUES ('later', 601) ON CONFLICT DO NOTHING");
+      lead(nodes, first);
+      assertEquals(
+          "7", nodes.onLeader("SELECT extra FROM docs WHERE MATCH (body) AGAINST ('later')"));
+      nodes.onLeader("INSERT INTO docs (n) VALUES (602) ON CONFLICT (n) DO NOTHING");
+      assertEquals("603", nodes.onLeader("SELECT count(DISTINCT id) FROM docs"));
+      Nodes.await(
+          () -> "no follower rejects a read",
+          () -> {
+            try (Connection follower = nodes.connect(ALL, "secondary")) {
+              SqlNodes.run(follower, "SELECT count(*) FROM docs");
+              return false;
+            } catch (SQLException e) {
+              return e.getSQLState().equals("25006")
+                  && e.getMessage().contains("the leader is the node");
+            }
+          });
+      assertEquals(1, Nodes.distinctChecksums(nodes.redisPort(0)));
+    } finally {
+      running.parallelStream().forEach(ClusterNode::close);
+    }
+  }
+
+  private static void lead(SqlNodes nodes, int node) {
+    Nodes.await(
+        () -> "no handover",
+        () ->
+            Nodes.call(
+                    nodes.redisPort(node),
+                    "CLUSTER",
+                    "TRANSFER",
+                    Nodes.HOST + ":" + nodes.redisPort(node))
+                .equals("OK"));
+  }
+
+  @Test
+  @Tag("acceptance")
+  void a_paused_leader_returns_nothing_stale_and_a_killed_one_loses_no_committed_row()
+      throws Exception {
+    SqlNodes nodes = new SqlNodes(root);
+    List<Process> processes = ALL.stream().map(node -> spawn(nodes, node)).toList();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    AtomicBoolean writing = new AtomicBoolean(true);
+    try {
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.createSchema();
+      pauseLeader(nodes, processes, threads);
+      Set<Long> committed = ConcurrentHashMap.newKeySet();
+      AtomicLong ids = new AtomicLong();
+      List<Future<?>> writers =
+          IntStream.range(0, 4)
+              .<Future<?>>mapToObj(_ -> threads.submit(() -> write(nodes, writing, ids, committed)))
+              .toList();
+      Nodes.await(() -> "no writes", () -> committed.size() > 200);
+      processes.get(nodes.awaitLeader(ALL)).destroyForcibly().waitFor();
+      int before = committed.size();
+      Nodes.await(() -> "no writes after the kill", () -> committed.size() > before + 200);
+      writing.set(false);
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+      Set<Long> stored =
+          Stream.of(nodes.onLeader("SELECT id FROM log").split(",", -1))
+              .map(Long::valueOf)
+              .collect(Collectors.toSet());
+      assertTrue(stored.containsAll(committed));
+      assertTrue(stored.stream().allMatch(id -> stored.contains(-id)), "a transaction was split");
+      nodes.checkIndexes();
+      String hosts =
+          nodes.ports.stream()
+              .map(port -> Nodes.HOST + ":" + port)
+              .collect(Collectors.joining(","));
+      for (String wanted : List.of("read-write", "primary")) {
+        Path output = root.resolve(wanted);
+        Nodes.await(
+            () -> "psql finds no leader",
+            () ->
+                ProcessCluster.spawn(
+                            List.of(
+                                "psql",
+                                "-XAtc",
+                                "SELECT count(*) FROM docs",
+                                "postgresql://default@"
+                                    + hosts
+                                    + "/varve?target_session_attrs="
+                                    + wanted),
+                            output)
+                        .onExit()
+                        .join()
+                        .exitValue()
+                    == 0);
+        assertEquals("601", Files.readAllLines(output).getLast());
+      }
+    } finally {
+      writing.set(false);
+      processes.forEach(process -> process.destroyForcibly().onExit().join());
+      threads.close();
+    }
+  }
+
+  /// The query waits in the socket, so the leader runs it as soon as it wakes up.
+  private void pauseLeader(SqlNodes nodes, List<Process> processes, ExecutorService threads)
+      throws Exception {
+    int leader = nodes.awaitLeader(ALL);
+    try (Connection old = nodes.connect(leader)) {
+      Supplier<String> read =
+          () -> {
+            try {
+              return SqlNodes.run(old, "SELECT count(*) FROM log");
+            } catch (SQLException e) {
+              return "failed";
+            }
+          };
+      assertTrue(read.get().matches("0|failed"));
+      signal("STOP", processes.get(leader));
+      Nodes.await(
+          () -> "no new leader",
+          () -> {
+            try (Connection next = nodes.connect(without(leader), "primary")) {
+              return SqlNodes.run(next, "INSERT INTO log VALUES (0) ON CONFLICT DO NOTHING")
+                  .isEmpty();
+            } catch (SQLException e) {
+              return false;
+            }
+          });
+      Future<String> answer = threads.submit(read::get);
+      signal("CONT", processes.get(leader));
+      assertNotEquals("0", answer.get());
+    }
+    ALL.forEach(node -> awaitVoters(nodes, node));
+  }
+
+  private static void write(
+      SqlNodes nodes, AtomicBoolean writing, AtomicLong ids, Set<Long> committed) {
+    while (writing.get()) {
+      try (Connection connection = nodes.connect(ALL, "primary")) {
+        while (writing.get()) {
+          long id = ids.incrementAndGet();
+          SqlNodes.run(
+              connection,
+              "BEGIN; INSERT INTO log VALUES ("
+                  + id
+                  + "); INSERT INTO log VALUES (-"
+                  + id
+                  + "); COMMIT");
+          committed.add(id);
+        }
+      } catch (SQLException e) {
+        assertTrue(e.getSQLState().matches("08...|57P01|40003|25006"), e::toString);
+        LockSupport.parkNanos(100_000_000);
+      }
+    }
+  }
+
+  private Process spawn(SqlNodes nodes, int node) {
+    return ProcessCluster.spawn(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "-cp",
+            System.getProperty("java.class.path"),
+            SqlNodes.class.getName(),
+            nodes.path(node).toString(),
+            "" + nodes.ports.get(node)),
+        root.resolve("node-" + node + ".log"));
+  }
+
+  private void signal(String name, Process process) {
+    ProcessCluster.spawn(
+            List.of("sh", "-c", "kill -" + name + " " + process.pid()), root.resolve("signals.log"))
+        .onExit()
+        .join();
+  }
+}
