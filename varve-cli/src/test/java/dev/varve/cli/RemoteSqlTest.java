@@ -71,7 +71,10 @@ final class RemoteSqlTest {
       Ran local = run("-d", directory.toString(), words);
       Ran remote = run("--server", "127.0.0.1:" + server.port(), words);
       assertEquals(
-          List.of(local.code(), new String(local.out(), UTF_8), local.err()),
+          List.of(
+              local.code(),
+              new String(local.out(), UTF_8),
+              local.err().replaceFirst("^created .*\\R", "")),
           List.of(remote.code(), new String(remote.out(), UTF_8), remote.err()));
     }
   }

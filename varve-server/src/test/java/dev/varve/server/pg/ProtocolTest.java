@@ -211,7 +211,7 @@ final class ProtocolTest {
     Random random = new Random(1);
     int decoded = 0;
     for (int i = 0; i < 30_000; i++) {
-      PgType type = PgType.values()[random.nextInt(PgType.values().length)];
+      PgType type = List.of(PgType.values()).get(random.nextInt(PgType.values().length));
       byte[] bytes =
           new byte[type.length() > 0 && random.nextBoolean() ? type.length() : random.nextInt(14)];
       String alphabet = i % 2 == 0 ? "\0\0\0\0\1\2\177\377@" : "0123456789-+.:e, []()";
