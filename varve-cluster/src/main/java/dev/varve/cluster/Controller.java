@@ -71,6 +71,11 @@ final class Controller {
     return update(layout -> layout.edit(change));
   }
 
+  /// Places a shard whose id another site has chosen.
+  void addShard(Layout.Draft draft, int id) {
+    new Planner(layout(), draft, status, this::state).add(id);
+  }
+
   private State state(Member node) {
     if (peers.isReachable(node)) {
       return layout().leaving().contains(node.id()) ? State.LEAVING : State.UP;

@@ -80,13 +80,18 @@ public final class NodeDirectory {
 
   /// Creates the first node with these settings.
   public void init(NodeFile settings) {
+    init(settings, ClusterKey.generate());
+  }
+
+  /// As [#init(NodeFile)], with the key of another cluster, so that it can become its standby.
+  public void init(NodeFile settings, ClusterKey key) {
     requireNew();
     try (Store source = Varve.open(parent)) {
       if (!source.preparedTransactions().isEmpty()) {
         throw new UsageException(
             "the store has prepared transactions; resolve them with 'varve prepared' first");
       }
-      Disk.rename(found(source, settings), root);
+      Disk.rename(found(source, settings, key), root);
     }
     Disk.list(parent).stream()
         .filter(
@@ -120,8 +125,9 @@ public final class NodeDirectory {
             new NodeFile(old.address(), old.peerPort(), false, List.of(), old.zone());
         prepared =
             data.layout().shards().isEmpty()
-                ? found(data.store(), settings)
-                : new Merger(disk, this, raft).merge(data, merged -> found(merged, settings));
+                ? found(data.store(), settings, ClusterKey.generate())
+                : new Merger(disk, this, raft)
+                    .merge(data, merged -> found(merged, settings, ClusterKey.generate()));
       }
     }
     Path kept = setAside(root);
@@ -164,8 +170,8 @@ public final class NodeDirectory {
     return next;
   }
 
-  private Path found(Store source, NodeFile settings) {
-    NodeDirectory next = prepare(settings, ClusterKey.generate());
+  private Path found(Store source, NodeFile settings, ClusterKey key) {
+    NodeDirectory next = prepare(settings, key);
     Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults());
     try (RaftStore raft = new RaftStore(disk, next.raft(), _ -> {})) {
       new Snapshots(disk, next.shard(FIRST_SHARD))

@@ -78,22 +78,26 @@ final class Planner {
       lines.add("delete shard " + shard.id());
     }
     for (int added = kept.size(); added < count; added++) {
-      List<Integer> voters =
-          new ArrayList<>(Balancer.votersForNewShard(model(shards(), List.of())));
-      if (voters.isEmpty()) {
-        throw new UsageException("no node can take a new shard");
-      }
-      voters.sort(
-          Comparator.comparingLong(
-              node ->
-                  draft.shards.values().stream().filter(shard -> shard.leader() == node).count()));
-      lines.add(
-          "create shard "
-              + draft.nextShard
-              + " on "
-              + voters.stream().map(this::name).collect(Collectors.joining(", ")));
-      draft.addShard(draft.nextShard, voters);
+      add(draft.nextShard);
     }
+  }
+
+  /// Adds a shard without slots.
+  void add(int id) {
+    List<Integer> voters = new ArrayList<>(Balancer.votersForNewShard(model(shards(), List.of())));
+    if (voters.isEmpty()) {
+      throw new UsageException("no node can take a new shard");
+    }
+    voters.sort(
+        Comparator.comparingLong(
+            node ->
+                draft.shards.values().stream().filter(shard -> shard.leader() == node).count()));
+    lines.add(
+        "create shard "
+            + id
+            + " on "
+            + voters.stream().map(this::name).collect(Collectors.joining(", ")));
+    draft.addShard(id, voters);
   }
 
   private String name(int node) {

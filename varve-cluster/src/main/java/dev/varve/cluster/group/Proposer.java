@@ -67,6 +67,10 @@ final class Proposer implements Committer {
 
   private boolean closed;
 
+  /// Receives the changes of each proposal but a foreign one, and none for a read. Throws to
+  /// reject.
+  volatile Consumer<List<Change>> guard = _ -> {};
+
   /// The first epoch of the current period of leading.
   private long leadingSince;
 
@@ -95,6 +99,7 @@ final class Proposer implements Committer {
   /// In an even epoch, routing admits only commands that need no current data.
   @Override
   public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {
+    guard.accept(List.of());
     return term % 2 == 0 ? DONE : confirm(term);
   }
 
@@ -138,6 +143,9 @@ final class Proposer implements Committer {
   synchronized CompletableFuture<Long> propose(long term, List<Change> changes, long bytes) {
     if (!leads(term) || awaitsForeign) {
       return CompletableFuture.failedFuture(notLeader());
+    }
+    if (!changes.isEmpty()) {
+      guard.accept(changes);
     }
     if (waiting.isEmpty() || waiting.getLast().bytes + bytes > MERGED_BYTES_MAX) {
       waiting.add(new Round());

@@ -216,6 +216,18 @@ public final class Replica implements AutoCloseable {
         : List.of();
   }
 
+  /// Submits reads and proposals to a gate. Call it before [#start].
+  public void restrict(Gate gate) {
+    proposer.guard =
+        changes -> {
+          if (changes.isEmpty()) {
+            gate.checkRead(this);
+          } else {
+            gate.checkWrite(this, changes);
+          }
+        };
+  }
+
   public Committer committer() {
     return proposer;
   }

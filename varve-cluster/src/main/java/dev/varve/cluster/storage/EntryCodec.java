@@ -25,6 +25,7 @@ public final class EntryCodec {
   private static final int DELETE = 3;
   private static final int DELETE_RANGE = 4;
   private static final int CREATE = 5;
+  private static final int DROP = 6;
   private static final byte[] UNBOUNDED = {};
   private static final int BUFFER_BYTES = 512;
 
@@ -62,6 +63,7 @@ public final class EntryCodec {
               Objects.requireNonNullElse(range.to(), UNBOUNDED));
       case Change.CreateKeyspace create ->
           write(out, CREATE, create.options().toText().getBytes(UTF_8));
+      case Change.DropKeyspace _ -> write(out, DROP);
       default -> throw new IllegalArgumentException("cannot replicate " + change);
     }
   }
@@ -92,6 +94,7 @@ public final class EntryCodec {
           case CREATE ->
               changes.add(
                   new Change.CreateKeyspace(keyspace, KeyspaceOptions.parse(in.readString())));
+          case DROP -> changes.add(new Change.DropKeyspace(keyspace));
           default -> throw newer();
         }
       }

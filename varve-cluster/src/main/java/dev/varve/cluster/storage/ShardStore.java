@@ -78,6 +78,11 @@ public final class ShardStore implements AutoCloseable {
     return applied;
   }
 
+  /// Like [#applied], but never older than data that was read before the call.
+  public long storedIndex() {
+    return Disk.number(position.get(APPLIED), 0);
+  }
+
   /// Returns all members, including removed ones.
   public List<Member> members() {
     return members;
@@ -119,6 +124,10 @@ public final class ShardStore implements AutoCloseable {
 
   /// Makes the data the initial state of a new cluster.
   void found(Member founder) {
+    // The log starts again, so the new cluster has no second site.
+    List.copyOf(store.layerKeyspaces(LAYER).keySet()).stream()
+        .filter(name -> name.startsWith("site"))
+        .forEach(name -> store.dropLayerKeyspace(LAYER, name));
     apply(
         Snapshots.FIRST,
         List.of(
@@ -155,6 +164,10 @@ public final class ShardStore implements AutoCloseable {
           keyspaces.put(name, store.keyspace(name, options));
         }
       }
+      case Change.DropKeyspace(String name) -> {
+        keyspaces.remove(name);
+        store.findKeyspace(name).ifPresent(_ -> store.dropKeyspace(name));
+      }
       default -> throw new IllegalArgumentException("cannot apply " + change);
     }
   }
@@ -177,13 +190,19 @@ public final class ShardStore implements AutoCloseable {
             : KeyspaceOptions.of(EngineKind.LSM));
   }
 
-  /// Starts computing a checksum of the replicated data as it is now.
-  public CompletableFuture<String> checksum(Executor worker) {
+  /// Returns the keyspaces that are equal on all replicas, sorted by name.
+  public List<Keyspace> replicated() {
     List<Keyspace> all = new ArrayList<>(store.keyspaces());
     store.layers().stream()
         .filter(layer -> !LOCAL_LAYERS.contains(layer))
         .forEach(layer -> all.addAll(store.layerKeyspaces(layer).values()));
     all.sort(Comparator.comparing(Keyspace::name));
+    return all;
+  }
+
+  /// Starts computing a checksum of the replicated data as it is now.
+  public CompletableFuture<String> checksum(Executor worker) {
+    List<Keyspace> all = replicated();
     Snapshot snapshot = store.snapshot();
     return CompletableFuture.supplyAsync(
         () -> {
