@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 /// Runs the server until it is stopped.
 @Command(
     name = "serve",
-    header = "Serve the store to Redis clients.",
+    header = "Serve the store to Redis and PostgreSQL clients.",
     description =
         "Creates the store if it is missing. Flags override VARVE_* variables, which override the"
             + " configuration file. Stop it with Ctrl-C or SIGTERM.")
@@ -74,12 +74,14 @@ final class ServeCommand implements Callable<Integer> {
     if (console.isJson()) {
       JsonLine line = new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls);
       server.httpPort().ifPresent(port -> line.put("httpPort", port));
+      server.pgPort().ifPresent(port -> line.put("pgPort", port));
       console.json(line);
     } else {
       console.line(
           "serving " + directory + " on " + bind + ":" + server.port() + (tls ? " with TLS" : ""));
       String site = (tls ? "https://" : "http://") + (bind.contains(":") ? "[" + bind + "]" : bind);
       server.httpPort().ifPresent(port -> console.line("admin page: " + site + ":" + port + "/"));
+      server.pgPort().ifPresent(port -> console.line("PostgreSQL protocol: " + bind + ":" + port));
     }
     if (!tls && !config.bindAddress().isLoopbackAddress()) {
       console.note("passwords and data cross the network unencrypted; set tls-cert and tls-key");
