@@ -1,0 +1,213 @@
+package dev.varve.cluster.site;
+
+import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.site.Marker.Position;
+import dev.varve.cluster.storage.ShardStore;
+import dev.varve.kv.Change;
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Serves a shard's changes to the other site. It keeps no state, so any leader can continue.
+///
+/// A full copy reads the live data page by page, between runs of log entries. Each page is at least
+/// as new as the entries before it, and puts and deletes can be repeated, so the result is exact
+/// once the log has caught up with the newest page.
+///
+/// @threads safe
+final class Source {
+  /// Roughly the heap bytes of a change besides its key and value.
+  private static final int CHANGE_OVERHEAD = 64;
+
+  /// Asks for the changes after `from`, with log entries up to `upTo`.
+  record Read(long source, Position from, long upTo, int bytesMax) {}
+
+  /// Compressed changes.
+  ///
+  /// @param reset whether they begin a full copy, which replaces all data
+  record Chunk(Position next, boolean reset, byte[] changes) {
+    record Head(Position next, boolean reset) {}
+
+    byte[] encode() {
+      return Wire.join(Wire.encode(new Head(next, reset)), changes);
+    }
+
+    static Chunk decode(byte[] bytes) {
+      Head head = Wire.decode(Wire.first(bytes), Head.class);
+      return new Chunk(head.next, head.reset, Wire.rest(bytes));
+    }
+  }
+
+  static final Calls.Op<Read, Chunk> READ =
+      new Calls.Op<>("read", Duration.ofSeconds(30), Read.class, Chunk::encode, Chunk::decode);
+
+  private final Replica replica;
+  private final ShardStore data;
+  private final Read read;
+  private final List<Change> changes = new ArrayList<>();
+  private long bytes;
+
+  private Source(Replica replica, Read read) {
+    this.replica = replica;
+    this.data = replica.data();
+    this.read = read;
+  }
+
+  static Chunk read(Replica replica, Read read) {
+    return new Source(replica, read).chunk();
+  }
+
+  private Chunk chunk() {
+    Position from = read.from;
+    boolean continues = from.source() == read.source;
+    if (data.applied() < Math.max(read.upTo, continues ? from.index() : 0)) {
+      throw new IllegalStateException("the leader of shard " + replica.shard() + " changed");
+    }
+    Position next = continues ? addEntries(from) : null;
+    if (next == null) {
+      Position start = beginCopy();
+      return new Chunk(start, true, Wire.compress(changes));
+    }
+    if (next.copying() && next.index() >= read.upTo && !drops(changes)) {
+      next = addPages(next);
+    }
+    return new Chunk(next, false, Wire.compress(changes));
+  }
+
+  private boolean isFull() {
+    return bytes >= read.bytesMax;
+  }
+
+  private void add(Change change) {
+    changes.add(change);
+    bytes +=
+        switch (change) {
+          case Change.Put put -> size(put.key(), put.value());
+          case Change.Delete delete -> (long) CHANGE_OVERHEAD + delete.key().length;
+          default -> CHANGE_OVERHEAD;
+        };
+  }
+
+  private static long size(byte[] key, byte[] value) {
+    return (long) CHANGE_OVERHEAD + key.length + value.length;
+  }
+
+  private void addLayout(byte[] layout) {
+    add(new Change.Put(Keyspaces.own(Stored.KEYSPACE), Keyspaces.LAYOUT, layout));
+  }
+
+  /// Adds whole entries. Returns null if the log no longer has the first of them.
+  private @Nullable Position addEntries(Position from) {
+    long index = from.index();
+    while (index < read.upTo && !isFull()) {
+      List<Change> entry = replica.entry(index + 1);
+      if (entry == null && index == from.index()) {
+        return null;
+      }
+      // A batch cannot write to a keyspace that it drops, so such an entry travels alone.
+      if (entry == null || (drops(entry) && !changes.isEmpty())) {
+        break;
+      }
+      entry.forEach(this::addShared);
+      index++;
+      if (drops(entry)) {
+        break;
+      }
+    }
+    return from.withIndex(index);
+  }
+
+  private static boolean drops(List<Change> entry) {
+    return entry.stream().anyMatch(Change.DropKeyspace.class::isInstance);
+  }
+
+  private void addShared(Change change) {
+    if (change instanceof Change.Put put && put.keyspace().equals(Keyspaces.own("layout"))) {
+      addLayout(put.value());
+    } else if (Keyspaces.isShared(change.keyspace())) {
+      add(change);
+    }
+  }
+
+  /// Sends the users with the first chunk, so that the standby is never without them.
+  private Position beginCopy() {
+    long start = data.applied();
+    for (Keyspace keyspace : Keyspaces.shared(data)) {
+      addCreation(keyspace);
+      if (keyspace.name().equals(Keyspaces.USERS)) {
+        keyspace
+            .entries(KeyRange.all(), Integer.MAX_VALUE)
+            .forEach(user -> add(new Change.Put(Keyspaces.USERS, user.key(), user.value())));
+      }
+    }
+    if (replica.shard() == Host.FIRST) {
+      addLayout(data.layout().toBytes());
+    }
+    return new Position(read.source, start, true, "", "", data.storedIndex(), 0);
+  }
+
+  private void addCreation(Keyspace keyspace) {
+    if (Keyspaces.isPlain(keyspace.name())) {
+      add(new Change.CreateKeyspace(keyspace.name(), keyspace.options()));
+    }
+  }
+
+  private Position addPages(Position from) {
+    long before = bytes;
+    String name = from.keyspace();
+    byte[] after = Base64.getDecoder().decode(from.after());
+    for (Keyspace keyspace : Keyspaces.shared(data)) {
+      if (!isFull() && keyspace.name().compareTo(name) >= 0) {
+        addCreation(keyspace);
+        after = addPage(keyspace, keyspace.name().equals(name) ? after : new byte[0]);
+        name = keyspace.name();
+      }
+    }
+    return new Position(
+        from.source(),
+        from.index(),
+        isFull(),
+        name,
+        Base64.getEncoder().encodeToString(after),
+        data.storedIndex(),
+        from.copiedBytes() + bytes - before);
+  }
+
+  /// Adds the lowest keys above `after` until the chunk is full, and returns the last. An unordered
+  /// keyspace, which is always in memory, is scanned whole for each page.
+  private byte[] addPage(Keyspace keyspace, byte[] after) {
+    boolean ordered = keyspace.options().engine().isOrdered();
+    long wanted = read.bytesMax - bytes;
+    NavigableMap<byte[], byte[]> page = new TreeMap<>(Arrays::compareUnsigned);
+    long size = 0;
+    try (Cursor cursor =
+        keyspace.cursor(
+            ordered && after.length > 0 ? KeyRange.greaterThan(after) : KeyRange.all())) {
+      for (cursor.seekToFirst(); cursor.isValid() && (!ordered || size < wanted); cursor.next()) {
+        byte[] key = cursor.key();
+        if (Arrays.compareUnsigned(key, after) > 0
+            && (size < wanted
+                || page.isEmpty()
+                || Arrays.compareUnsigned(key, page.lastKey()) < 0)) {
+          byte[] value = cursor.value();
+          page.put(key, value);
+          size += size(key, value);
+          while (page.size() > 1
+              && size - size(page.lastKey(), page.lastEntry().getValue()) >= wanted) {
+            size -= size(page.lastKey(), page.pollLastEntry().getValue());
+          }
+        }
+      }
+    }
+    page.forEach((key, value) -> add(new Change.Put(keyspace.name(), key, value)));
+    return page.isEmpty() ? after : page.lastKey();
+  }
+}
