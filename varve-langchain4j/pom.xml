@@ -88,6 +88,10 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- Maven on JDK 17 cannot read Lucene's module descriptors. -->
+          <legacyMode>true</legacyMode>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.cyclonedx</groupId>

@@ -46,6 +46,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Health carries these annotations, and javac warns if it cannot find them. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>2.21</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

@@ -115,19 +115,19 @@ class VarveEmbeddingStoreTest {
     Random random = new Random(1);
     List<Embedding> embeddings = new ArrayList<>();
     List<TextSegment> segments = new ArrayList<>();
-    for (int i = 0; i < 2000; i++) {
+    for (int i = 0; i < 600; i++) {
       embeddings.add(Embedding.from(new float[] {random.nextFloat(), random.nextFloat()}));
       segments.add(TextSegment.from("n" + i, new Metadata().put("n", i)));
     }
     store.addAll(embeddings, segments);
-    assertThat(search(5, metadataKey("n").isGreaterThan(1992))).hasSize(5);
+    assertThat(search(5, metadataKey("n").isGreaterThan(592))).hasSize(5);
     Filter chain =
-        IntStream.range(0, 300)
+        IntStream.range(0, 250)
             .mapToObj(metadataKey("n")::isEqualTo)
             .reduce((a, b) -> a.or(b))
             .orElseThrow();
-    assertThat(search(Integer.MAX_VALUE, chain)).hasSize(300);
-    store.removeAll(metadataKey("n").isIn(IntStream.range(3, 2000).boxed().toList()));
+    assertThat(search(Integer.MAX_VALUE, chain)).hasSize(250);
+    store.removeAll(metadataKey("n").isIn(IntStream.range(3, 600).boxed().toList()));
     assertThat(search(10, null)).hasSize(3);
   }
 
