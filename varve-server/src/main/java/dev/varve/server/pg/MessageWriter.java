@@ -24,6 +24,7 @@ final class MessageWriter {
   private final OutputStream output;
   private Barrier barrier = () -> {};
   private LongConsumer memory = _ -> {};
+  private long messageBytesMax = FLUSH_BYTES;
   private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
   /// The end of the last complete message.
@@ -33,7 +34,8 @@ final class MessageWriter {
     this.output = output;
   }
 
-  void guard(Barrier barrier, LongConsumer memory) {
+  void guard(Barrier barrier, long messageBytesMax, LongConsumer memory) {
+    this.messageBytesMax = Math.clamp(messageBytesMax, FLUSH_BYTES, 1 << 30);
     this.barrier = barrier;
     this.memory = memory;
   }
@@ -54,8 +56,12 @@ final class MessageWriter {
   ByteBuffer reserve(int bytes) {
     if (buffer.remaining() < bytes) {
       long capacity = (long) buffer.position() + bytes + Math.min(buffer.capacity(), 1 << 20);
-      if (capacity > 1 << 30) {
-        throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "a row exceeds the limit of 1 GiB");
+      if (buffer.position() - complete + (long) bytes > messageBytesMax) {
+        throw new SqlException(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "a result row exceeds "
+                + messageBytesMax
+                + " bytes; select less, or raise max-client-buffer");
       }
       memory.accept(capacity - buffer.capacity());
       buffer = ByteBuffer.allocate((int) capacity).put(buffer.flip());

@@ -185,7 +185,10 @@ final class PgConnection {
         client = opened;
         login.configure(opened.configuration());
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
-        out.guard(() -> confirm(opened), session::charge);
+        out.guard(
+            () -> confirm(opened),
+            service.config().number(Setting.MAX_CLIENT_BUFFER) / 4 * 3,
+            session::charge);
         out.begin('K').int32((int) (key >>> 32)).int32((int) key).end();
         new Backend(service, session, opened, in, out).run();
       }

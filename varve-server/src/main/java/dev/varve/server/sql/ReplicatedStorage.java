@@ -35,10 +35,15 @@ final class ReplicatedStorage implements Storage {
 
   /// Returns whether this node has led without a break. Once false, it stays false.
   boolean isCurrent() {
-    if (!ended && !cluster.leads(term)) {
+    if (!ended && !mayRun(cluster, term)) {
       ended = true;
     }
     return !ended;
+  }
+
+  /// A standby site's tables change under it, and it must not write to them.
+  static boolean mayRun(Cluster cluster, long term) {
+    return cluster.leads(term) && cluster.sharding().writeRefusal() == null;
   }
 
   void end() {

@@ -113,6 +113,11 @@ public final class SqlService implements AutoCloseable {
   }
 
   private SqlException notLeader() {
+    String refusal = cluster == null ? null : cluster.sharding().writeRefusal();
+    if (refusal != null) {
+      return new SqlException(
+          SqlState.READ_ONLY_SQL_TRANSACTION, "this cluster runs no SQL now: " + refusal);
+    }
     String leader = cluster == null ? null : cluster.remoteLeader();
     return new SqlException(
         SqlState.READ_ONLY_SQL_TRANSACTION,
@@ -122,7 +127,7 @@ public final class SqlService implements AutoCloseable {
 
   /// Returns whether this server runs statements now.
   public boolean isLeader() {
-    return cluster == null || cluster.leads(cluster.committer().term());
+    return cluster == null || ReplicatedStorage.mayRun(cluster, cluster.committer().term());
   }
 
   /// Opens a client's session, or throws if there are `max-sql-clients` already.

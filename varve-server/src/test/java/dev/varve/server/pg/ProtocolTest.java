@@ -153,6 +153,7 @@ final class ProtocolTest {
     assertEquals("54000", exchange(untyped(3 << 16, "user", "x".repeat(20_000), "")));
     assertEquals("28000", exchange(untyped(3 << 16, "user", "nobody", "")));
     assertEquals("08P01", exchange(STARTUP, message('?')));
+    assertEquals("T 54000 ZI", exchange(STARTUP, message('Q', "SELECT repeat('x', 2000000)")));
     assertEquals("54000", exchange(STARTUP, message('Q', "x".repeat(70_000))));
     assertEquals(
         "22021 ZI 08P01 ZI",

@@ -2,8 +2,8 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class LockWaits {
   private static final long POLL_MILLIS = 20;
 
-  private final Map<SqlTransaction, SqlTransaction> waitsFor = new HashMap<>();
+  private final Map<SqlTransaction, SqlTransaction> waitsFor = new ConcurrentHashMap<>();
 
-  /// Waits on `monitor`, which the caller holds, until `holder` returns null.
-  void await(SqlTransaction waiter, Object monitor, Supplier<@Nullable SqlTransaction> holder) {
-    long start = System.nanoTime();
+  /// Waits on `monitor`, which the caller holds, until `holder` returns null. The timeout counts
+  /// from `start`.
+  void await(
+      SqlTransaction waiter,
+      Object monitor,
+      long start,
+      Supplier<@Nullable SqlTransaction> holder) {
     long timeout = waiter.interrupts.lockTimeoutMillis();
     try {
       for (SqlTransaction other = holder.get(); other != null; other = holder.get()) {
@@ -27,7 +31,9 @@ final class LockWaits {
                   + timeout
                   + " ms; end it or raise lock_timeout");
         }
-        add(waiter, other);
+        if (waitsFor.get(waiter) != other) {
+          add(waiter, other);
+        }
         monitor.wait(POLL_MILLIS);
       }
     } catch (InterruptedException e) {

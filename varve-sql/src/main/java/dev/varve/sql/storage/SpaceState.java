@@ -34,6 +34,7 @@ final class SpaceState {
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 
   private final List<WriteSet> writers = new ArrayList<>();
+  private final LockQueues queues = new LockQueues();
   private @Nullable SqlTransaction exclusive;
   private final @Nullable SeriesView series;
 
@@ -96,18 +97,55 @@ final class SpaceState {
   }
 
   /// Takes a combination of the locks defined in [WriteSet].
-  synchronized WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
-    WriteSet.Node node = own.node(key);
-    int needed = locks & ~node.locks;
-    if (needed != 0) {
-      if (writers.size() > 1) {
-        own.owner.await(this, () -> holder(own, key, needed));
+  WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
+    WriteSet.Node node;
+    LockQueues.Ticket ticket;
+    synchronized (this) {
+      node = own.node(key);
+      // A transaction that already has a lock on the key may be what the queue is waiting for.
+      if (locks != WriteSet.WRITE || node.locks != 0 || writers.size() == 1) {
+        return acquire(node, locks, 0);
+      }
+      if (!queues.has(key) && holder(own, key, locks) == null) {
+        return grant(node, locks);
+      }
+      ticket = queues.join(key, own.owner);
+    }
+    try {
+      long start = System.nanoTime();
+      ticket.awaitTurn(start);
+      return acquire(node, locks, start);
+    } finally {
+      synchronized (this) {
+        queues.leave(key, ticket);
       }
       if (node.locks == 0) {
-        own.owner.locked(node);
+        own.owner.store.lockWaits.released(own.owner);
+      }
+    }
+  }
+
+  /// @param start when the wait began, or 0 if it begins now
+  private synchronized WriteSet.Node acquire(WriteSet.Node node, int locks, long start) {
+    int needed = locks & ~node.locks;
+    if (needed != 0 && writers.size() > 1 && holder(node.set, node.key, needed) != null) {
+      SqlTransaction owner = node.set.owner;
+      owner.store.lockWaits.await(
+          owner,
+          this,
+          start == 0 ? System.nanoTime() : start,
+          () -> holder(node.set, node.key, needed));
+    }
+    return grant(node, needed);
+  }
+
+  private static WriteSet.Node grant(WriteSet.Node node, int needed) {
+    if (needed != 0) {
+      if (node.locks == 0) {
+        node.set.owner.locked(node);
       }
       node.locks |= needed;
-      own.owner.observe(key);
+      node.set.owner.observe(node.key);
     }
     return node;
   }

@@ -293,7 +293,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {
     if (holder.get() != null) {
-      store.lockWaits.await(this, monitor, holder);
+      store.lockWaits.await(this, monitor, System.nanoTime(), holder);
     }
   }
 

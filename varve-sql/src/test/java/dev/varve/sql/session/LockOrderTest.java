@@ -1,0 +1,79 @@
+package dev.varve.sql.session;
+
+import static dev.varve.sql.session.Scripts.outcome;
+import static dev.varve.sql.session.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(180)
+class LockOrderTest {
+  @AutoClose private final Database database = Database.inMemory();
+
+  private Session session(String... statements) {
+    Session session = database.session();
+    run(session, "SET lock_timeout = 0");
+    Stream.of(statements).forEach(sql -> run(session, sql));
+    return session;
+  }
+
+  /// Runs a statement on a new thread, and returns once it waits for a lock.
+  private static CompletableFuture<String> blocked(Session session, String sql) {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    Thread thread = Thread.ofPlatform().start(() -> result.complete(outcome(session, sql)));
+    while (!result.isDone() && !isWaiting(thread.getStackTrace())) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    return result;
+  }
+
+  private static boolean isWaiting(StackTraceElement[] stack) {
+    return stack.length > 0
+        && stack[0].getMethodName().startsWith("wait")
+        && Arrays.toString(stack).contains("LockWaits.await");
+  }
+
+  @Test
+  void writers_get_a_row_in_order_of_arrival_even_if_some_give_up() {
+    Session holder = session("CREATE TABLE t AS SELECT '' s", "BEGIN", "UPDATE t SET s = '>'");
+    List<Session> sessions = Stream.generate(this::session).limit(12).toList();
+    List<CompletableFuture<String>> results =
+        IntStream.range(0, 12)
+            .mapToObj(
+                i -> blocked(sessions.get(i), "UPDATE t SET s = s || '" + (char) ('a' + i) + "'"))
+            .toList();
+    for (int i : List.of(0, 5, 11)) {
+      sessions.get(i).cancel();
+      assertTrue(results.get(i).join().startsWith("!57014"));
+    }
+    CompletableFuture<String> late = blocked(session(), "UPDATE t SET s = s || 'z' RETURNING s");
+    run(holder, "COMMIT");
+    assertEquals(">bcdeghijkz", late.join());
+  }
+
+  @Test
+  void a_deadlock_through_a_queue_is_detected() {
+    Session first =
+        session(
+            "CREATE TABLE t (id INT PRIMARY KEY, n INT)",
+            "INSERT INTO t VALUES (1, 0), (2, 0)",
+            "BEGIN",
+            "UPDATE t SET n = 1 WHERE id = 1");
+    Session second = session("BEGIN", "UPDATE t SET n = 2 WHERE id = 2");
+    CompletableFuture<String> between = blocked(session(), "UPDATE t SET n = n + 10 WHERE id = 1");
+    CompletableFuture<String> queued =
+        blocked(second, "UPDATE t SET n = n + 2 WHERE id = 1 RETURNING n");
+    assertTrue(outcome(first, "UPDATE t SET n = 1 WHERE id = 2").startsWith("!40P01"));
+    assertEquals("", between.join());
+    assertEquals("12", queued.join());
+  }
+}
