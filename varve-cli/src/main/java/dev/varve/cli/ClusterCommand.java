@@ -5,16 +5,18 @@ import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.NodeFile;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.client.RemoteCluster;
-import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Parameters;
             + " 127.0.0.1:7000.")
 final class ClusterCommand {
   private static final String NODE = "A node's id, or its client address as HOST:PORT.";
+
+  private static final String SHARDS = "The number of data shards to spread the slots over.";
 
   private final VarveCommand root;
   private final Console console;
@@ -47,8 +51,98 @@ final class ClusterCommand {
               paramLabel = "N",
               defaultValue = "3",
               description = "The number of nodes, on consecutive ports. Default: 3.")
-          int nodes) {
-    return new LocalCluster(console, path(), options).run(nodes);
+          int nodes,
+      @Option(names = "--shards", paramLabel = "N", description = SHARDS)
+          @Nullable Integer shards) {
+    int wanted = positive("--shards", shards);
+    return new LocalCluster(console, path(), options)
+        .run(nodes, () -> wanted == 0 || reshard(wanted));
+  }
+
+  /// Takes the next step toward a number of shards, and returns whether they are ready.
+  private boolean reshard(int shards) {
+    try (RemoteCluster leader = connectToLeader()) {
+      LayoutStatus layout = leader.layout();
+      boolean reached =
+          layout.shards().size() == shards + 1 && layout.shards().getFirst().slots() == 0;
+      if (!reached && !layout.balancing()) {
+        leader.rebalance(shards, 0, false).forEach(console::note);
+      }
+      return reached && !layout.balancing();
+    } catch (StoreIoException e) {
+      return false; // An election is under way.
+    } catch (UsageException e) {
+      if (String.valueOf(e.getMessage()).contains("not the leader")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Returns an option's value, or 0 if it is absent.
+  private static int positive(String option, @Nullable Integer value) {
+    if (value != null && value < 1) {
+      throw new UsageException(option + " must be at least 1");
+    }
+    return value == null ? 0 : value;
+  }
+
+  @Command(
+      name = "rebalance",
+      header = "Spread shards, leaders and slots evenly over the nodes.",
+      description = "Prints the plan. The cluster carries it out in the background.")
+  void rebalance(
+      @Option(names = "--shards", paramLabel = "N", description = SHARDS) @Nullable Integer shards,
+      @Option(
+              names = "--replicas",
+              paramLabel = "N",
+              description = "The copies of each shard. Initially 3.")
+          @Nullable Integer replicas,
+      @Option(names = "--dry-run", description = "Change nothing.") boolean dryRun,
+      @Option(names = "--wait", description = "Return when the plan is carried out.")
+          boolean wait) {
+    int shardCount = positive("--shards", shards);
+    int replicaCount = positive("--replicas", replicas);
+    try (RemoteCluster leader = connectToLeader()) {
+      new ClusterReport(console).plan(leader.rebalance(shardCount, replicaCount, dryRun));
+      while (wait && !console.interruption().isAsked() && leader.layout().balancing()) {
+        Waits.pause(Duration.ofMillis(200));
+      }
+    }
+  }
+
+  @Command(name = "migrate", header = "Move slots to a shard, or control all migrations.")
+  void migrate(
+      @Option(names = "--slots", paramLabel = "FIRST[-LAST]", description = "The slots to move.")
+          @Nullable String slots,
+      @Option(names = "--to", paramLabel = "SHARD", description = "Their new shard.")
+          @Nullable Integer to,
+      @Option(
+              names = "--rate",
+              paramLabel = "SIZE",
+              description = "The most to copy per second. Initially 16MiB.")
+          @Nullable String rate,
+      @Option(names = "--cancel", description = "Cancel all migrations. Moved slots stay.")
+          boolean cancel) {
+    if ((slots == null) != (to == null)
+        || (slots == null && rate == null && !cancel)
+        || (slots != null && !slots.matches("\\d{1,5}(-\\d{1,5})?"))) {
+      throw new UsageException("give --slots FIRST-LAST with --to SHARD, or --rate, or --cancel");
+    }
+    change(
+        leader -> {
+          if (cancel) {
+            leader.cancelMigrations();
+          }
+          if (rate != null) {
+            leader.limitMigrations(ByteSize.parse(rate).bytes());
+          }
+          if (slots != null && to != null) {
+            List<Integer> ends = Stream.of(slots.split("-", -1)).map(Integer::valueOf).toList();
+            leader.migrate(ends.getFirst(), ends.getLast(), to);
+          }
+        },
+        "recorded; see 'varve cluster status'");
   }
 
   @Command(
@@ -60,7 +154,7 @@ final class ClusterCommand {
     NodeFile settings =
         address.settings(
             options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
-    directory().init(settings.address(), settings.peerPort());
+    directory().init(settings);
     explainJoining();
     return start(options, false, null);
   }
@@ -116,11 +210,11 @@ final class ClusterCommand {
 
   @Command(
       name = "status",
-      header = "Show each node's role, term and lag.",
-      description = "Exits with 1 unless all nodes are online and one leads.")
+      header = "Show roles, terms and lag, and the shards' size, load and migrations.",
+      description = "Exits with 1 unless all nodes are online and every shard has a leader.")
   int status() {
     try (RemoteCluster node = connect()) {
-      return new ClusterReport(console).status(node.replicas());
+      return new ClusterReport(console).status(node.replicas(), node.layout());
     }
   }
 
@@ -130,7 +224,15 @@ final class ClusterCommand {
       description = "Exits with 1 if one differs or does not answer.")
   int verify() {
     try (RemoteCluster leader = connectToLeader()) {
-      return new ClusterReport(console).checksums(leader.checksums(0));
+      int code = ExitCode.DONE;
+      for (LayoutStatus.ShardLoad shard : leader.layout().shards()) {
+        code =
+            Math.max(
+                code,
+                new ClusterReport(console)
+                    .checksums(shard.shard(), leader.checksums(shard.shard())));
+      }
+      return code;
     }
   }
 
@@ -141,10 +243,17 @@ final class ClusterCommand {
 
   @Command(name = "remove", header = "Remove a node permanently.")
   void remove(@Parameters(paramLabel = "NODE", description = NODE) String node) {
-    change(leader -> leader.remove(node), "removed " + node);
+    try (RemoteCluster leader = connectToLeader()) {
+      boolean sharded = leader.layout().shards().size() > 1;
+      leader.remove(node);
+      console.note(
+          sharded
+              ? node + " exits once its shards are on other nodes; see 'varve cluster status'"
+              : "removed " + node);
+    }
   }
 
-  @Command(name = "failover", header = "Hand leadership to another voter.")
+  @Command(name = "failover", header = "Hand the leadership of shard 0 to another voter.")
   void failover(@Parameters(paramLabel = "NODE", description = NODE) String node) {
     change(leader -> leader.transferLeadership(node), "handed leadership to " + node);
   }
@@ -185,9 +294,10 @@ final class ClusterCommand {
   private RemoteCluster connectToLeader() {
     try (RemoteCluster node = connect()) {
       Waits.until(
-          Duration.ofSeconds(5), () -> node.replicas().stream().anyMatch(ReplicaStatus::isLeader));
+          Duration.ofSeconds(5),
+          () -> node.replicas().stream().anyMatch(each -> each.shard() == 0 && each.isLeader()));
       return node.replicas().stream()
-          .filter(each -> each.isLeader() && !each.self())
+          .filter(each -> each.shard() == 0 && each.isLeader() && !each.self())
           .findFirst()
           .map(leader -> root.server().cluster(console, leader.address()))
           .orElseGet(this::connect);

@@ -5,15 +5,30 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Table;
 import dev.varve.kv.ByteSize;
 import dev.varve.server.cluster.Cluster;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/// Prints the results of `cluster status` and `cluster verify`, and returns their exit codes.
+/// Prints the results of the `cluster` commands, and returns their exit codes.
 record ClusterReport(Console console) {
-  int status(List<ReplicaStatus> replicas) {
+  void plan(List<String> steps) {
+    if (console.isJson()) {
+      console.json(new JsonLine().put("plan", steps));
+    } else {
+      (steps.isEmpty() ? List.of("the cluster is balanced") : steps).forEach(console::line);
+    }
+    console.flush();
+  }
+
+  int status(List<ReplicaStatus> replicas, LayoutStatus layout) {
+    Map<String, String> zones = new HashMap<>();
+    layout.nodes().forEach(node -> zones.put(node.id(), node.zone()));
     Table table =
-        new Table("", "llllrrr").row("id", "node", "role", "state", "term", "applied", "lag");
+        new Table("", "rlllllrrr")
+            .row("shard", "id", "node", "zone", "role", "state", "term", "applied", "lag");
     for (ReplicaStatus each : replicas) {
       if (console.isJson()) {
         console.json(
@@ -21,6 +36,7 @@ record ClusterReport(Console console) {
                 .put("shard", each.shard())
                 .put("id", each.id())
                 .put("node", each.address())
+                .put("zone", zones.getOrDefault(each.id(), ""))
                 .put("peerPort", each.peerPort())
                 .put("role", each.role())
                 .put("state", each.state())
@@ -31,8 +47,10 @@ record ClusterReport(Console console) {
                 .put("snapshotBytes", each.snapshotBytes()));
       }
       table.row(
+          "" + each.shard(),
           each.id(),
           each.address(),
+          zones.getOrDefault(each.id(), ""),
           each.role(),
           state(each),
           "" + each.term(),
@@ -42,10 +60,77 @@ record ClusterReport(Console console) {
     if (!console.isJson()) {
       console.table(table);
     }
+    if (!console.isJson() || layout.shards().size() > 1) {
+      shards(layout);
+    }
     return replicas.stream().allMatch(ReplicaStatus::isOnline)
-            && replicas.stream().anyMatch(ReplicaStatus::isLeader)
+            && replicas.stream().filter(ReplicaStatus::isLeader).count() == layout.shards().size()
         ? ExitCode.DONE
         : ExitCode.DIFFERS;
+  }
+
+  private void shards(LayoutStatus layout) {
+    Table table =
+        new Table("", "rrrrrl").row("shard", "slots", "keys", "size", "commands/s", "hot keys");
+    for (LayoutStatus.ShardLoad shard : layout.shards()) {
+      List<String> hot =
+          shard.hotKeys().stream()
+              .map(
+                  key ->
+                      key.key().replaceAll("\\p{C}", "?") + " (" + key.commandsPerSecond() + "/s)")
+              .toList();
+      table.row(
+          "" + shard.shard(),
+          "" + shard.slots(),
+          "" + shard.keys(),
+          "" + ByteSize.ofBytes(shard.bytes()).rounded(),
+          "" + shard.commandsPerSecond(),
+          String.join(", ", hot));
+      if (console.isJson()) {
+        console.json(
+            new JsonLine()
+                .put("shard", shard.shard())
+                .put("slots", shard.slots())
+                .put("keys", shard.keys())
+                .put("bytes", shard.bytes())
+                .put("commandsPerSecond", shard.commandsPerSecond())
+                .put("hotKeys", shard.hotKeys().stream().map(LayoutStatus.HotKey::key).toList()));
+      }
+    }
+    if (!console.isJson()) {
+      console.line("");
+      console.table(table);
+      layout.nodes().stream()
+          .filter(node -> node.state().equals("leaving"))
+          .forEach(node -> console.line(node.address() + " is leaving"));
+    }
+    layout.migrations().forEach(this::migration);
+  }
+
+  private void migration(LayoutStatus.Move move) {
+    if (console.isJson()) {
+      console.json(
+          new JsonLine()
+              .put("migration", move.id())
+              .put("first", move.first())
+              .put("last", move.last())
+              .put("from", move.from())
+              .put("to", move.to())
+              .put("slotsDone", move.slotsDone())
+              .put("bytesCopied", move.bytesCopied())
+              .put("state", move.state()));
+    } else {
+      console.line(
+          "slots %s-%s from shard %s to %s: %s, %s slots done, %s copied"
+              .formatted(
+                  move.first(),
+                  move.last(),
+                  move.from(),
+                  move.to(),
+                  move.state(),
+                  move.slotsDone(),
+                  ByteSize.ofBytes(move.bytesCopied()).rounded()));
+    }
   }
 
   static String state(ReplicaStatus replica) {
@@ -57,12 +142,13 @@ record ClusterReport(Console console) {
             + ByteSize.ofBytes(replica.snapshotBytes()).rounded();
   }
 
-  int checksums(Cluster.Checksums sums) {
+  int checksums(int shard, Cluster.Checksums sums) {
     boolean equal =
         Set.copyOf(sums.byAddress().values()).size() == 1 && !sums.byAddress().containsValue("");
     if (console.isJson()) {
       console.json(
           new JsonLine()
+              .put("shard", shard)
               .put("index", sums.index())
               .put("equal", equal)
               .put("checksums", sums.byAddress()));
@@ -70,7 +156,11 @@ record ClusterReport(Console console) {
       sums.byAddress()
           .forEach((node, sum) -> console.line(node + "  " + (sum.isEmpty() ? "no answer" : sum)));
       console.line(
-          (equal ? "all replicas match" : "not all replicas match") + " at index " + sums.index());
+          (equal ? "all replicas match" : "not all replicas match")
+              + " in shard "
+              + shard
+              + " at index "
+              + sums.index());
     }
     return equal ? ExitCode.DONE : ExitCode.DIFFERS;
   }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,7 +63,8 @@ final class LocalCluster {
     return directory.resolve("node-" + (index + 1));
   }
 
-  int run(int count) {
+  /// @param prepare is polled once all nodes vote, until it reports that the cluster is ready
+  int run(int count, BooleanSupplier prepare) {
     if (count < 1 || count > NODES_MAX) {
       throw new UsageException("--nodes must be from 1 to " + NODES_MAX);
     }
@@ -83,7 +85,7 @@ final class LocalCluster {
     boolean becameReady;
     try {
       nodes.forEach(node -> spawn(node, nodes.size(), config));
-      becameReady = supervise(nodes);
+      becameReady = supervise(nodes, prepare);
     } finally {
       // Process.destroy would also close the output before it is read.
       running.values().forEach(process -> process.toHandle().destroy());
@@ -196,7 +198,7 @@ final class LocalCluster {
 
   /// Waits for an interruption or the end of all nodes, and returns whether the cluster became
   /// ready.
-  private boolean supervise(List<Path> nodes) {
+  private boolean supervise(List<Path> nodes, BooleanSupplier prepare) {
     boolean ready = false;
     while (!console.interruption().isAsked() && !running.isEmpty()) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
@@ -218,7 +220,10 @@ final class LocalCluster {
                       + " cluster start"));
         }
       }
-      if (!ready && !running.isEmpty() && voting.containsAll(running.keySet())) {
+      if (!ready
+          && !running.isEmpty()
+          && voting.containsAll(running.keySet())
+          && prepare.getAsBoolean()) {
         ready = true;
         announce();
       }

@@ -30,6 +30,13 @@ final class NodeAddress {
       description = "The port for other nodes. Default: --port plus 10000.")
   private @Nullable Integer peerPort;
 
+  @Option(
+      names = "--zone",
+      paramLabel = "NAME",
+      description =
+          "A name shared by nodes that may fail together. A shard's replicas avoid sharing one.")
+  private String zone = "";
+
   /// Returns a new node's settings. They are permanent, so this first checks that the node could
   /// start.
   NodeFile settings(ServerConfig config, boolean learner, List<Address> peers) {
@@ -50,7 +57,8 @@ final class NodeAddress {
             new Address(host == null ? config.text(Setting.BIND) : host, port),
             peerPort == null ? derived : peerPort,
             learner,
-            peers);
+            peers,
+            zone);
     requireFree(bind, port);
     requireFree(bind, settings.peerPort());
     return settings;

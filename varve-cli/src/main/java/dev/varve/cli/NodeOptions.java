@@ -36,6 +36,13 @@ final class NodeOptions {
       description = "The growth of the Raft log between snapshots. Default: 64MiB.")
   private String snapshotAfter = Tuning.DEFAULTS.snapshotAfter().toString();
 
+  @Option(
+      names = "--replace-after",
+      paramLabel = "SECONDS",
+      description =
+          "How long a node may be unreachable before others take its shards. Default: 600.")
+  private long replaceSeconds = Tuning.DEFAULTS.replaceAfter().toSeconds();
+
   /// Returns the server's settings, after validating all options.
   ServerConfig config(Path directory, int defaultPort, Console console) {
     var _ = tuning();
@@ -47,7 +54,8 @@ final class NodeOptions {
     return new Tuning(
         Duration.ofMillis(electionMillis),
         Duration.ofMillis(stalenessMillis),
-        ByteSize.parse(snapshotAfter));
+        ByteSize.parse(snapshotAfter),
+        Duration.ofSeconds(Math.min(replaceSeconds, Integer.MAX_VALUE)));
   }
 
   /// Returns arguments that pass the options, with `overrides` of server settings, to another
@@ -58,7 +66,8 @@ final class NodeOptions {
             Stream.of(
                 "--election-timeout=" + electionMillis,
                 "--max-staleness=" + stalenessMillis,
-                "--snapshot-after=" + snapshotAfter))
+                "--snapshot-after=" + snapshotAfter,
+                "--replace-after=" + replaceSeconds))
         .toList();
   }
 }

@@ -47,6 +47,9 @@ final class ClusterCommandTest {
     "init --bind 0.0.0.0, give --host",
     "init --bind 0.0.0.0 --host localhost, VARVE_PASSWORD",
     "init --host db1, add --bind",
+    "local --shards 0, at least 1",
+    "migrate --slots 5, with --to",
+    "init --zone a/b, letters",
     "init --port 0, from 1 to 65535",
     "init --election-timeout 5, from 100 ms",
     "join localhost --key none, HOST:PORT"
@@ -76,13 +79,22 @@ final class ClusterCommandTest {
             Map.of("VARVE_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1"));
     CompletableFuture<Integer> exit =
         CompletableFuture.supplyAsync(
-            () -> Main.run(line("local --http-port off --port " + port), streams, interruption));
+            () ->
+                Main.run(
+                    line("local --shards 2 --http-port off --port " + port),
+                    streams,
+                    interruption));
     try {
       Waits.until(
           Duration.ofMinutes(3),
           () -> exit.isDone() || output.toString(UTF_8).contains("cluster ready"));
       assertFalse(exit.isDone(), () -> output.toString(UTF_8));
-      assertEquals(3, eventually("status --json").lines().size());
+      assertEquals(
+          9,
+          eventually("status --json").lines().stream()
+              .filter(line -> line.contains("role"))
+              .count());
+      assertTrue(eventually("rebalance --shards 3 --dry-run").text().contains("to shard 3"));
       assertTrue(eventually("failover 127.0.0.1:" + (port + 2)).err().contains("handed"));
       assertTrue(eventually("verify").text().contains("all replicas match"));
     } finally {

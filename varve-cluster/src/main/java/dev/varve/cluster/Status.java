@@ -101,8 +101,15 @@ record Status(Replicas replicas, Peers peers) {
 
   /// Returns whether a shard has the voters and the leader that the layout asks for.
   private boolean isSettled(Layout.Shard shard) {
+    List<Integer> nodes =
+        peers.members().stream()
+            .filter(node -> node.goal() == Member.Goal.VOTER)
+            .map(Member::id)
+            .toList();
     return !(shard.draining() && layout().slotsOf(shard.id()) == 0)
         && shard.founder() == 0
+        && nodes.containsAll(shard.nodes())
+        && shard.nodes().size() >= Math.min(layout().replicas(), nodes.size())
         && shard.seats().stream()
             .allMatch(seat -> !seat.leaving() && voters(shard.id()).contains(seat.id()))
         && peers

@@ -1,9 +1,11 @@
 package dev.varve.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
+import dev.varve.server.cluster.ReplicaStatus;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// Runs cluster clients through a leader kill and a rolling restart. Needs `redis-cli`.
+/// Runs cluster clients through a leader kill, a rolling restart and resizing. Needs `redis-cli`.
 @Tag("acceptance")
 final class ClientsTest {
   private static final List<Logger> LOGS =
@@ -70,6 +74,56 @@ final class ClientsTest {
                   new HashSet<>(List.of(Nodes.call(seed, "SMEMBERS", key).split("\\D+", -1)))
                       .containsAll(items),
                   key));
+    }
+  }
+
+  @Test
+  void a_cluster_grows_to_five_nodes_and_back_and_loses_no_write(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    LOGS.forEach(log -> log.setLevel(Level.OFF));
+    try (ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.LIGHT, null)) {
+      cluster.rebalance("SHARDS 3");
+      int seed = cluster.port(0);
+      try (var jedis =
+              redis.clients.jedis.RedisClusterClient.create(new HostAndPort(Nodes.HOST, seed));
+          RedisClusterClient lettuce = lettuce(seed);
+          var connection = lettuce.connect();
+          ExecutorService writers = Executors.newCachedThreadPool()) {
+        write(writers, "jedis", item -> jedis.set("jedis" + item, item).equals("OK"));
+        write(
+            writers, "lettuce", item -> connection.sync().set("lettuce" + item, item).equals("OK"));
+        awaitProgress();
+        List.of(3, 4).forEach(cluster::add);
+        cluster.rebalance("SHARDS 5");
+        assertEquals(
+            Collections.nCopies(5, 3L),
+            List.copyOf(
+                cluster.view(0).stream()
+                    .filter(each -> each.shard() != 0)
+                    .collect(Collectors.groupingBy(ReplicaStatus::id, Collectors.counting()))
+                    .values()));
+        awaitProgress();
+        cluster.rebalance("SHARDS 3");
+        for (int node : List.of(4, 3)) {
+          assertTrue(
+              Nodes.call(seed, "CLUSTER", "FORGET", cluster.address(node))
+                  .matches("OK|-ERR no member.*"));
+          cluster.awaitExit(node);
+          cluster.members.remove(Integer.valueOf(node));
+          awaitProgress();
+        }
+      }
+      assertEquals(4, cluster.awaitBalanced().shards().size());
+      acknowledged.forEach(
+          (client, items) -> {
+            List<String> sorted = items.stream().sorted().toList();
+            assertEquals(
+                sorted.toString(),
+                Nodes.call(
+                    seed,
+                    Stream.concat(Stream.of("MGET"), sorted.stream().map(client::concat))
+                        .toArray(String[]::new)));
+          });
     }
   }
 

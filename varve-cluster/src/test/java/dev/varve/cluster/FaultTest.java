@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.varve.server.cluster.LayoutStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks clients' histories for linearizability while real processes suffer faults. The seed fixes
 /// the faults, but not the timing. A failed run keeps the nodes' files and logs.
@@ -29,29 +31,33 @@ final class FaultTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  /// Takes a directory, the number of faults and a seed, and prints the progress.
+  /// Takes a directory, the number of faults, a seed and optionally `sharded`, and prints the
+  /// progress.
   public static void main(String[] arguments) throws IOException {
     run(
         Path.of(arguments[0]),
         Integer.parseInt(arguments[1]),
         Long.parseLong(arguments[2]),
+        arguments.length > 3,
         System.out::println);
   }
 
   @Test
   @Tag("acceptance")
   void history_is_linearizable_through_each_kind_of_fault() throws IOException {
-    run(directory, Faults.Kind.values().length, 1, _ -> {});
+    run(directory, Faults.Kind.values().length, 1, false, _ -> {});
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("soak")
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void history_is_linearizable_through_200_faults() throws IOException {
-    run(directory, 200, Long.getLong("varve.seed", 2), _ -> {});
+  void history_is_linearizable_through_200_faults(boolean sharded) throws IOException {
+    run(directory, 200, Long.getLong("varve.seed", 2), sharded, _ -> {});
   }
 
-  private static void run(Path directory, int count, long seed, Consumer<String> progress)
+  private static void run(
+      Path directory, int count, long seed, boolean sharded, Consumer<String> progress)
       throws IOException {
     Random random = new Random(seed);
     List<Faults.Kind> kinds = new ArrayList<>();
@@ -63,11 +69,18 @@ final class FaultTest {
 
       try (workload) {
         workload.start(seed);
+        if (sharded) {
+          cluster.rebalance("SHARDS 3");
+        }
         for (int fault = 0; fault < count; fault++) {
           if (fault % kinds.size() == 0) {
             Collections.shuffle(kinds, random);
           }
           Faults.Kind kind = kinds.get(fault % kinds.size());
+          if (sharded) {
+            var _ = cluster.awaitBalanced();
+            cluster.moveSlotOf("k" + random.nextInt(Workload.KEYS), random);
+          }
           new Faults(cluster, workload, random).inject(kind);
           progress.accept(
               Instant.now()
@@ -82,7 +95,10 @@ final class FaultTest {
         }
         IntStream.range(0, Workload.KEYS)
             .forEach(key -> workload.writeThrough(cluster.members, key));
-        assertEquals(1, Nodes.distinctChecksums(cluster.port(cluster.awaitHealthy())));
+        for (LayoutStatus.ShardLoad shard : cluster.awaitBalanced().shards()) {
+          assertEquals(
+              1, Nodes.distinctChecksums(cluster.port(cluster.awaitHealthy()), shard.shard()));
+        }
       } finally {
         progress.accept("violations: " + workload.violations() + " " + workload.outcomes);
       }

@@ -53,7 +53,7 @@ final class NodeMain {
                     new VolatileLogs(),
                     peer -> new Address(peer.host(), Integer.getInteger("route." + peer.port())),
                     Bug.valueOf(arguments[1])::inject,
-                    step -> crashAt(Path.of(arguments[0] + ".crash-" + step))));
+                    step -> crashAt(Path.of(arguments[0]).resolveSibling("crash-" + step))));
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
     while (node.isRunning()) {
       LockSupport.parkNanos(100_000_000);

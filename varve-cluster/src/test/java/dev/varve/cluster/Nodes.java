@@ -46,14 +46,18 @@ final class Nodes {
 
   /// Creates the first node if `member` is null, and otherwise one that joins it.
   static NodeFile create(Path path, @Nullable Path member, boolean learner) {
+    return create(path, member, learner, "");
+  }
+
+  static NodeFile create(Path path, @Nullable Path member, boolean learner, String zone) {
     NodeDirectory directory = new NodeDirectory(path);
     Address address = new Address(HOST, freePort());
     if (member == null) {
-      directory.init(address, freePort());
+      directory.init(new NodeFile(address, freePort(), false, List.of(), zone));
     } else {
       NodeDirectory seed = new NodeDirectory(member);
       directory.join(
-          new NodeFile(address, freePort(), learner, List.of(seed.settings().peerAddress())),
+          new NodeFile(address, freePort(), learner, List.of(seed.settings().peerAddress()), zone),
           seed.keyFile());
     }
     return directory.settings();

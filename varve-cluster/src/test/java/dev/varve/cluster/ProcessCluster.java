@@ -1,20 +1,25 @@
 package dev.varve.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.storage.Disk;
 import dev.varve.kv.StoreIoException;
 import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.datatype.Slots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Up to five nodes as processes in 256 MiB heaps. The first three start as voters.
@@ -150,6 +155,51 @@ final class ProcessCluster implements AutoCloseable {
     } catch (UncheckedIOException | StoreIoException e) {
       return List.of();
     }
+  }
+
+  /// Runs `CLUSTER REBALANCE` with these options and waits for the result.
+  void rebalance(String options) {
+    String plan =
+        Nodes.call(port(awaitHealthy()), ("CLUSTER REBALANCE " + options).strip().split(" ", -1));
+    assertTrue(plan.startsWith("[") || plan.contains("are migrating"), plan);
+    awaitBalanced();
+  }
+
+  /// Waits until every shard has its replicas and no slot is moving, and returns the layout.
+  LayoutStatus awaitBalanced() {
+    AtomicReference<LayoutStatus> layout = new AtomicReference<>();
+    Nodes.await(
+        () -> "not balanced: " + layout + view(members.getFirst()),
+        () -> {
+          try (RemoteCluster leader =
+              new RemoteCluster(Nodes.connect(port(awaitHealthy())), null, "")) {
+            return !layout.updateAndGet(_ -> leader.layout()).balancing();
+          } catch (UncheckedIOException | StoreIoException e) {
+            return false;
+          }
+        });
+    return layout.get();
+  }
+
+  /// Asks for the slots around a key to move to one of the shards 1 to 3.
+  void moveSlotOf(String key, Random random) {
+    int slot = Slots.of(key.getBytes(UTF_8));
+    Nodes.call(
+        port(members.getFirst()),
+        "CLUSTER",
+        "MIGRATE",
+        "" + Math.max(0, slot - 50),
+        "" + slot,
+        "" + random.nextInt(1, 4));
+  }
+
+  /// Returns the file that halts the first node to reach a protocol step, which deletes it.
+  Path crashRequest(String step) {
+    return root.resolve("crash-" + step);
+  }
+
+  List<Integer> exited() {
+    return members.stream().filter(node -> !processes.get(node).isAlive()).toList();
   }
 
   /// Waits until the leader sees every member online and voting, and returns the leader.
