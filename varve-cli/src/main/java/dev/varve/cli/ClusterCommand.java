@@ -55,7 +55,7 @@ final class ClusterCommand {
       @Option(names = "--shards", paramLabel = "N", description = SHARDS)
           @Nullable Integer shards) {
     int wanted = positive("--shards", shards);
-    return new LocalCluster(console, path(), options)
+    return new LocalCluster(console, path(), options, root.keys())
         .run(nodes, () -> wanted == 0 || reshard(wanted));
   }
 
@@ -325,7 +325,7 @@ final class ClusterCommand {
   }
 
   private NodeDirectory directory() {
-    return new NodeDirectory(path());
+    return new NodeDirectory(path(), root.keys().provider());
   }
 
   private Path path() {

@@ -41,12 +41,14 @@ final class LocalCluster {
   private final Console console;
   private final Path directory;
   private final NodeOptions options;
+  private final KeyChoice keys;
   private final Map<Path, Process> running = new TreeMap<>();
   private final Queue<Line> output = new ConcurrentLinkedQueue<>();
   private final List<CompletableFuture<?>> readers = new ArrayList<>();
   private final Set<Path> voting = new HashSet<>();
 
-  LocalCluster(Console console, Path directory, NodeOptions options) {
+  LocalCluster(Console console, Path directory, NodeOptions options, KeyChoice keys) {
+    this.keys = keys;
     this.console = console;
     this.directory = directory;
     this.options = options;
@@ -118,7 +120,7 @@ final class LocalCluster {
           List<NodeDirectory> others =
               existingNodes(directory).stream().map(NodeDirectory::new).toList();
           if (others.isEmpty()) {
-            new NodeDirectory(path).init(settings.address(), settings.peerPort());
+            new NodeDirectory(path, keys.provider()).init(settings.address(), settings.peerPort());
           } else {
             List<Address> peers =
                 others.stream().map(other -> other.settings().peerAddress()).toList();
@@ -179,6 +181,7 @@ final class LocalCluster {
             "start",
             "--parent=" + ProcessHandle.current().pid()));
     command.addAll(options.arguments(ownSettings(node, config)));
+    command.addAll(keys.arguments());
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       running.put(node, process);

@@ -80,7 +80,7 @@ public final class ClusterNode implements AutoCloseable {
     this.closers = closers;
     this.settings = directory.settings();
     this.config = config.with("port", Integer.toString(settings.address().port()));
-    Disk disk = Disk.of(environment.fileSystem(), storeOptions(config));
+    Disk disk = Disk.of(environment.fileSystem(), storeOptions(config), directory.keys());
     network = new Network(ClusterKey.read(directory.keyFile()), environment.route());
     closers.push(network::close);
     RaftStore raft = new RaftStore(disk, directory.raft(), this::halt);

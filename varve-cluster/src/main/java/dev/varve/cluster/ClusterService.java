@@ -147,6 +147,11 @@ final class ClusterService implements Cluster {
   }
 
   @Override
+  public String rotateKey() {
+    return status.replicas().rotateKey();
+  }
+
+  @Override
   public void promote(String node) {
     change(find(node).with(Member.Goal.VOTER));
   }

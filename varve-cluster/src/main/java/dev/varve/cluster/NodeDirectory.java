@@ -4,11 +4,13 @@ import dev.varve.Varve;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.NodeEncryption;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The files of a node, and the operations on a stopped one. Each takes effect with one rename.
 public final class NodeDirectory {
@@ -24,12 +27,19 @@ public final class NodeDirectory {
 
   private final Path parent;
   private final Path root;
+  private final @Nullable KeyProvider keys;
 
   public NodeDirectory(Path directory) {
-    this(directory, "cluster");
+    this(directory, null);
   }
 
-  private NodeDirectory(Path directory, String name) {
+  /// @param keys the master key of the node's stores; null if they are not encrypted
+  public NodeDirectory(Path directory, @Nullable KeyProvider keys) {
+    this(directory, "cluster", keys);
+  }
+
+  private NodeDirectory(Path directory, String name, @Nullable KeyProvider keys) {
+    this.keys = keys;
     parent = directory;
     root = directory.resolve(name);
   }
@@ -37,6 +47,18 @@ public final class NodeDirectory {
   /// Returns whether the directory holds a node.
   public boolean exists() {
     return Files.exists(root);
+  }
+
+  @Nullable KeyProvider keys() {
+    return keys;
+  }
+
+  /// Returns the operations on the keys of the node's stores.
+  public NodeEncryption encryption() {
+    if (keys == null) {
+      throw new UsageException("this needs the node's key; give it with --key-file");
+    }
+    return new NodeEncryption(state(), raft(), keys);
   }
 
   /// Returns the file that other nodes need for joining.
@@ -86,7 +108,8 @@ public final class NodeDirectory {
   /// As [#init(NodeFile)], with the key of another cluster, so that it can become its standby.
   public void init(NodeFile settings, ClusterKey key) {
     requireNew();
-    try (Store source = Varve.open(parent)) {
+    try (Store source =
+        (keys == null ? Varve.builder(parent) : Varve.builder(parent).key(keys)).open()) {
       if (!source.preparedTransactions().isEmpty()) {
         throw new UsageException(
             "the store has prepared transactions; resolve them with 'varve prepared' first");
@@ -98,7 +121,7 @@ public final class NodeDirectory {
             file ->
                 String.valueOf(file.getFileName())
                     .matches(
-                        "CATALOG|LOCK|log-[\\d-]+\\.seg|ks-[\\d-]+\\.(snap|manifest|sst|blob|heap|map)"))
+                        "CATALOG|DATAKEY|LOCK|log-[\\d-]+\\.seg|ks-[\\d-]+\\.(snap|manifest|sst|blob|heap|map)"))
         .forEach(Disk::delete);
   }
 
@@ -116,7 +139,7 @@ public final class NodeDirectory {
   /// The new key locks out the other old members.
   public Path recover() {
     NodeFile old = settings();
-    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults());
+    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), keys);
     Path prepared;
     try (RaftStore raft = new RaftStore(disk, raft(), _ -> {})) {
       new Snapshots(disk, shard(FIRST_SHARD)).replay(new RaftLog(raft, FIRST_SHARD));
@@ -162,7 +185,7 @@ public final class NodeDirectory {
   }
 
   private NodeDirectory prepare(NodeFile settings, ClusterKey key) {
-    NodeDirectory next = new NodeDirectory(parent, "cluster.new");
+    NodeDirectory next = new NodeDirectory(parent, "cluster.new", keys);
     Disk.delete(next.root);
     Disk.access(parent, () -> OsFileSystem.INSTANCE.createDirectories(next.root));
     write(next.keyFile(), key.toPem());
@@ -172,7 +195,7 @@ public final class NodeDirectory {
 
   private Path found(Store source, NodeFile settings, ClusterKey key) {
     NodeDirectory next = prepare(settings, key);
-    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults());
+    Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), keys);
     try (RaftStore raft = new RaftStore(disk, next.raft(), _ -> {})) {
       new Snapshots(disk, next.shard(FIRST_SHARD))
           .found(source, settings.member(raft.assignNodeId()));

@@ -160,6 +160,15 @@ final class Replicas implements AutoCloseable {
     Disk.delete(directory.shard(shard));
   }
 
+  /// Switches every store of this node to the current master key, and returns its id.
+  String rotateKey() {
+    String id = raft.rotateKey();
+    all().forEach(replica -> replica.data().store().rotateKey());
+    directory.encryption().requireNoSnapshotInProgress();
+    directory.encryption().rotateClosedStores();
+    return id;
+  }
+
   @Override
   public void close() {
     all().reversed().forEach(Replica::close);

@@ -8,6 +8,7 @@ import dev.varve.Varve;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
@@ -22,7 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the stores of a node, which share one memory budget and one set of threads.
-public record Disk(FileSystem fileSystem, SharedResources resources, StoreOptions options) {
+///
+/// @param keys null if the node is not encrypted
+public record Disk(
+    FileSystem fileSystem,
+    SharedResources resources,
+    StoreOptions options,
+    @Nullable KeyProvider keys) {
   /// File operations that may fail.
   @FunctionalInterface
   public interface Work {
@@ -30,11 +37,16 @@ public record Disk(FileSystem fileSystem, SharedResources resources, StoreOption
   }
 
   public static Disk of(FileSystem fileSystem, StoreOptions options) {
-    return new Disk(fileSystem, SharedResources.of(options.memory(), 2), options);
+    return of(fileSystem, options, null);
+  }
+
+  public static Disk of(FileSystem fileSystem, StoreOptions options, @Nullable KeyProvider keys) {
+    return new Disk(fileSystem, SharedResources.of(options.memory(), 2), options, keys);
   }
 
   public StoreBuilder store(Path directory) {
-    return Varve.builder(directory).fileSystem(fileSystem).resources(resources);
+    StoreBuilder builder = Varve.builder(directory).fileSystem(fileSystem).resources(resources);
+    return keys == null ? builder : builder.key(keys);
   }
 
   /// Runs `work`, and reports its failure as a [StoreIoException].

@@ -102,6 +102,11 @@ public final class RaftStore implements AutoCloseable {
         .array();
   }
 
+  /// As [Store#rotateKey()].
+  public String rotateKey() {
+    return store.rotateKey();
+  }
+
   @Override
   public void close() {
     store.close();

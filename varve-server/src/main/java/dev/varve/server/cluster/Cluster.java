@@ -43,6 +43,9 @@ public interface Cluster {
   /// Creates a plain keyspace on all replicas, unless it exists.
   void createKeyspace(String name, KeyspaceOptions options);
 
+  /// Switches this node's stores to the current master key, and returns its id. Blocks.
+  String rotateKey();
+
   /// Makes a learner a voter. A node is named by its id or client address.
   void promote(String node);
 

@@ -81,8 +81,7 @@ final class StoreCommands {
         "Switches this node to the current key of its key file or provider, and returns the key's"
             + " id.",
         (call, _) ->
-            call.offload(
-                call.service.maintenance(), () -> Reply.bulk(call.service.store().rotateKey())));
+            call.offload(call.service.maintenance(), () -> Reply.bulk(rotateKey(call.service))));
     table.add(
         "varve|changes after [CONSUMER name] [KEYSPACE name ...]",
         -3,
@@ -155,6 +154,12 @@ final class StoreCommands {
         new BackupOptions(flags.contains("full"), flags.contains("every-commit"));
     Maintenance maintenance = call.service.maintenance();
     return call.offload(maintenance, () -> Texts.json(maintenance.backup(args.text(2), options)));
+  }
+
+  private static String rotateKey(Service service) {
+    return service.routing == null
+        ? service.store().rotateKey()
+        : service.routing.cluster.rotateKey();
   }
 
   private static Reply changes(Call call, Args args) {
