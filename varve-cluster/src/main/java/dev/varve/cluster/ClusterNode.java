@@ -184,11 +184,13 @@ public final class ClusterNode implements AutoCloseable {
     network.listen(
         new InetSocketAddress(config.bindAddress(), settings.peerPort()), service::answer);
     try {
-      replicas.start();
+      replicas.start(sharding.site);
     } catch (CorruptionException e) {
       // JRaft hides the cause, and a full disk or a busy port is no reason to rebuild.
       throw failure.get() instanceof RuntimeException cause ? cause : e;
     }
+    closers.push(sharding.site::close);
+    sharding.site.start();
     repeat("varve-cluster", this::tick);
     repeat("varve-controller", this::control);
     repeat("varve-mover", sharding.mover::run);

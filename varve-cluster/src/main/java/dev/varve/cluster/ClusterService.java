@@ -18,6 +18,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.Sharding;
+import dev.varve.server.cluster.Sites;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.NotCommittedException;
@@ -87,6 +88,11 @@ final class ClusterService implements Cluster {
   @Override
   public Sharding sharding() {
     return sharding;
+  }
+
+  @Override
+  public Sites sites() {
+    return sharding.site;
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.varve.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.varve.cluster.group.Gate;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.ShardListener;
 import dev.varve.cluster.group.Tuning;
@@ -32,6 +35,7 @@ final class Replicas implements AutoCloseable {
   private final Tuning tuning;
   private final IntFunction<ShardListener> listeners;
   private final Replica first;
+  private volatile @Nullable Gate gate;
   private final Map<Integer, Replica> data = new ConcurrentSkipListMap<>();
 
   /// Cached, since JRaft's lock must not be taken on the server's or the network's thread.
@@ -54,7 +58,9 @@ final class Replicas implements AutoCloseable {
     first = new Replica(0, self, tuning, disk, directory.shard(0), raft, listeners.apply(0));
   }
 
-  void start() {
+  void start(Gate restriction) {
+    gate = restriction;
+    first.restrict(restriction);
     first.start(network);
     raft.seats()
         .forEach(
@@ -147,6 +153,7 @@ final class Replicas implements AutoCloseable {
             directory.shard(shard),
             raft,
             listeners.apply(shard));
+    replica.restrict(requireNonNull(gate));
     try {
       replica.start(network);
     } finally {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Network;
+import dev.varve.cluster.site.Site;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.kv.Store;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,7 @@ final class ShardService implements Sharding {
 
   final Controller controller;
   final Mover mover;
+  final Site site;
   private final Status status;
   private final Replicas replicas;
   private final Network network;
@@ -41,7 +42,6 @@ final class ShardService implements Sharding {
   private final Consumer<String> onStep;
   private final Disk disk;
   private final NodeDirectory directory;
-  private volatile Supplier<@Nullable String> refusal = () -> null;
 
   ShardService(
       Status status,
@@ -60,6 +60,7 @@ final class ShardService implements Sharding {
     this.disk = disk;
     this.directory = directory;
     mover = new Mover(controller, status, this);
+    site = new Site(new SiteHost(status, this), network);
   }
 
   /// Passes a request to the local server.
@@ -77,11 +78,6 @@ final class ShardService implements Sharding {
       throw new NotCommittedException("the node is starting");
     }
     return server.partitions().whole().cut();
-  }
-
-  /// Sets the source of [#writeRefusal].
-  void refuseWrites(Supplier<@Nullable String> source) {
-    refusal = source;
   }
 
   @Override
@@ -155,7 +151,13 @@ final class ShardService implements Sharding {
 
   @Override
   public @Nullable String writeRefusal() {
-    return refusal.get();
+    return site.writeRefusal();
+  }
+
+  @Override
+  public boolean isSealed(int shard) {
+    Replica replica = replicas.get(shard);
+    return replica != null && site.isSealed(replica);
   }
 
   @Override

@@ -15,7 +15,13 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
   private static final String ROOT = "dev.varve.cluster";
   private static final List<String> ORDER =
-      List.of(ROOT + ".balance", ROOT + ".net", ROOT + ".storage", ROOT + ".group", ROOT);
+      List.of(
+          ROOT + ".balance",
+          ROOT + ".net",
+          ROOT + ".storage",
+          ROOT + ".group",
+          ROOT + ".site",
+          ROOT);
   private static final String OUTSIDE =
       "(?!dev.varve).*|dev.varve(|.kv|.fs|.sql.storage|.server.*)";
   private static final Logger LOG = Logger.getLogger("com.tngtech");

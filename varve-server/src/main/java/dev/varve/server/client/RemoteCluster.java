@@ -82,6 +82,11 @@ public final class RemoteCluster implements AutoCloseable {
     return new Cluster.Checksums(Requests.number(reply.getFirst()), sums);
   }
 
+  /// Returns the commands for a second site, on the same connection.
+  public RemoteSites sites() {
+    return new RemoteSites(requests);
+  }
+
   @Override
   public void close() {
     requests.client().close();

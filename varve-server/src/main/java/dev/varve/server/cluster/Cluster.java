@@ -18,6 +18,9 @@ public interface Cluster {
   /// Returns the cluster's shards. The other methods concern shard 0 or the whole cluster.
   Sharding sharding();
 
+  /// Returns the replication to or from a second site.
+  Sites sites();
+
   /// Returns the committer of shard 0.
   Committer committer();
 

@@ -45,6 +45,9 @@ public interface Sharding {
   /// Returns the error with which this cluster rejects all writes, or null.
   @Nullable String writeRefusal();
 
+  /// Returns whether a standby's shard lacks changes that its other shards may already show.
+  boolean isSealed(int shard);
+
   /// Reports a step of a protocol, at which the fault harness may end the process.
   void reached(String step);
 

@@ -153,6 +153,10 @@ final class Participant {
   }
 
   private void granted(Hold hold, Step step, CompletableFuture<byte[]> response) {
+    if (partition.host.sharding().isSealed(partition.id())) {
+      drop(hold);
+      throw new NotCommittedException("the standby is applying changes");
+    }
     if (!partition.leads()
         || !hold.keys.stream().allMatch(key -> partition.serves(Slots.of(key)))) {
       drop(hold);

@@ -77,6 +77,7 @@ final class ClusterCommands {
         });
     addSharding(table);
     addTransactions(table);
+    SiteCommands.addTo(table);
     mode(table, "readonly", "Allows reads from a follower.", session -> session.staleReads = true);
     mode(table, "readwrite", "Ends READONLY.", session -> session.staleReads = false);
     mode(table, "asking", "Succeeds in a cluster; Varve never replies ASK.", _ -> {});
