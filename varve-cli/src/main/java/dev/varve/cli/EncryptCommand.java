@@ -5,9 +5,11 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
+import dev.varve.cluster.NodeDirectory;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +17,7 @@ import picocli.CommandLine.Option;
 /// Encrypts an existing store.
 @Command(
     name = "encrypt",
-    header = "Encrypt an existing store.",
+    header = "Encrypt an existing store or cluster node.",
     description =
         "The store must be closed, and the disk needs room for a second copy. The copy is verified"
             + " and then replaces the store atomically, so an interruption loses nothing. Existing"
@@ -40,10 +42,15 @@ final class EncryptCommand implements Callable<Integer> {
     }
     DirectoryAccess.requireSomething(directory);
     Console console = root.console();
-    boolean rewritten = true;
+    boolean rewritten = again;
     try (Meter meter = console.meter()) {
+      List<NodeDirectory> nodes = root.keys().nodesIn(directory);
       StoreBuilder builder = Varve.builder(directory).key(keys).progress(meter);
-      if (again) {
+      if (!nodes.isEmpty()) {
+        for (NodeDirectory node : nodes) {
+          rewritten |= node.encryption().encrypt(again, meter);
+        }
+      } else if (again) {
         builder.reencrypt();
       } else {
         rewritten = builder.encrypt();

@@ -2,11 +2,13 @@ package dev.varve.cli;
 
 import dev.varve.KeyFile;
 import dev.varve.KeyProviders;
+import dev.varve.cluster.NodeDirectory;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -14,7 +16,7 @@ import picocli.CommandLine.ScopeType;
 /// The options that give the master key of an encrypted store.
 final class KeyChoice {
   /// The commands that would ignore a key and write unencrypted data.
-  private static final Set<String> WITHOUT_KEY = Set.of("quickstart", "bench", "keygen", "cluster");
+  private static final Set<String> WITHOUT_KEY = Set.of("quickstart", "bench", "keygen");
 
   @Option(
       names = "--key-file",
@@ -54,6 +56,14 @@ final class KeyChoice {
       provider = file != null ? KeyFile.at(file) : name != null ? KeyProviders.named(name) : null;
     }
     return provider;
+  }
+
+  /// Returns the cluster nodes in `directory`: itself, or those of `cluster local`.
+  List<NodeDirectory> nodesIn(Path directory) {
+    return Stream.concat(Stream.of(directory), LocalCluster.existingNodes(directory).stream())
+        .map(path -> new NodeDirectory(path, provider()))
+        .filter(NodeDirectory::exists)
+        .toList();
   }
 
   /// Returns the arguments that give a child process the same key.

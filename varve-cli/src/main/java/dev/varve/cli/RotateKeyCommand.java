@@ -37,6 +37,12 @@ final class RotateKeyCommand implements Callable<Integer> {
       throw new UsageException(
           "a server reads only its own key file; add the key there with varve keygen --add");
     }
+    Path directory = root.server().isGiven() ? null : root.directory();
+    if (directory != null && !root.keys().nodesIn(directory).isEmpty()) {
+      throw new UsageException(
+          "rotate the key of a cluster while it runs: varve --server NODE rotate-key, for each"
+              + " node");
+    }
     String before;
     String id;
     try (StoreAccess.Lease lease = root.access().existing()) {
