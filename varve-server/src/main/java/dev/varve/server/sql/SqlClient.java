@@ -215,10 +215,13 @@ public final class SqlClient implements Caller, AutoCloseable {
       grant.users().forEach(this::requireUser);
     }
     Session open = session();
+    boolean earlier = unconfirmed;
     unconfirmed = true;
     SqlResult result = open.execute(command, values, cancellation, null);
-    // A commit through Raft confirms the reads before it.
-    unconfirmed = result.updateCount() == 0 || open.inTransaction();
+    // A commit through Raft confirms the reads before it, and a change without rows can wait for
+    // it.
+    unconfirmed =
+        result.updateCount() == 0 || (open.inTransaction() && (earlier || command.returnsRows()));
     return result;
   }
 
