@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +22,18 @@ final class Health {
 
   /// The number of keys in each database, and the progress of expiry and cleanup.
   record Counts(List<Long> keys, List<Long> expiring, long expired, long cleanupBacklog) {
-    static Counts of(Databases databases) {
-      List<Database> all = IntStream.range(0, Databases.COUNT).mapToObj(databases::get).toList();
+    static Counts of(List<Databases> shards) {
       return new Counts(
-          all.stream().map(Database::size).toList(),
-          all.stream().map(Database::expiring).toList(),
-          databases.expiredKeys(),
-          databases.cleanupBacklog());
+          perDatabase(shards, Database::size),
+          perDatabase(shards, Database::expiring),
+          shards.stream().mapToLong(Databases::expiredKeys).sum(),
+          shards.stream().mapToLong(Databases::cleanupBacklog).sum());
+    }
+
+    private static List<Long> perDatabase(List<Databases> shards, ToLongFunction<Database> count) {
+      return IntStream.range(0, Databases.COUNT)
+          .mapToObj(index -> shards.stream().map(each -> each.get(index)).mapToLong(count).sum())
+          .toList();
     }
   }
 
@@ -64,7 +70,7 @@ final class Health {
 
   private synchronized CompletableFuture<Counts> read() {
     if (reading == null || reading.isDone()) {
-      reading = service.readDatabases(Counts::of);
+      reading = service.readDatabases(_ -> Counts.of(service.ownDatabases()));
     }
     return reading;
   }
