@@ -179,7 +179,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
     return mirror(replica).marker(replica).sealed();
   }
 
-  @Override
+  @SuppressWarnings("MissingOverride")
   public boolean isStandby() {
     Role role = ledger.local().role();
     return role.follows() || role == Role.PROMOTING;

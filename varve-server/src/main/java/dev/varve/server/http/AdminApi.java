@@ -8,6 +8,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.session.LatencyHistogram;
 import dev.varve.server.session.ServerStats;
 import dev.varve.server.session.Service;
+import dev.varve.server.session.SiteCommands;
 import dev.varve.server.wire.InlineWords;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,10 @@ final class AdminApi {
     status.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
     status.put("store", store);
     status.put("replicas", service.replicas());
+    // The permission to read statistics does not cover the names of keys.
+    Optional.ofNullable(service.layout())
+        .ifPresent(each -> status.put("layout", each.withoutHotKeys()));
+    status.put("site", SiteCommands.lastStatus(service));
     status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
     return json(status);
   }

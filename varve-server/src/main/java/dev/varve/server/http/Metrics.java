@@ -1,6 +1,5 @@
 package dev.varve.server.http;
 
-import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.session.CommandStats;
@@ -39,7 +38,7 @@ final class Metrics {
       job(samples.with("task", "backup"), service.maintenance().backupStatus());
       job(samples.with("task", "verify"), service.maintenance().verifyStatus());
       StoreMetrics.record(samples, service.store());
-      service.replicas().forEach(replica -> replica(samples, replica));
+      ClusterMetrics.record(samples, service);
       process(samples);
       Collector latency = () -> histogram(service.stats().latency());
       registry.getPrometheusRegistry().register(latency);
@@ -47,16 +46,6 @@ final class Metrics {
     } finally {
       registry.close();
     }
-  }
-
-  private static void replica(Samples all, ReplicaStatus replica) {
-    Samples samples = all.with("shard", replica.shard()).with("node", replica.address());
-    samples.with("role", replica.role()).flag("cluster.role", "1 for the replica's role.", true);
-    samples.flag(
-        "cluster.online", "1 if the replica is reachable and current.", replica.isOnline());
-    samples.gauge("cluster.term", "The Raft term.", replica.term());
-    samples.gauge("cluster.applied.index", "The last applied log entry.", replica.applied());
-    samples.gauge("cluster.lag.entries", "Committed entries not applied yet.", replica.lag());
   }
 
   private static void process(Samples samples) {

@@ -1,5 +1,6 @@
 // Navigation, sign-in and polling.
 import { signIn } from "./api.js";
+import { drawCluster } from "./cluster.js";
 import { showConsole } from "./console.js";
 import { showKeys } from "./keys.js";
 import { refreshStatus, status } from "./overview.js";
@@ -9,9 +10,8 @@ import { byId, handler } from "./view.js";
 
 const POLL_MILLIS = 1000;
 const PAGES = {
-  overview() {
-    if (denial) throw denial;
-  },
+  overview: requireStatus,
+  cluster: requireStatus,
   keys: showKeys,
   console: showConsole,
   sql: showSql,
@@ -24,6 +24,10 @@ let timer;
 /** Why the user may not read the status. Polling stops, as it would use up login attempts. */
 let denial;
 
+function requireStatus() {
+  if (denial) throw denial;
+}
+
 function showState(textContent) {
   Object.assign(byId("state"), { textContent, className: textContent === "Ready" ? "ready" : "" });
 }
@@ -32,6 +36,7 @@ async function poll() {
   denial = undefined;
   try {
     await refreshStatus();
+    drawCluster(status);
     showState(status.problems.length ? `Not ready: ${status.problems.join("; ")}` : "Ready");
   } catch (error) {
     const reason = { 401: "Signed out", 403: "No access to statistics" }[error.status];

@@ -22,8 +22,6 @@ export async function refreshStatus() {
   status = now;
   byId("tiles").replaceChildren(...tiles(points.at(-1)));
   byId("charts").replaceChildren(...CHARTS.map(chart));
-  byId("cluster").hidden = status.replicas.length === 0;
-  byId("cluster").replaceChildren(element("h2", "Cluster"), replicas());
   byId("keyspaces").replaceChildren(keyspaces());
 }
 
@@ -95,17 +93,6 @@ function chart({ title, format, base, series }) {
   });
   const legend = series.map((name, i) => element(`span.series${i}`, `● ${name}`));
   return element("div.card", element("div.bar", element("h2", title), ...legend), plot);
-}
-
-function replicas() {
-  return table(
-    ["Node", "Role", "State", "Term", "Applied", "Lag"],
-    status.replicas.map((each) => [
-      `${each.host}:${each.port}${each.self ? " (this node)" : ""}`,
-      each.role,
-      each.snapshotBytes ? `snapshot: ${bytes(each.snapshotReceived)} of ${bytes(each.snapshotBytes)}` : each.state,
-      ...[each.term, each.applied, each.lag].map(count),
-    ]));
 }
 
 function keyspaces() {
