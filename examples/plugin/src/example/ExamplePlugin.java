@@ -29,7 +29,7 @@ public final class ExamplePlugin implements FunctionPlugin, AnalyzerPlugin, Comm
 
   @Override
   public void addFunctions(BiConsumer<String, ScalarFunction> functions) {
-    ScalarFunction.Body slug = a -> a.text(0).toLowerCase(Locale.ROOT).replaceAll("\\W+", "-");
+    ScalarFunction.Body slug = a -> a.text(0).toLowerCase(Locale.ROOT).replaceAll("(?U)\\W+", "-");
     functions.accept("slug", ScalarFunction.of(SqlType.TEXT, List.of(SqlType.TEXT), slug));
   }
 

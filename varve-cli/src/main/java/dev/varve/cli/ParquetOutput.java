@@ -15,6 +15,7 @@ import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.Names;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,17 +45,24 @@ final class ParquetOutput {
 
   /// @param script null for the shell
   static int query(VarveCommand root, @Nullable Reader script, Path file) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (int c;
-        script != null && text.length() <= Parser.MAX_LENGTH && (c = script.read()) >= 0; ) {
-      text.append(c == 0xFEFF && text.isEmpty() ? ' ' : (char) c);
-    }
-    List<String> statements = Parser.split(text.toString());
+    List<String> statements = Parser.split(script == null ? "" : read(script));
     if (statements.size() != 1
         || !(Parser.parse(statements.getFirst()).statement() instanceof Query)) {
       throw new UsageException("--parquet needs exactly one query");
     }
     return write(root, null, file, _ -> statements.getFirst());
+  }
+
+  private static String read(Reader script) throws IOException {
+    StringBuilder text = new StringBuilder();
+    try {
+      for (int c; text.length() <= Parser.MAX_LENGTH && (c = script.read()) >= 0; ) {
+        text.append(c == 0xFEFF && text.isEmpty() ? ' ' : (char) c);
+      }
+    } catch (CharacterCodingException e) {
+      throw new UsageException("the script is not valid UTF-8; convert it", e);
+    }
+    return text.toString();
   }
 
   private static int write(

@@ -65,6 +65,8 @@ final class ParquetCommandsTest {
     try (Stream<Path> files = Files.list(directory)) {
       assertEquals(List.of(directory.resolve("store")), files.toList());
     }
+    Path latin = Files.write(directory.resolve("query.sql"), new byte[] {(byte) 0xE9});
+    expect(2, "not valid UTF-8", "sql", "-f", latin.toString(), "--parquet", file);
     expect(2, "there is no file", "load", file, "--table", "t");
     expect(2, "give --table", "load", file, "-k", "t");
     expect(2, "--skip does not apply", "load", file, "--table", "t", "--skip", "1");
