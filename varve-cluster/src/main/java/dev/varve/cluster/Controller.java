@@ -105,6 +105,9 @@ final class Controller {
       removeVacatedNode();
     } catch (NotCommittedException | CommandException | UsageException e) {
       LOG.log(System.Logger.Level.DEBUG, "The layout is unchanged for now", e);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      // Serving the data does not depend on planning, so this must not stop the node.
+      LOG.log(System.Logger.Level.WARNING, "Cannot plan the shards' placement: " + e);
     }
   }
 
