@@ -46,6 +46,7 @@ final class ClusterCommand {
   @Command(name = "local", header = "Run a cluster of processes on this host.")
   int local(
       @Mixin NodeOptions options,
+      @Mixin SiteKey key,
       @Option(
               names = "--nodes",
               paramLabel = "N",
@@ -55,7 +56,7 @@ final class ClusterCommand {
       @Option(names = "--shards", paramLabel = "N", description = SHARDS)
           @Nullable Integer shards) {
     int wanted = positive("--shards", shards);
-    return new LocalCluster(console, path(), options, root.keys())
+    return new LocalCluster(console, path(), options, root.keys(), key)
         .run(nodes, () -> wanted == 0 || reshard(wanted));
   }
 
@@ -149,12 +150,12 @@ final class ClusterCommand {
       name = "init",
       header = "Create and run the first node.",
       description = "A store in DIR becomes the cluster's data.")
-  int init(@Mixin NodeOptions options, @Mixin NodeAddress address) {
+  int init(@Mixin NodeOptions options, @Mixin NodeAddress address, @Mixin SiteKey key) {
     directory().requireNew();
     NodeFile settings =
         address.settings(
             options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
-    directory().init(settings);
+    directory().init(settings, key.get());
     explainJoining();
     return start(options, false, null);
   }
@@ -304,7 +305,7 @@ final class ClusterCommand {
     }
   }
 
-  private RemoteCluster connect() {
+  RemoteCluster connect() {
     String given = root.server().address();
     if (given != null || root.directory() == null) {
       return root.server()

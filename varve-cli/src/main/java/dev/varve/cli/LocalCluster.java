@@ -41,17 +41,20 @@ final class LocalCluster {
   private final Console console;
   private final Path directory;
   private final NodeOptions options;
+  private final SiteKey siteKey;
   private final KeyChoice keys;
   private final Map<Path, Process> running = new TreeMap<>();
   private final Queue<Line> output = new ConcurrentLinkedQueue<>();
   private final List<CompletableFuture<?>> readers = new ArrayList<>();
   private final Set<Path> voting = new HashSet<>();
 
-  LocalCluster(Console console, Path directory, NodeOptions options, KeyChoice keys) {
+  LocalCluster(
+      Console console, Path directory, NodeOptions options, KeyChoice keys, SiteKey siteKey) {
     this.keys = keys;
     this.console = console;
     this.directory = directory;
     this.options = options;
+    this.siteKey = siteKey;
   }
 
   static List<Path> existingNodes(Path directory) {
@@ -120,7 +123,7 @@ final class LocalCluster {
           List<NodeDirectory> others =
               existingNodes(directory).stream().map(NodeDirectory::new).toList();
           if (others.isEmpty()) {
-            new NodeDirectory(path, keys.provider()).init(settings.address(), settings.peerPort());
+            new NodeDirectory(path, keys.provider()).init(settings, siteKey.get());
           } else {
             List<Address> peers =
                 others.stream().map(other -> other.settings().peerAddress()).toList();
