@@ -45,6 +45,7 @@ final class Subcommands {
           new Subcommand("serve", ServeCommand::new),
           new Subcommand("cluster", ClusterCommand::new),
           new Subcommand("plugins", PluginsCommand::new),
+          new Subcommand("site", SiteCommand::new),
           new Subcommand("bench", BenchCommand::new),
           new Subcommand(WriterCommand.NAME, WriterCommand::new),
           new Subcommand("completion", CompletionCommand::new),
