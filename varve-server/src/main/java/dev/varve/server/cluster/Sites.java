@@ -4,13 +4,10 @@ import java.util.List;
 
 /// Replication between this cluster and a second site. The methods work on any node.
 ///
-/// @threads safe; all but [#lastStatus] and [#isStandby] block
+/// @threads safe; all but [#lastStatus] block
 public interface Sites {
   /// Returns the status that this node learned last.
   SiteStatus lastStatus();
-
-  /// Returns whether another site's changes are being applied to this one.
-  boolean isStandby();
 
   /// Returns the current status, or the last one if the cluster has no leader.
   SiteStatus status();
