@@ -63,8 +63,20 @@ final class SqlNodes {
     return new NodeDirectory(path(node)).settings().address().port();
   }
 
-  Connection connect(int node) throws SQLException {
-    return connect(List.of(node), "any");
+  /// Retries, because a login fails if the leader changes during it.
+  Connection connect(int node) {
+    AtomicReference<Connection> opened = new AtomicReference<>();
+    Nodes.await(
+        () -> "cannot connect to node " + node,
+        () -> {
+          try {
+            opened.set(connect(List.of(node), "any"));
+            return true;
+          } catch (SQLException e) {
+            return false;
+          }
+        });
+    return opened.get();
   }
 
   Connection connect(List<Integer> nodes, String type) throws SQLException {
@@ -75,7 +87,8 @@ final class SqlNodes {
                 Collectors.joining(
                     ",",
                     "jdbc:postgresql://",
-                    "/varve?user=default&hostRecheckSeconds=0&targetServerType=" + type)));
+                    "/varve?user=default&sslmode=disable&hostRecheckSeconds=0&targetServerType="
+                        + type)));
   }
 
   static String run(Connection connection, String sql) throws SQLException {
