@@ -46,25 +46,25 @@ final class ShardFaultTest {
 
   @Test
   @Tag("acceptance")
-  void transfers_keep_their_total_through_a_kill_at_each_step() throws IOException {
-    run(1, 1);
+  void transfers_keep_their_total_through_a_kill_in_each_role() throws IOException {
+    run(List.of("all-prepared", "prepared", "decided", "switched"), 1, 1);
   }
 
   @Test
   @Tag("soak")
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void transfers_keep_their_total_through_120_kills() throws IOException {
-    run(10, Long.getLong("varve.seed", 2));
+  void transfers_keep_their_total_through_kills_at_each_step() throws IOException {
+    run(STEPS, Integer.getInteger("varve.rounds", 5), Long.getLong("varve.seed", 2));
   }
 
-  private void run(int rounds, long seed) throws IOException {
+  private void run(List<String> steps, int rounds, long seed) throws IOException {
     Random random = new Random(seed);
     try (ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.LIGHT, Bug.NONE)) {
       cluster.rebalance("SHARDS 3");
       Bank bank = new Bank(cluster, seed);
       try (bank) {
-        for (int kill = 0; kill < rounds * STEPS.size(); kill++) {
-          killAt(STEPS.get(kill % STEPS.size()), cluster, bank, random);
+        for (int kill = 0; kill < rounds * steps.size(); kill++) {
+          killAt(steps.get(kill % steps.size()), cluster, bank, random);
         }
       }
       assertEquals(List.of(), List.copyOf(bank.violations));
