@@ -19,12 +19,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The `site` commands, on two clusters of one node.
 final class SiteCommandTest {
+  private static final Logger LOG = Logger.getLogger("dev.varve.cluster");
+
   private final ClusterKey key = ClusterKey.generate();
   private int lastPort = new Random().nextInt(16_100, 19_000);
   @TempDir Path root;
@@ -39,6 +43,7 @@ final class SiteCommandTest {
   }
 
   private ClusterNode start(String name) {
+    LOG.setLevel(Level.SEVERE);
     NodeDirectory directory = new NodeDirectory(root.resolve(name));
     directory.init(
         new NodeFile(new Address("127.0.0.1", freePort()), freePort(), false, List.of()), key);

@@ -179,12 +179,6 @@ public final class Site implements Sites, Gate, AutoCloseable {
     return mirror(replica).marker(replica).sealed();
   }
 
-  @SuppressWarnings("MissingOverride")
-  public boolean isStandby() {
-    Role role = ledger.local().role();
-    return role.follows() || role == Role.PROMOTING;
-  }
-
   @Override
   public SiteStatus lastStatus() {
     return describe(last, last.problem());
