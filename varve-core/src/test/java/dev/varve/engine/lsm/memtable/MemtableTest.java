@@ -435,6 +435,15 @@ final class MemtableTest {
   /// What the account says is what the heap holds.
   @Test
   void the_account_agrees_with_the_heap() {
+    // What earlier tests left may be collected during a measurement, which makes it too low.
+    double ratio = heapPerAccountedByte();
+    for (int attempt = 0; attempt < 3 && ratio < 0.97; attempt++) {
+      ratio = heapPerAccountedByte();
+    }
+    assertEquals(1, ratio, 0.03);
+  }
+
+  private static double heapPerAccountedByte() {
     long before = heapBytes();
     List<MemtableFixture> all = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(5);
@@ -453,12 +462,13 @@ final class MemtableTest {
     }
     double taken = heapBytes() - before;
     double accounted = all.stream().mapToLong(f -> f.memtable.memoryBytes()).sum();
-    assertEquals(1, taken / accounted, 0.03, taken + " taken, " + accounted + " accounted");
+
     for (MemtableFixture f : all) {
       f.memtable.close();
       f.memtable.close();
       assertEquals(0, f.budget.used());
     }
+    return taken / accounted;
   }
 
   private static long heapBytes() {
