@@ -240,12 +240,12 @@ final class Verifier {
   private void compareOnce(Catalog catalog, Moment moment, long sequence) throws IOException {
     Map<Integer, Engine> copies = new HashMap<>();
     Map<Integer, Long> held = new HashMap<>();
-    MemoryBudget budget = new MemoryBudget(Long.MAX_VALUE);
+    // Bounds the copies' caches. It is separate, so that the copies cannot crowd out writers.
+    MemoryBudget budget = new MemoryBudget(store.budget().bytesMax() / 4);
     try {
       for (Catalog.Entry entry : catalog.keyspaces()) {
         Engine copy =
-            store.makeEngine(
-                entry.files(), entry.name(), KeyspaceOptions.parse(entry.options()), budget);
+            newCopy(entry.files(), entry.name(), KeyspaceOptions.parse(entry.options()), budget);
         copies.put(entry.id(), copy);
         copy.load(entry.engineState(), listener);
         held.put(entry.id(), Math.max(entry.flushedThrough(), copy.flushedThrough()));
@@ -275,6 +275,15 @@ final class Verifier {
     } finally {
       copies.values().forEach(Engine::close);
     }
+  }
+
+  /** An in-memory engine cannot shrink, so its copy would only leave no cache to the others. */
+  private Engine newCopy(int files, String name, KeyspaceOptions options, MemoryBudget caches) {
+    return store.makeEngine(
+        files,
+        name,
+        options,
+        options.engine().isResident() ? new MemoryBudget(Long.MAX_VALUE) : caches);
   }
 
   /** Engines made of the files, and up to which commit each had its own. */
@@ -322,7 +331,7 @@ final class Verifier {
     int id = mutation.keyspace();
     if (mutation.kind() == MutationReader.Kind.CREATE_KEYSPACE) {
       KeyspaceOptions options = KeyspaceOptions.parse(mutation.optionsText());
-      copies.engines.put(id, store.makeEngine(id, mutation.name(), options, copies.budget));
+      copies.engines.put(id, newCopy(id, mutation.name(), options, copies.budget));
       return;
     }
     @Nullable Engine dropped = copies.engines.remove(id);

@@ -12,6 +12,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.Transaction;
@@ -84,6 +85,8 @@ final class BtreeSmallJvmTest {
           attempt("prepare", () -> transaction.prepare("id"));
         }
         IO.println("left " + tree.count());
+        store.flush();
+        IO.println("problems " + store.verify(true, ProgressListener.NONE).problems());
         tree.deleteRange(KeyRange.all());
         IO.println("cleared " + tree.count());
       }
@@ -117,6 +120,7 @@ final class BtreeSmallJvmTest {
             "fewer taken",
             "prepare refused",
             "left 31500",
+            "problems []",
             "cleared 0"),
         new String(child.getInputStream().readAllBytes(), UTF_8).lines().toList());
     assertEquals(0, child.waitFor());
