@@ -15,12 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class QuickstartTest {
   @TempDir Path temporary;
 
-  private static void assertHolds(Ran ran) {
+  private void assertHolds(Ran ran) {
     assertEquals(0, ran.code(), ran.toString());
     assertTrue(ran.text().contains("lost 0"), ran.toString());
     assertTrue(ran.text().contains("14 of 14 checks passed"), ran.toString());
     for (String line : ran.lines()) {
-      assertTrue(line.length() <= 80 || line.startsWith("store in "), line);
+      // The temporary directory's name varies in length.
+      String shown = line.replace(temporary.toString(), "/tmp/demo");
+      assertTrue(shown.length() <= 80 || line.startsWith("store in "), line);
       assertTrue(line.chars().noneMatch(c -> c == 27), line);
     }
   }
