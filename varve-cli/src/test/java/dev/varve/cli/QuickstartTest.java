@@ -21,7 +21,7 @@ final class QuickstartTest {
     assertTrue(ran.text().contains("14 of 14 checks passed"), ran.toString());
     for (String line : ran.lines()) {
       // The temporary directory's name varies in length.
-      String shown = line.replace(temporary.toString(), "/tmp/demo");
+      String shown = line.replace(temporary.toString(), "demo-path");
       assertTrue(shown.length() <= 80 || line.startsWith("store in "), line);
       assertTrue(line.chars().noneMatch(c -> c == 27), line);
     }
