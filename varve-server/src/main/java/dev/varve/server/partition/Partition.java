@@ -186,7 +186,8 @@ public final class Partition {
       case STEP -> participant.step(Step.read(in), response);
       case FINISH -> {
         participant.finish(in.id(), in.flag());
-        respond(response, Request.done());
+        // The keys are free already, and a command that reads them commits with or after this.
+        shard.afterLateCommit(responder(response, Request.done()));
       }
       case RESOLVE -> respond(response, participant.resolve(in.id()));
       case HEARTBEAT -> {
@@ -255,19 +256,22 @@ public final class Partition {
 
   /// Responds once the open batch has committed.
   void respond(CompletableFuture<byte[]> response, Packet result) {
-    shard.afterCommit(
-        failure ->
-            response.complete(
-                failure == null
-                    ? result.toBytes()
-                    : failure.outcomeUnknown()
-                        ? Request.unknown(String.valueOf(failure.cause().getMessage()))
-                        : failure(failure.cause())));
+    shard.afterCommit(responder(response, result));
+  }
+
+  private Shard.Completion responder(CompletableFuture<byte[]> response, Packet result) {
+    return failure ->
+        response.complete(
+            failure == null
+                ? result.toBytes()
+                : failure.outcomeUnknown()
+                    ? Request.unknown(String.valueOf(failure.cause().getMessage()))
+                    : failure(failure.cause()));
   }
 
   /// Reports a protocol step once the open batch has committed.
   void afterCommit(String step) {
-    shard.afterCommit(
+    shard.afterLateCommit(
         failure -> {
           if (failure == null) {
             host.sharding().reached(step);

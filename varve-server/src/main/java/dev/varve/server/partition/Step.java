@@ -43,7 +43,8 @@ public record Step(
         .list(others, out::integer);
   }
 
-  static Step read(Packet.Reader in) {
+  /// Reads the fields of a request.
+  public static Step read(Packet.Reader in) {
     return new Step(
         in.id(),
         in.integer(),

@@ -46,10 +46,20 @@ final class Evaluator {
       if (task != null) {
         evaluate(task);
       } else if (!submitDue()) {
-        LockSupport.park(this);
+        idle();
       }
     }
     shards.forEach(Shard::settle);
+  }
+
+  private void idle() {
+    for (int i = 0; i < shards.size(); i++) {
+      if (shards.get(i).isUnhurried()) {
+        LockSupport.parkNanos(this, Shard.LINGER_NANOS);
+        return;
+      }
+    }
+    LockSupport.park(this);
   }
 
   private boolean submitDue() {

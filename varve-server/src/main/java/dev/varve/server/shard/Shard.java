@@ -33,6 +33,9 @@ public final class Shard implements Executor, AutoCloseable {
 
   private static final int IN_FLIGHT_MAX = 8;
 
+  /// How long a batch that nobody waits for stays open.
+  static final long LINGER_NANOS = 10_000_000;
+
   /// Receives the outcome of a batch, on any thread and in batch order. Must not block.
   @FunctionalInterface
   public interface Completion {
@@ -50,6 +53,8 @@ public final class Shard implements Executor, AutoCloseable {
   private final InFlight inFlight = new InFlight(this::onCommit);
 
   private List<Completion> completions = new ArrayList<>();
+  private int unhurried;
+  private long unhurriedSince;
   private long batchNumber;
   private int commands;
   private long term;
@@ -140,6 +145,20 @@ public final class Shard implements Executor, AutoCloseable {
     completions.add(completion);
   }
 
+  /// Like [#afterCommit], for work that no client waits for. A batch with only such work stays open
+  /// briefly, so that the next command shares its commit instead of queueing behind it.
+  public void afterLateCommit(Completion completion) {
+    if (unhurried++ == 0) {
+      unhurriedSince = System.nanoTime();
+    }
+    completions.add(completion);
+  }
+
+  /// Returns whether only [#afterLateCommit] has registered for the open batch.
+  boolean isUnhurried() {
+    return unhurried > 0 && unhurried == completions.size();
+  }
+
   /// Returns the committer's term in which the open batch is evaluated.
   public long term() {
     return term;
@@ -183,6 +202,7 @@ public final class Shard implements Executor, AutoCloseable {
     unapplied.add(new Unapplied(committer.appliesImmediately() ? DONE : done, view.submit()));
     inFlight.add(new InFlight.Batch(generation, done, rejection, completions));
     completions = new ArrayList<>();
+    unhurried = 0;
     batchNumber++;
     refreshView();
   }
@@ -224,7 +244,9 @@ public final class Shard implements Executor, AutoCloseable {
   /// Submits the open batch of an idle thread, or has the thread woken when that is due.
   boolean submitIfDue() {
     awaitsCommit = !isBatchEmpty();
-    if (!awaitsCommit || (committer.prefersFullBatches() && inFlight.size() > 0)) {
+    if (!awaitsCommit
+        || (committer.prefersFullBatches() && inFlight.size() > 0)
+        || (isUnhurried() && System.nanoTime() - unhurriedSince < LINGER_NANOS)) {
       return false;
     }
     submit();

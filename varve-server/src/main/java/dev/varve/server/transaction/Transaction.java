@@ -67,12 +67,17 @@ final class Transaction {
       int shard = shardBySlot.computeIfAbsent(Slots.of(key), sharding::shardOf);
       parts.computeIfAbsent(shard, Part::new).keys.add(key);
     }
-    // A home on this node saves two messages.
+    // A home on this node saves two messages. Locking a whole shard does not keep it from being
+    // deleted, so only shard 0 is then sure to keep the decision.
     home =
         parts.values().stream()
-            .filter(part -> sharding.remoteLeader(part.shard) == null)
+            .filter(part -> shards.isEmpty() ? isLocal(part) : part.shard == 0)
             .findFirst()
             .orElse(parts.lastEntry().getValue());
+  }
+
+  private boolean isLocal(Part part) {
+    return sharding.remoteLeader(part.shard) == null;
   }
 
   Set<Integer> shards() {
@@ -106,10 +111,17 @@ final class Transaction {
 
   /// Ends a transaction that writes nothing, and confirms its reads.
   void release() {
-    if (parts.size() > 1) {
-      flush();
+    Part last = parts.lastEntry().getValue();
+    Collection<Part> earlier = parts.headMap(last.shard).values();
+    if (!last.locked && earlier.stream().allMatch(this::isLocal)) {
+      // The last shard locks, reads and confirms in one message, while the others hold their locks.
+      keep(earlier);
+      await(send(last, Step.End.RELEASE, List.of()));
+      awaitAll(earlier, Step.End.RELEASE);
+    } else {
+      keep(earlier.isEmpty() ? List.of() : parts.values());
+      awaitAll(parts.values(), Step.End.RELEASE);
     }
-    awaitAll(parts.values(), Step.End.RELEASE);
     ended = true;
   }
 

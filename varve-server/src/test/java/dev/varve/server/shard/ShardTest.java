@@ -106,6 +106,32 @@ final class ShardTest {
     }
   }
 
+  @Test
+  void work_that_nobody_waits_for_is_committed_without_another_command() throws Exception {
+    shard.start();
+    CompletableFuture<Boolean> committed = new CompletableFuture<>();
+    shard.execute(
+        () -> {
+          table.put(KEY, KEY);
+          shard.afterLateCommit(failure -> committed.complete(failure == null));
+        });
+    Proposal proposal = committer.proposals.take();
+    assertFalse(committed.isDone());
+    apply(proposal);
+    assertTrue(committed.get());
+  }
+
+  @Test
+  void a_waiting_client_ends_the_lingering_of_a_batch() {
+    table.put(KEY, KEY);
+    shard.afterLateCommit(_ -> {});
+    assertTrue(shard.isUnhurried());
+    shard.afterCommit(_ -> {});
+    assertTrue(shard.submitIfDue());
+    assertFalse(shard.isUnhurried());
+    apply(committer.proposals.remove());
+  }
+
   private void step(Random random, Map<byte[], byte[]> model) {
     byte[] key = {(byte) (100 + random.nextInt(60))};
     byte[] other = {(byte) (100 + random.nextInt(60))};
