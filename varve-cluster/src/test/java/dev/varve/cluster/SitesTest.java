@@ -2,6 +2,7 @@ package dev.varve.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.net.ClusterKey;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,6 +163,25 @@ final class SitesTest {
     west.catchUp();
     assertEquals("41", west.call("DBSIZE"));
     assertEquals(east.call("MGET version key0 key39"), west.call("MGET version key0 key39"));
+  }
+
+  @Test
+  void a_standby_pauses_while_its_disk_is_nearly_full() {
+    TestSite east = site(key, 65_536);
+    TestSite west = site(key, 65_536);
+    west.site("FOLLOW " + east.peer());
+    west.catchUp();
+    west.diskLow = true;
+    AtomicInteger version = new AtomicInteger();
+    west.await(
+        status ->
+            east.call("SET version " + version.incrementAndGet()).equals("OK")
+                && status.problem().contains("disk space"));
+    assertNotEquals("" + version, west.call("GET version"));
+    west.diskLow = false;
+    west.catchUp();
+    assertEquals("" + version, west.call("GET version"));
+    assertContains("runs no SQL", west.call("SQL", "RUN", "SELECT 1"));
   }
 
   @Test

@@ -7,11 +7,13 @@ import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.storage.Disk;
+import dev.varve.fs.ForwardingFileSystem;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.config.ServerConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class TestSite implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
 
+  volatile boolean diskLow;
   private final Path root;
   private final SlowLink link;
   private final Tuning tuning;
@@ -90,7 +93,12 @@ final class TestSite implements AutoCloseable {
             .with("store.segment", "1MiB");
     Environment environment =
         new Environment(
-            OsFileSystem.INSTANCE,
+            new ForwardingFileSystem(OsFileSystem.INSTANCE) {
+              @Override
+              public long usableSpace(Path path) throws IOException {
+                return diskLow ? 1 << 20 : super.usableSpace(path);
+              }
+            },
             peer -> own.contains(peer) ? peer : link.to(peer),
             same -> same,
             _ -> {});

@@ -35,9 +35,9 @@ final class Admission {
           "in this cluster, one command or transaction may write at most "
               + ByteSize.ofBytes(limit).rounded());
     }
-    if (diskLow) {
-      throw new DiskFullException(
-          "the leader has less than 256 MiB of free disk space", new IOException("low disk space"));
+    requireDiskSpace();
+    if (batch.keyspaces().stream().anyMatch(TreeMemory::isTree)) {
+      checkTrees(batch, store);
     }
     if (!batch.isOnlyDeletes()
         && batch.keyspaces().stream().anyMatch(Admission::isPlainResident)
@@ -45,6 +45,26 @@ final class Admission {
       throw new LimitException(
           "in-memory keyspaces may use a quarter of a node's memory budget; delete entries or use"
               + " LSM");
+    }
+  }
+
+  void requireDiskSpace() {
+    if (diskLow) {
+      throw new DiskFullException(
+          "the leader has less than 256 MiB of free disk space", new IOException("low disk space"));
+    }
+  }
+
+  private void checkTrees(WriteBatch batch, Store store) {
+    if (TreeMemory.innerBytes(store) > memoryBytes / 4 && TreeMemory.growsTree(batch)) {
+      throw new LimitException(
+          "the inner nodes of B+Trees may use a quarter of a node's memory budget; delete entries,"
+              + " use LSM, or give every node more memory");
+    }
+    if (TreeMemory.exceeds(batch, memoryBytes)) {
+      throw new LimitException(
+          "the B+Tree leaves that this transaction changes may not fit a node's memory budget;"
+              + " change fewer rows at a time");
     }
   }
 

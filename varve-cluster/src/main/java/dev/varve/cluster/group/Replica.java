@@ -194,6 +194,12 @@ public final class Replica implements AutoCloseable {
     }
   }
 
+  /// Throws [dev.varve.kv.DiskFullException] if this node is too low on disk space to take more
+  /// data.
+  public void requireDiskSpace() {
+    admission.requireDiskSpace();
+  }
+
   /// Replicates changes that were decided in a committer term, and returns their log index.
   public CompletableFuture<Long> propose(long term, List<Change> changes) {
     return proposer.propose(term, changes, 0);

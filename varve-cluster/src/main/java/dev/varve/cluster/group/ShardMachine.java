@@ -121,7 +121,7 @@ final class ShardMachine extends StateMachineAdapter {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       }
     }
-    data.apply(index, changes);
+    data.applyInPieces(index, changes);
   }
 
   @Nullable CompletableFuture<String> checksumAt(long index) {

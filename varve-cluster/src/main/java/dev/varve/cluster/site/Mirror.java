@@ -111,6 +111,7 @@ final class Mirror {
         && (current.at().source() != source
             || current.at().copying()
             || current.at().index() < fetch.upTo)) {
+      replica.requireDiskSpace();
       Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax);
       stage(
           replica, fetch, current, calls.remote(fetch.primary, Source.READ, replica.shard(), read));

@@ -46,6 +46,8 @@ public final class ShardStore implements AutoCloseable {
   /// Layers that each node writes on its own: job schedules and the embedded API's expiry.
   private static final Set<String> LOCAL_LAYERS = Set.of("server", "varve.expiry");
 
+  private static final int PIECE_CHANGES = 128;
+
   private final Store store;
   private final Keyspace position;
   private final Keyspace memberTable;
@@ -152,6 +154,16 @@ public final class ShardStore implements AutoCloseable {
       layout = readLayout();
     }
     applied = index;
+  }
+
+  /// Applies an entry that is too large for one commit, such as merged batches that change many
+  /// B+Tree leaves. Only the last piece advances the index, so a restart repeats the whole entry.
+  public void applyInPieces(long index, List<Change> changes) {
+    int first = 0;
+    for (; changes.size() - first > PIECE_CHANGES; first += PIECE_CHANGES) {
+      apply(applied, changes.subList(first, first + PIECE_CHANGES));
+    }
+    apply(index, changes.subList(first, changes.size()));
   }
 
   private void add(WriteBatch batch, Change change) {

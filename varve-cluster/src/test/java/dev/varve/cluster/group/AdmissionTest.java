@@ -1,0 +1,78 @@
+package dev.varve.cluster.group;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.kv.Codecs;
+import dev.varve.kv.Durability;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A tree of 6 MB against limits that are scaled to it.
+final class AdmissionTest {
+  private static final int ENTRIES = 60_000;
+
+  private Store store;
+  private Keyspace tree;
+
+  @BeforeEach
+  void fill(@TempDir Path directory) {
+    store = Varve.open(directory);
+    tree = store.layerKeyspace("sql", "btree", KeyspaceOptions.of(EngineKind.BTREE));
+    store.write(puts(tree, 0, 1, ENTRIES), Durability.NONE);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private static WriteBatch puts(Keyspace keyspace, long first, long step, int count) {
+    WriteBatch batch = new WriteBatch();
+    LongStream.range(0, count)
+        .forEach(i -> batch.put(keyspace, Codecs.LONG.encode(first + i * step), new byte[92]));
+    return batch;
+  }
+
+  @Test
+  void a_small_batch_that_changes_too_many_leaves_is_rejected() {
+    Admission admission = new Admission(4 << 20);
+    WriteBatch deletes = new WriteBatch();
+    LongStream.range(0, 1000).forEach(i -> deletes.delete(tree, Codecs.LONG.encode(i * 60)));
+    for (WriteBatch scattered : List.of(puts(tree, 0, 60, 1000), deletes)) {
+      LimitException e =
+          assertThrows(LimitException.class, () -> admission.check(scattered, store));
+      assertTrue(e.getMessage().contains("B+Tree leaves"), e.getMessage());
+    }
+
+    Keyspace lsm = store.keyspace("other", KeyspaceOptions.of(EngineKind.LSM));
+    assertDoesNotThrow(() -> admission.check(puts(tree, 500, 1, 2000), store));
+    assertDoesNotThrow(() -> admission.check(puts(tree, ENTRIES, 60, 2000), store));
+    assertDoesNotThrow(() -> admission.check(puts(tree, 0, 600, 100), store));
+    assertDoesNotThrow(() -> admission.check(puts(lsm, 0, 60, 2000), store));
+  }
+
+  @Test
+  void trees_whose_inner_nodes_fill_their_share_can_only_shrink() {
+    Admission admission = new Admission(2 * tree.stats().btree().tree().innerBytes());
+    assertThrows(LimitException.class, () -> admission.check(puts(tree, 0, 1, 1), store));
+
+    // SQL updates a row count with each deletion.
+    Keyspace counts = store.keyspace("counts", KeyspaceOptions.of(EngineKind.LSM));
+    WriteBatch deletion = puts(counts, 0, 1, 1).delete(tree, Codecs.LONG.encode(1L));
+    assertDoesNotThrow(() -> admission.check(deletion, store));
+  }
+}
