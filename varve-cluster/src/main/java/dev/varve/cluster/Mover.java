@@ -35,7 +35,7 @@ final class Mover {
 
   /// The pause after a page is at least this multiple of its time, which leaves most of the shards'
   /// capacity to clients.
-  private static final int REST_FACTOR = 3;
+  private static final int REST_FACTOR = 6;
 
   private record Page(boolean scanned, boolean current, boolean last) {}
 

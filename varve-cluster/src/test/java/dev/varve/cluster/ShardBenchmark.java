@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /// Measures a transaction over two shards against one over a single shard, and the throughput and
 /// longest pause during a migration. Three nodes run three shards on default settings.
 final class ShardBenchmark {
-  private static final int KEYS = 200_000;
+  private static final int KEYS = Integer.getInteger("keys", 200_000);
+  private static final Duration BASELINE = Duration.ofSeconds(10);
   private static final int CLIENTS = 16;
   private static final String VALUE = "v".repeat(100);
 
@@ -64,7 +65,7 @@ final class ShardBenchmark {
           probe.at(
               Nodes.movedTo(
                   Nodes.text(probe.at(cluster.port(0)).call("GET", "b")), cluster.port(0)));
-      for (int round = 0; round < Integer.getInteger("rounds", 8); round++) {
+      for (int round = 0; round < Integer.getInteger("rounds", 30); round++) {
         long[] micros = {
           median(client, "MSET", "{b}"),
           median(client, "MSET", "{a}"),
@@ -116,12 +117,13 @@ final class ShardBenchmark {
     try (ExecutorService clients = Executors.newCachedThreadPool()) {
       IntStream.range(0, CLIENTS)
           .forEach(number -> clients.execute(() -> load(clients, new Random(number))));
-      Waits.pause(Duration.ofSeconds(Integer.getInteger("warmup", 15)));
-      for (int shard : List.of(range.shard() % 3 + 1, range.shard())) {
-        measure("before", () -> Waits.pause(Duration.ofSeconds(4)));
+      Waits.pause(Duration.ofSeconds(Integer.getInteger("warmup", 45)));
+      for (int move = 0; move < Integer.getInteger("moves", 4); move++) {
+        int shard = move % 2 == 0 ? range.shard() % 3 + 1 : range.shard();
+        measure("before", () -> Waits.pause(BASELINE));
         measure("migrating a third of the slots", () -> move(range, shard));
       }
-      measure("after", () -> Waits.pause(Duration.ofSeconds(4)));
+      measure("after", () -> Waits.pause(BASELINE));
     }
   }
 
