@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 ///
 /// @param route maps a peer's address to the one to connect to
 /// @param committer wraps the committer that the server uses
-/// @param onStep receives the name of each step of a transaction or migration
+/// @param onStep receives the name of each step of a transaction, migration or switchover
 record Environment(
     FileSystem fileSystem,
     UnaryOperator<Address> route,

@@ -59,6 +59,11 @@ record SiteHost(Status status, ShardService sharding) implements Host {
   }
 
   @Override
+  public void reached(String step) {
+    sharding.reached(step);
+  }
+
+  @Override
   public void createShards(Set<Integer> shards) {
     var _ = sharding.controller.edit(draft -> create(draft, shards));
   }

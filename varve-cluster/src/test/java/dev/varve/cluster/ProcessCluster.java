@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -75,6 +76,16 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   void start(int node) {
+    Map<Integer, Integer> routes = new HashMap<>();
+    for (int peer = 0; bug != null && peer < CAPACITY; peer++) {
+      routes.put(settings.get(peer).peerPort(), link(node, peer).port());
+    }
+    processes.put(node, spawn(command(path(node), jvmFlags, routes, bug), log(node)));
+  }
+
+  /// Returns the command that runs a node. `routes` maps peer ports to their proxies.
+  static List<String> command(
+      Path node, String jvmFlags, Map<Integer, Integer> routes, @Nullable Bug bug) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -84,19 +95,17 @@ final class ProcessCluster implements AutoCloseable {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.util.logging.SimpleFormatter.format=%1$tT.%1$tL %4$s %5$s%6$s%n"));
     command.addAll(List.of(jvmFlags.split(" ", -1)));
-    for (int peer = 0; bug != null && peer < CAPACITY; peer++) {
-      command.add("-Droute." + settings.get(peer).peerPort() + "=" + link(node, peer).port());
-    }
+    routes.forEach((peer, proxy) -> command.add("-Droute." + peer + "=" + proxy));
     command.addAll(
         List.of(
             "-cp",
             System.getProperty("java.class.path"),
             NodeMain.class.getName(),
-            path(node).toString()));
+            node.toString()));
     if (bug != null) {
       command.add(bug.name());
     }
-    processes.put(node, spawn(command, log(node)));
+    return command;
   }
 
   Path log(int node) {

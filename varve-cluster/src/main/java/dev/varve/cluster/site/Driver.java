@@ -152,6 +152,9 @@ final class Driver {
     staged.forEach((shard, marker) -> limits.put(shard, marker.tail()));
     Cut cut = new Cut(reached.offer.indexes, limits, reached.asOf);
     State committed = ledger.advance(reached.state, state -> state.with(cut).withBases(Map.of()));
+    if (reached.offer.last) {
+      host.reached("site-last-cut");
+    }
     Turn turn = settle();
     if (reached.offer.last
         && committed.role() == Role.SWITCHING
@@ -189,6 +192,7 @@ final class Driver {
     }
     frozen = null;
     var _ = calls.each(Mirror.THAW, host.shards(), _ -> turn.token());
+    host.reached("site-thawed");
     var _ = ledger.advance(state, each -> each.with(Role.PRIMARY, each.epoch()).with(Cut.NONE));
     return ledger.turn();
   }
@@ -240,6 +244,7 @@ final class Driver {
         new TreeMap<>(calls.each(Mirror.FREEZE, host.shards(), _ -> turn.token()));
     // The layout is not frozen, and must be at least as new as the shards.
     indexes.put(Host.FIRST, calls.local(Mirror.FREEZE, Host.FIRST, turn.token()));
+    host.reached("site-frozen");
     return new Offer(indexes, true);
   }
 

@@ -36,4 +36,7 @@ public interface Host {
   /// Takes over another site's layout, except for the placement of replicas. Works on the first
   /// shard's leader.
   void adoptLayout(Layout layout);
+
+  /// Reports a step of a change of role, at which the fault harness may end the process.
+  void reached(String step);
 }

@@ -63,6 +63,7 @@ final class Ledger {
         LOG.log(
             System.Logger.Level.INFO,
             "This site's role is now " + next.role().text + ", in epoch " + next.epoch());
+        host.reached("site-" + next.role());
       }
       return next;
     }
