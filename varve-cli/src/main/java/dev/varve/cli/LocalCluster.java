@@ -11,6 +11,7 @@ import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.http.HttpListener;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,14 @@ import java.util.stream.Stream;
 final class LocalCluster {
   private static final int NODES_MAX = 9;
 
-  private record Line(Path node, String text) {}
+  /// A start that takes longer shows the nodes' progress.
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private record Line(Path node, String text) {
+    boolean isProgress() {
+      return text.matches("node \\w+ on .*|\\S+ INFO .*");
+    }
+  }
 
   private final Console console;
   private final Path directory;
@@ -47,6 +55,8 @@ final class LocalCluster {
   private final Queue<Line> output = new ConcurrentLinkedQueue<>();
   private final List<CompletableFuture<?>> readers = new ArrayList<>();
   private final Set<Path> voting = new HashSet<>();
+  private final List<Line> withheld = new ArrayList<>();
+  private boolean showsProgress;
 
   LocalCluster(
       Console console, Path directory, NodeOptions options, KeyChoice keys, SiteKey siteKey) {
@@ -95,6 +105,7 @@ final class LocalCluster {
       // Process.destroy would also close the output before it is read.
       running.values().forEach(process -> process.toHandle().destroy());
       readers.forEach(CompletableFuture::join);
+      showProgress();
       printOutput();
     }
     console.interruption().succeed();
@@ -142,6 +153,12 @@ final class LocalCluster {
       if (config.number(port) != 0) {
         own.put(port.key(), "" + (config.number(port) + index(node)));
       }
+    }
+    if (config.text(Setting.HTTP_PORT).startsWith("auto")) {
+      long first = config.number(Setting.HTTP_PORT);
+      own.put(
+          Setting.HTTP_PORT.key(),
+          "auto:" + ((first == 0 ? HttpListener.DEFAULT_PORT : first) + index(node)));
     }
     Path backups = config.path(Setting.BACKUP_DIR);
     if (backups != null) {
@@ -206,8 +223,12 @@ final class LocalCluster {
   /// ready.
   private boolean supervise(List<Path> nodes, BooleanSupplier prepare) {
     boolean ready = false;
+    long began = System.nanoTime();
     while (!console.interruption().isAsked() && !running.isEmpty()) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      if (ready || System.nanoTime() - began > QUIET_NANOS) {
+        showProgress();
+      }
       printOutput();
       for (Path node : nodes) {
         Process process = running.get(node);
@@ -231,6 +252,8 @@ final class LocalCluster {
           && voting.containsAll(running.keySet())
           && prepare.getAsBoolean()) {
         ready = true;
+        printOutput();
+        withheld.clear();
         announce();
       }
     }
@@ -239,11 +262,25 @@ final class LocalCluster {
 
   private void printOutput() {
     for (Line line = output.poll(); line != null; line = output.poll()) {
-      console.note(line.node.getFileName() + ": " + line.text);
+      if (showsProgress || !line.isProgress()) {
+        print(line);
+      } else {
+        withheld.add(line);
+      }
       if (line.text.matches(NodeRun.VOTING)) {
         voting.add(line.node);
       }
     }
+  }
+
+  private void showProgress() {
+    showsProgress = true;
+    withheld.forEach(this::print);
+    withheld.clear();
+  }
+
+  private void print(Line line) {
+    console.note(line.node.getFileName() + ": " + line.text);
   }
 
   private void announce() {

@@ -49,7 +49,7 @@ public enum Setting {
     TEXT("text", 0, 0),
     BOOLEAN("true or false", 0, 1),
     PORT("a port from 0 to 65535", 0, 65_535),
-    OPTIONAL_PORT("auto, off or a port from 0 to 65535", 0, 65_535),
+    OPTIONAL_PORT("auto, auto:PORT, off or a port from 0 to 65535", 0, 65_535),
     PORT_OR_OFF("off or a port from 0 to 65535", 0, 65_535),
     ITERATIONS("an integer from 0 to 9999999", 0, 9_999_999),
     COUNT("a positive integer", 1, Integer.MAX_VALUE),
@@ -126,7 +126,8 @@ public enum Setting {
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
       case PORT, COUNT, LENGTH, INTEGER, ITERATIONS -> Long.parseLong(text);
       case PORT_OR_OFF -> text.equals("off") ? 0 : Long.parseLong(text);
-      case OPTIONAL_PORT -> text.matches("auto|off") ? 0 : Long.parseLong(text);
+      case OPTIONAL_PORT ->
+          text.matches("auto|off") ? 0 : Long.parseLong(text.replaceFirst("^auto:", ""));
       case BYTES -> typed(text).getBytes(key());
       case DURATION ->
           typed(text.matches("[\\d.]+") ? text + "s" : text)

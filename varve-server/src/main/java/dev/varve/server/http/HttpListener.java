@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Accepts HTTP connections on an event loop of its own, so that they cannot delay Redis clients.
 public final class HttpListener implements AutoCloseable {
-  private static final int DEFAULT_PORT = 9090;
+  /// The port that the setting `auto` prefers.
+  public static final int DEFAULT_PORT = 9090;
+
   private static final int CONNECTIONS_MAX = 128;
   private static final int CONNECTIONS_PER_ADDRESS_MAX = 32;
   private static final int BODY_BYTES_MAX = 64 << 10;
@@ -64,9 +66,9 @@ public final class HttpListener implements AutoCloseable {
   }
 
   private int bind(ServerBootstrap bootstrap, ServerConfig config) {
-    boolean automatic = config.text(Setting.HTTP_PORT).equals("auto");
+    boolean automatic = config.text(Setting.HTTP_PORT).startsWith("auto");
     int wanted =
-        automatic && config.number(Setting.PORT) != 0
+        config.text(Setting.HTTP_PORT).equals("auto") && config.number(Setting.PORT) != 0
             ? DEFAULT_PORT
             : (int) config.number(Setting.HTTP_PORT);
     ChannelFuture bound = bootstrap.bind(config.bindAddress(), wanted).awaitUninterruptibly();

@@ -23,6 +23,7 @@ import dev.varve.server.compat.Programs;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +115,14 @@ class HttpTest {
     assertEquals(
         "[{\"integer\":\"1\"}]",
         expect(200, command("incr n", JSON, "Host: db.example", "Origin: https://db.example")));
+  }
+
+  @Test
+  void a_preferred_port_that_is_taken_gives_way_to_a_free_one() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      varve = new TestServer("http-port=auto:" + taken.getLocalPort());
+      expect(200, get("/livez", HOST));
+    }
   }
 
   @Test
