@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.SiteStatus;
+import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +166,43 @@ final class SitesTest {
     west.catchUp();
     assertEquals("41", west.call("DBSIZE"));
     assertEquals(east.call("MGET version key0 key39"), west.call("MGET version key0 key39"));
+  }
+
+  /// Each step is a fault that has been reported against another database's replicas.
+  @Test
+  void a_switchover_carries_hidden_state_and_releases_blocked_clients() {
+    TestSite east = site(key, 65_536);
+    TestSite west = site(key, 65_536);
+    west.site("FOLLOW " + east.peer());
+    sql(east, "CREATE TABLE t (id SERIAL PRIMARY KEY, n INT)", "INSERT INTO t (n) VALUES (1), (2)");
+    east.call("XGROUP CREATE stream group $ MKSTREAM");
+    east.call("XADD stream 1-1 field value");
+    east.call("XREADGROUP GROUP group reader NOACK STREAMS stream >");
+    for (int i = 0; i < 40; i++) {
+      east.call("SET expiring" + i + " 1 PX " + (1 + 100 * i));
+    }
+    String large = noise(1_500_000);
+    assertEquals("OK", east.call("SET large " + large));
+    west.catchUp();
+    assertEquals("nil", west.call("GET expiring0"));
+
+    try (RespClient blocked = Nodes.connect(east.port())) {
+      CompletableFuture<Reply> popped =
+          CompletableFuture.supplyAsync(
+              () -> blocked.call("BLPOP", "queue", "0"), Thread.ofVirtual()::start);
+      Nodes.await(
+          () -> "not blocked", () -> east.call("INFO clients").contains("blocked_clients:1"));
+      assertEquals("primary", west.site("SWITCHOVER").role());
+      assertTrue(popped.orTimeout(1, TimeUnit.MINUTES).join() instanceof Reply.Failure);
+    }
+    assertEquals("2", west.call("RPUSH queue a b"));
+    east.catchUp();
+    assertEquals("[a, b]", east.call("LRANGE queue 0 -1"));
+    assertEquals(large, west.call("GET large"));
+    assertContains("reader", west.call("XINFO CONSUMERS stream group"));
+    assertEquals("nil", west.call("XREADGROUP GROUP group reader STREAMS stream >"));
+    sql(west, "INSERT INTO t (n) VALUES (3)");
+    Nodes.await(() -> east.call("KEYS *"), () -> east.call("DBSIZE").equals("3"));
   }
 
   @Test
