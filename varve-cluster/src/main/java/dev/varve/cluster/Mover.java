@@ -37,6 +37,9 @@ final class Mover {
   /// capacity to clients.
   private static final int REST_FACTOR = 6;
 
+  /// A cluster with fewer commands per second than this rests only as long as the page took.
+  private static final int BUSY_COMMANDS = 100;
+
   private record Page(boolean scanned, boolean current, boolean last) {}
 
   private final Controller controller;
@@ -155,7 +158,7 @@ final class Mover {
       long took = System.nanoTime() - began;
       long bytes = copied.get() - before;
       if (bytes > 0) {
-        rest(took * REST_FACTOR, () -> isCurrent(move));
+        rest(took * restFactor(), () -> isCurrent(move));
         // The limit is read again while waiting, so that raising it takes effect at once.
         rest(
             Long.MAX_VALUE,
@@ -262,8 +265,14 @@ final class Mover {
       slot =
           call(Request.PURGE.to(shard).number(move.attempt()).integer(slot).integer(move.end()))
               .integer();
-      rest(slot > move.end() ? 0 : (System.nanoTime() - began) * REST_FACTOR, () -> true);
+      rest(slot > move.end() ? 0 : (System.nanoTime() - began) * restFactor(), () -> true);
     }
+  }
+
+  private int restFactor() {
+    long commands =
+        sharding.shards().stream().mapToLong(shard -> status.load(shard).commandsPerSecond()).sum();
+    return commands < BUSY_COMMANDS ? 1 : REST_FACTOR;
   }
 
   private void rest(long nanos, BooleanSupplier needed) {
