@@ -45,7 +45,7 @@ final class Proposer implements Committer {
     final List<Change> changes = new ArrayList<>();
     private final CompletableFuture<Long> index = new CompletableFuture<>();
     private long bytes;
-    private boolean foreign;
+    boolean foreign;
 
     @Override
     public void run(Status status) {

@@ -93,9 +93,11 @@ final class ShardMachine extends StateMachineAdapter {
     }
   }
 
-  private void apply(long index, ByteBuffer entry, Proposer.@Nullable Round round) {
+  void apply(long index, ByteBuffer entry, Proposer.@Nullable Round round) {
     List<Change> changes = round == null ? EntryCodec.decode(entry) : round.changes;
-    boolean local = proposer.apply(round, index, () -> write(index, changes));
+    // SQL on the leader reads without a lock, and must not see part of its own commit.
+    boolean maySplit = round == null || round.foreign;
+    boolean local = proposer.apply(round, index, () -> write(index, changes, maySplit));
     List<byte[]> messages = new ArrayList<>();
     for (Change change : changes) {
       if (change.keyspace().equals(ShardStore.CHECKSUM)) {
@@ -111,7 +113,7 @@ final class ShardMachine extends StateMachineAdapter {
     }
   }
 
-  private void write(long index, List<Change> changes) {
+  private void write(long index, List<Change> changes, boolean maySplit) {
     for (int attempt = 1; attempt < APPLY_ATTEMPTS; attempt++) {
       try {
         data.apply(index, changes);
@@ -121,7 +123,11 @@ final class ShardMachine extends StateMachineAdapter {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       }
     }
-    data.applyInPieces(index, changes);
+    if (maySplit) {
+      data.applyInPieces(index, changes);
+    } else {
+      data.apply(index, changes);
+    }
   }
 
   @Nullable CompletableFuture<String> checksumAt(long index) {

@@ -21,7 +21,7 @@ final class TreeMemory {
   private static final int LEAF_BYTES_MAX = 16 << 10;
   private static final int ENTRY_OVERHEAD = 24;
 
-  /// A changed leaf stays in memory beside its larger replacement.
+  /// A changed leaf and its larger replacement are both in memory.
   private static final double CHANGED_FACTOR = 2.5;
 
   /// This many adjacent keys of a batch share one estimate.

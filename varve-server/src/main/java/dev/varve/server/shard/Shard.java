@@ -33,7 +33,7 @@ public final class Shard implements Executor, AutoCloseable {
 
   private static final int IN_FLIGHT_MAX = 8;
 
-  /// How long a batch that nobody waits for stays open.
+  /// How long a batch stays open if no client waits for it.
   static final long LINGER_NANOS = 10_000_000;
 
   /// Receives the outcome of a batch, on any thread and in batch order. Must not block.

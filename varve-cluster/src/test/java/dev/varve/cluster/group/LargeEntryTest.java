@@ -1,9 +1,10 @@
-package dev.varve.cluster;
+package dev.varve.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.cluster.storage.Disk;
+import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
@@ -12,9 +13,12 @@ import dev.varve.kv.Codecs;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.StoreOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,9 +29,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class LargeEntryTest {
   private static final String TREE = "varve:layer:sql:btree";
   private static final int ENTRIES = 40_000;
+  private static final List<Proposer.Round> APPENDED = new ArrayList<>();
+
+  private static final class Appends implements Proposer.Consensus {
+    @Override
+    public void append(long raftTerm, Proposer.Round round) {
+      APPENDED.add(round);
+    }
+
+    @Override
+    public void confirm(long raftTerm, Consumer<Boolean> result) {}
+  }
 
   @Test
-  void an_entry_that_changes_more_leaves_than_fit_the_heap_is_applied(@TempDir Path root)
+  void an_entry_with_too_many_leaves_is_split_unless_this_leader_evaluated_it(@TempDir Path root)
       throws IOException {
     Path log = root.resolve("log");
     List<String> command =
@@ -39,7 +54,9 @@ final class LargeEntryTest {
             System.getProperty("java.class.path"),
             LargeEntryTest.class.getName(),
             root.resolve("shard").toString());
-    int code = ProcessCluster.spawn(command, log).onExit().join().exitValue();
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    int code = process.onExit().join().exitValue();
     assertEquals(0, code, Files.readString(log));
   }
 
@@ -58,7 +75,17 @@ final class LargeEntryTest {
       }
       List<Change> scattered = puts(LongStream.range(0, ENTRIES / 20).map(key -> 40 * key + 1));
       assertThrows(LimitException.class, () -> data.apply(2, scattered));
-      data.applyInPieces(2, scattered);
+
+      Proposer proposer = new Proposer(new Appends(), _ -> {});
+      ShardMachine machine = new ShardMachine(0, () -> data, null, proposer, null, () -> 0);
+      proposer.leaderStarted(1);
+      proposer.apply(APPENDED.getLast(), 1, () -> {});
+      var _ = proposer.propose(proposer.term(), scattered, 0);
+      ByteBuffer entry = EntryCodec.encode(scattered);
+      assertThrows(LimitException.class, () -> machine.apply(2, entry, APPENDED.getLast()));
+      assertEquals(ENTRIES, data.store().layerKeyspaces("sql").get("btree").count());
+
+      machine.apply(2, entry, null);
       assertEquals(2, data.storedIndex());
       assertEquals(
           ENTRIES + scattered.size(), data.store().layerKeyspaces("sql").get("btree").count());
