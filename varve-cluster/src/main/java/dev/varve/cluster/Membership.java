@@ -34,6 +34,7 @@ final class Membership {
   private final Peers peers;
   private CompletableFuture<?> step = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> update = step;
+  private CompletableFuture<?> promotion = step;
   private long nextHandOver = System.nanoTime();
 
   Membership(Replica replica, Peers peers) {
@@ -45,6 +46,11 @@ final class Membership {
     long term = replica.committer().term();
     if (!replica.leads(term)) {
       return;
+    }
+    if (!promotion.isDone()) {
+      // JRaft checks whether a new voter has caught up only when that answers an append, and it
+      // can miss the first answer. An idle group would wait forever.
+      replica.appendEntry();
     }
     List<Member> members = replica.data().members();
     if (update.isDone() && replica.shard() == 0) {
@@ -186,6 +192,7 @@ final class Membership {
       }
     } else if (!votes && promotable) {
       node.addPeer(id, begin("Added the voter", member));
+      promotion = step;
     } else if (!votes) {
       node.addLearners(List.of(id), begin("Added the learner", member));
     }

@@ -47,6 +47,9 @@ final class Proposer implements Committer {
     private long bytes;
     boolean foreign;
 
+    /// Whether the round is a log entry even without changes.
+    private boolean logged;
+
     @Override
     public void run(Status status) {
       if (!status.isOk()) {
@@ -157,6 +160,17 @@ final class Proposer implements Committer {
     return round.index;
   }
 
+  /// Makes the next round a log entry, even if nothing is written.
+  synchronized void appendEntry() {
+    if (leads(term()) && !awaitsForeign) {
+      if (waiting.isEmpty()) {
+        waiting.add(new Round());
+      }
+      waiting.getFirst().logged = true;
+      advance();
+    }
+  }
+
   synchronized void leaderStarted(long term) {
     raftTerm = closed ? 0 : term;
     advance();
@@ -186,7 +200,7 @@ final class Proposer implements Committer {
     if (round == null) {
       return;
     }
-    if (round.changes.isEmpty() && !round.foreign && leads(term())) {
+    if (round.changes.isEmpty() && !round.foreign && !round.logged && leads(term())) {
       consensus.confirm(
           raftTerm,
           confirmed -> {

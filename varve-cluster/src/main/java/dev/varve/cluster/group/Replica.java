@@ -211,6 +211,11 @@ public final class Replica implements AutoCloseable {
     return proposer.proposeForeign(term, changes);
   }
 
+  /// Adds an entry to the log soon, an empty one if need be. Does nothing unless this node leads.
+  public void appendEntry() {
+    proposer.appendEntry();
+  }
+
   /// Returns the changes of a log entry, or null if the log does not have it.
   public @Nullable List<Change> entry(long index) {
     LogEntry entry = log.getEntry(index);
