@@ -28,7 +28,8 @@ final class Admission {
     diskLow = bytes < FREE_BYTES_MIN;
   }
 
-  void check(WriteBatch batch, Store store) {
+  /// Returns the share of a replica's memory that the batch can hold until a flush, at most.
+  double check(WriteBatch batch, Store store) {
     long limit = Math.min(BATCH_BYTES_MAX, memoryBytes / 16);
     if (batch.byteSize() > limit) {
       throw new LimitException(
@@ -36,7 +37,8 @@ final class Admission {
               + ByteSize.ofBytes(limit).rounded());
     }
     requireDiskSpace();
-    if (batch.keyspaces().stream().anyMatch(TreeMemory::isTree)) {
+    boolean changesTrees = batch.keyspaces().stream().anyMatch(TreeMemory::isTree);
+    if (changesTrees) {
       checkTrees(batch, store);
     }
     if (!batch.isOnlyDeletes()
@@ -46,6 +48,7 @@ final class Admission {
           "in-memory keyspaces may use a quarter of a node's memory budget; delete entries or use"
               + " LSM");
     }
+    return changesTrees ? TreeMemory.changedBytesMax(batch) / memoryBytes : 0;
   }
 
   void requireDiskSpace() {

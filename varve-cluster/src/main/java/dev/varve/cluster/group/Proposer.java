@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Commits a shard's batches through Raft, one round at a time.
@@ -59,7 +60,10 @@ final class Proposer implements Committer {
   }
 
   private final Consensus consensus;
-  private final Consumer<WriteBatch> admission;
+
+  /// Throws to reject a batch, and otherwise returns the share of a replica's memory that it needs.
+  private final ToDoubleFunction<WriteBatch> admission;
+
   private final ReentrantLock evaluation = new ReentrantLock(true);
   private final Deque<Round> waiting = new ArrayDeque<>();
   private final AtomicLong epoch = new AtomicLong();
@@ -79,7 +83,7 @@ final class Proposer implements Committer {
 
   private boolean awaitsForeign;
 
-  Proposer(Consensus consensus, Consumer<WriteBatch> admission) {
+  Proposer(Consensus consensus, ToDoubleFunction<WriteBatch> admission) {
     this.consensus = consensus;
     this.admission = admission;
   }
@@ -95,8 +99,9 @@ final class Proposer implements Committer {
 
   @Override
   public CompletableFuture<?> commit(long term, WriteBatch batch) {
-    admission.accept(batch);
-    return propose(term, batch.changes(), batch.byteSize());
+    // A committed entry must fit every replica as a whole, so memory limits merging too.
+    long weight = (long) Math.ceil(admission.applyAsDouble(batch) * MERGED_BYTES_MAX);
+    return propose(term, batch.changes(), Math.max(batch.byteSize(), weight));
   }
 
   /// In an even epoch, routing admits only commands that need no current data.

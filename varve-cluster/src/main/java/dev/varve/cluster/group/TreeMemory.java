@@ -51,9 +51,14 @@ final class TreeMemory {
         .anyMatch(change -> change instanceof Change.Put && trees.contains(change.keyspace()));
   }
 
+  /// Returns the memory that a batch needs if each change is in another leaf of the largest size.
+  static double changedBytesMax(WriteBatch batch) {
+    return batch.size() * CHANGED_FACTOR * LEAF_BYTES_MAX;
+  }
+
   /// Returns whether the leaves that a batch changes may need more than `limit` until a flush.
   static boolean exceeds(WriteBatch batch, long limit) {
-    if (batch.size() * CHANGED_FACTOR * LEAF_BYTES_MAX <= limit) {
+    if (changedBytesMax(batch) <= limit) {
       return false;
     }
     return batch.keyspaces().stream()

@@ -1,10 +1,12 @@
 package dev.varve.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.kv.Change;
 import dev.varve.kv.Codecs;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
@@ -14,7 +16,11 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +69,42 @@ final class AdmissionTest {
     assertDoesNotThrow(() -> admission.check(puts(tree, ENTRIES, 60, 2000), store));
     assertDoesNotThrow(() -> admission.check(puts(tree, 0, 600, 100), store));
     assertDoesNotThrow(() -> admission.check(puts(lsm, 0, 60, 2000), store));
+  }
+
+  @Test
+  void batches_share_a_log_entry_only_if_it_fits_as_a_whole() {
+    Admission admission = new Admission(4 << 20);
+    Deque<Proposer.Round> rounds = new ArrayDeque<>();
+    Proposer proposer =
+        new Proposer(
+            new Proposer.Consensus() {
+              @Override
+              public void append(long raftTerm, Proposer.Round round) {
+                rounds.add(round);
+              }
+
+              @Override
+              public void confirm(long raftTerm, Consumer<Boolean> result) {}
+            },
+            batch -> admission.check(batch, store));
+    proposer.leaderStarted(2);
+    proposer.apply(rounds.remove(), 1, () -> {});
+    for (int i = 0; i < 1000; i++) {
+      var _ = proposer.commit(proposer.term(), puts(tree, i * 60L, 1, 1));
+    }
+
+    List<Integer> sizes = new ArrayList<>();
+    while (!rounds.isEmpty()) {
+      WriteBatch entry = new WriteBatch();
+      for (Change change : rounds.element().changes) {
+        entry.put(tree, ((Change.Put) change).key(), ((Change.Put) change).value());
+      }
+      assertDoesNotThrow(() -> admission.check(entry, store));
+      sizes.add(entry.size());
+      proposer.apply(rounds.remove(), 1, () -> {});
+    }
+    assertEquals(1000, sizes.stream().mapToInt(size -> size).sum());
+    assertTrue(sizes.size() < 20, sizes::toString);
   }
 
   @Test

@@ -22,7 +22,7 @@ final class ProposerTest implements Proposer.Consensus {
 
   private final Deque<Proposer.Round> appended = new ArrayDeque<>();
   private final Deque<Consumer<Boolean>> checks = new ArrayDeque<>();
-  private final Proposer proposer = new Proposer(this, _ -> {});
+  private final Proposer proposer = new Proposer(this, _ -> 0);
   private long term;
 
   @Override
