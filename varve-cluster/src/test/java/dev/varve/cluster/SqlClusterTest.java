@@ -84,6 +84,12 @@ final class SqlClusterTest {
           "7", nodes.onLeader("SELECT extra FROM docs WHERE MATCH (body) AGAINST ('later')"));
       nodes.onLeader("INSERT INTO docs (n) VALUES (602) ON CONFLICT (n) DO NOTHING");
       assertEquals("603", nodes.onLeader("SELECT count(DISTINCT id) FROM docs"));
+      Nodes.call(nodes.redisPort(first), "ACL", "SETUSER", "ann");
+      nodes.onLeader("GRANT SELECT ON docs TO ann");
+      Nodes.call(nodes.redisPort(first), "ACL", "DELUSER", "ann");
+      assertEquals("OK", Nodes.call(nodes.redisPort(first), "ACL", "SETUSER", "ann"));
+      String holders = nodes.onLeader("SELECT relacl FROM pg_class WHERE relname = 'docs'");
+      assertTrue(holders.contains("ann (deleted 1)"), holders);
       Nodes.await(
           () -> "no follower rejects a read",
           () -> {

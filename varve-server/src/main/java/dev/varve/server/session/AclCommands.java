@@ -8,6 +8,7 @@ import dev.varve.server.command.Category;
 import dev.varve.server.command.Keys;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.NotCommittedException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +16,9 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The subcommands of `ACL`.
 final class AclCommands {
@@ -113,10 +116,20 @@ final class AclCommands {
 
   static Reply setUser(Call call, String name, List<String> rules) {
     Service service = call.service;
+    Supplier<List<String>> hashing = service.users.hashing(name, rules);
+    boolean existed = service.users.find(name) != null;
     return call.offload(
-        service.passwordWorker,
-        service.users.hashing(name, rules),
+        service.sql.workers(),
+        () -> {
+          if (!existed) {
+            service.sql.retire(SqlPrincipal.sqlName(name));
+          }
+          return CompletableFuture.supplyAsync(hashing, service.passwordWorker).join();
+        },
         hashed -> {
+          if (existed && service.users.find(name) == null) {
+            throw new NotCommittedException("the user was deleted meanwhile");
+          }
           User user = service.users.update(name, hashed, service.commands::contains);
           disconnect(
               call, session -> session.user.equals(name) && !service.pubSub.permits(user, session));

@@ -21,7 +21,11 @@ final class SqlPrincipal implements Principal {
   SqlPrincipal(Session session, String storedName) {
     this.session = session;
     this.storedName = storedName;
-    name = new String(storedName.getBytes(ISO_8859_1), UTF_8);
+    name = sqlName(storedName);
+  }
+
+  static String sqlName(String storedName) {
+    return new String(storedName.getBytes(ISO_8859_1), UTF_8);
   }
 
   @Override

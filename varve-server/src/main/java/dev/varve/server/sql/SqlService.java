@@ -4,6 +4,8 @@ import dev.varve.kv.Store;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.shard.NotCommittedException;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
@@ -139,6 +141,22 @@ public final class SqlService implements AutoCloseable {
           "the server has reached max-sql-clients (" + clientsMax + ")");
     }
     return new SqlClient(this, principal);
+  }
+
+  /// Prepares a name for a new user; see [Database#retire]. Blocks.
+  public void retire(String user) {
+    if (!store.layers().contains(Storage.LAYER)) {
+      return;
+    }
+    String refusal = cluster == null ? null : cluster.sharding().writeRefusal();
+    if (refusal != null) {
+      throw new CommandException(refusal);
+    }
+    try {
+      tables().database().retire(user);
+    } catch (SqlException e) {
+      throw new NotCommittedException("cannot reset the user's SQL privileges: " + e.reason());
+    }
   }
 
   void disconnected() {

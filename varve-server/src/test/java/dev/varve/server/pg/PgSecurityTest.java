@@ -117,6 +117,38 @@ final class PgSecurityTest {
   }
 
   @Test
+  void a_new_user_gets_nothing_from_deleted_users_of_the_same_name() throws SQLException {
+    try (TestServer server = new TestServer("pg-port=0");
+        Connection admin = connect(server)) {
+      TestClient redis = server.connect();
+      String[] login = {"user=j%C3%B6rg", "password=x"};
+      run(admin, "CREATE TABLE t AS SELECT 1 n");
+      for (String view : List.of("first", "second")) {
+        redis.expect("acl setuser jörg on >x +sql", "OK");
+        run(admin, "GRANT SELECT ON t TO jörg; GRANT CREATE ON SCHEMA public TO jörg");
+        redis.expect("acl setuser jörg +get", "OK");
+        try (Connection owner = connect(server, login)) {
+          run(owner, "CREATE VIEW %1$s AS SELECT n FROM t".formatted(view));
+          run(owner, "GRANT SELECT ON %1$s TO PUBLIC".formatted(view));
+        }
+        redis.expect("acl deluser jörg", "1");
+      }
+
+      redis.expect("acl setuser jörg on >x +sql", "OK");
+
+      try (Connection successor = connect(server, login)) {
+        assertEquals("42501", state(successor, "SELECT * FROM t"));
+        assertEquals("42501", state(successor, "CREATE TABLE u (n INT)"));
+        assertEquals("42501", state(successor, "DROP VIEW second"));
+        assertEquals("1", run(successor, "SELECT * FROM first"));
+        run(admin, "REVOKE ALL ON t FROM \"jörg (deleted 1)\"");
+        assertEquals("42501", state(successor, "SELECT * FROM first"));
+        assertEquals("1", run(successor, "SELECT * FROM second"));
+      }
+    }
+  }
+
+  @Test
   void tls_is_required_and_scram_is_bound_to_it() throws Exception {
     createCertificate();
     try (TestServer server =

@@ -66,6 +66,33 @@ public record Grants(Map<String, Map<String, Set<Privilege>>> byObject) {
     return replace(object, users);
   }
 
+  /// Returns whether a user holds any privilege directly or owns anything.
+  public boolean mentions(String user) {
+    return byObject.values().stream().anyMatch(users -> users.containsKey(user));
+  }
+
+  /// Moves all that a user holds to a name that cannot log in. Dropping it instead would make the
+  /// user's views read with an administrator's privileges.
+  public Grants retire(String user) {
+    int number = 1;
+    while (mentions(retired(user, number))) {
+      number++;
+    }
+    Grants result = this;
+    for (String object : byObject.keySet()) {
+      Set<Privilege> held = on(object).getOrDefault(user, Set.of());
+      result =
+          result
+              .change(object, user, held, true)
+              .change(object, retired(user, number), held, false);
+    }
+    return result;
+  }
+
+  private static String retired(String user, int number) {
+    return user + " (deleted " + number + ")";
+  }
+
   /// Replaces all privileges on an object.
   public Grants replace(String object, Map<String, Set<Privilege>> users) {
     if (users.equals(on(object))) {

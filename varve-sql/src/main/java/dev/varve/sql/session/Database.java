@@ -10,6 +10,7 @@ import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
@@ -126,6 +127,25 @@ public final class Database implements AutoCloseable {
     try (SqlTransaction transaction =
         shared.tables.begin(Isolation.SNAPSHOT, true, new Interrupts())) {
       return transaction.run(0, TableVerifier::verify);
+    }
+  }
+
+  /// Leaves a user's name without privileges or objects, so that a server can reuse it. They pass
+  /// to the name `USER (deleted N)`. If there are any, this waits for other changes of the schema.
+  public void retire(String user) {
+    if (!shared.tables.schema().grants().mentions(user)) {
+      return;
+    }
+    try (SqlTransaction transaction =
+        shared.tables.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
+      transaction.run(
+          0,
+          context -> {
+            SchemaEditor editor = new SchemaEditor(context);
+            editor.set(editor.schema().with(editor.schema().grants().retire(user)));
+            return true;
+          });
+      transaction.commit();
     }
   }
 
