@@ -9,7 +9,9 @@ import dev.varve.cli.console.Interruption;
 import dev.varve.cli.console.Streams;
 import dev.varve.cluster.group.Waits;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +83,7 @@ final class ClusterCommandTest {
         CompletableFuture.supplyAsync(
             () ->
                 Main.run(
-                    line("local --shards 2 --http-port off --port " + port),
+                    line("local --shards 2 --http-port " + (port + 10) + " --port " + port),
                     streams,
                     interruption));
     try {
@@ -94,6 +96,10 @@ final class ClusterCommandTest {
           eventually("status --json").lines().stream()
               .filter(line -> line.contains("role"))
               .count());
+      for (int node = 0; node < 3; node++) {
+        String page = "http://127.0.0.1:" + (port + 10 + node) + "/";
+        assertTrue(Waits.until(Duration.ofMinutes(3), () -> isServed(page)), page);
+      }
       assertTrue(eventually("rebalance --shards 3 --dry-run").text().contains("to shard 3"));
       assertTrue(eventually("failover 127.0.0.1:" + (port + 2)).err().contains("handed"));
       assertTrue(eventually("verify").text().contains("all replicas match"));
@@ -102,6 +108,14 @@ final class ClusterCommandTest {
     }
     assertEquals(ExitCode.DONE, exit.join());
     assertEquals(ExitCode.FAILED, cluster("status").code());
+  }
+
+  private static boolean isServed(String page) {
+    try (InputStream body = URI.create(page).toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8).contains("Varve");
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /// Retries, since an overloaded machine causes elections.
