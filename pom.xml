@@ -48,6 +48,8 @@
     <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
+    <!-- The number of test JVMs in modules whose tests mostly wait. -->
+    <varve.forks>2</varve.forks>
     <!-- Outside test data, read by acceptance tests only. -->
     <varve.shared>${project.basedir}/../../shared</varve.shared>
 
@@ -365,6 +367,10 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <additionalJOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <additionalJOption>-J-XX:+UseParallelGC</additionalJOption>
+            </additionalJOptions>
             <tags>
               <tag><name>threads</name><placement>a</placement><head>Threads:</head></tag>
               <tag><name>lifetime</name><placement>a</placement><head>Lifetime:</head></tag>
@@ -531,6 +537,7 @@
       <id>soak</id>
       <properties>
         <varve.tags>!acceptance</varve.tags>
+        <varve.forks>1</varve.forks>
         <varve.soakMinutes>60</varve.soakMinutes>
         <varve.testArgs>-Dvarve.soak.minutes=${varve.soakMinutes}</varve.testArgs>
       </properties>
@@ -540,6 +547,7 @@
       <id>acceptance</id>
       <properties>
         <varve.tags>acceptance</varve.tags>
+        <varve.forks>1</varve.forks>
       </properties>
     </profile>
     <profile>

@@ -17,7 +17,8 @@ public final class Format {
     boolean rewrite = args[1].equals("rewrite");
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
-    command.addAll(List.of("-jar", jar.toString()));
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC", "-jar", jar.toString()));
     if (rewrite) {
       command.add("--replace");
     } else {

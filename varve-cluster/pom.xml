@@ -138,6 +138,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${varve.testArgs}</argLine>
+          <forkCount>${varve.forks}</forkCount>
+          <systemPropertyVariables>
+            <varve.fork>fork-${surefire.forkNumber}</varve.fork>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

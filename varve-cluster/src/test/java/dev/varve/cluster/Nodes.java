@@ -29,8 +29,12 @@ final class Nodes {
   static final String HOST = "127.0.0.1";
   static final Duration PATIENCE = Duration.ofMinutes(3);
 
+  /// Maven's two test JVMs use separate ranges.
+  private static final int FIRST_PORT =
+      System.getProperty("varve.fork", "").equals("fork-2") ? 26_000 : 20_000;
+
   private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(new Random().nextInt(20_000, 30_000));
+      new AtomicInteger(FIRST_PORT + new Random().nextInt(4_000));
 
   private Nodes() {}
 
