@@ -48,8 +48,8 @@ final class Membership {
       return;
     }
     if (!promotion.isDone()) {
-      // JRaft checks whether a new voter has caught up only when that answers an append, and it
-      // can miss the first answer. An idle group would wait forever.
+      // JRaft checks whether a new voter has caught up only on its response to an append, and can
+      // miss the first response. An idle group would wait forever.
       replica.appendEntry();
     }
     List<Member> members = replica.data().members();

@@ -156,8 +156,8 @@ public final class ShardStore implements AutoCloseable {
     applied = index;
   }
 
-  /// Applies an entry that is too large for one commit, such as merged batches that change many
-  /// B+Tree leaves. Only the last piece advances the index, so a restart repeats the whole entry.
+  /// Applies an entry that is too large for one commit, such as one that changes many B+Tree
+  /// leaves. Only the last piece advances the index, so a restart repeats the whole entry.
   public void applyInPieces(long index, List<Change> changes) {
     int first = 0;
     for (; changes.size() - first > PIECE_CHANGES; first += PIECE_CHANGES) {
