@@ -6,7 +6,7 @@
 
   <groupId>dev.varve</groupId>
   <artifactId>varve-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Varve</name>
@@ -26,15 +26,15 @@
     <module>varve-zstd</module>
     <module>varve-sql</module>
     <module>varve-search</module>
-    <module>varve-mcap</module>
-    <module>varve-parquet</module>
+    <module>integrations/varve-mcap</module>
+    <module>integrations/varve-parquet</module>
     <module>varve-server</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
-    <module>varve-spring</module>
-    <module>varve-langchain4j</module>
-    <module>varve-rigs</module>
-    <module>varve-bench</module>
+    <module>integrations/varve-spring</module>
+    <module>integrations/varve-langchain4j</module>
+    <module>testing/varve-rigs</module>
+    <module>testing/varve-bench</module>
   </modules>
 
   <properties>
@@ -51,7 +51,7 @@
     <!-- The number of test JVMs in modules whose tests mostly wait. -->
     <varve.forks>2</varve.forks>
     <!-- Outside test data, read by acceptance tests only. -->
-    <varve.shared>${project.basedir}/../../shared</varve.shared>
+    <varve.shared>${maven.multiModuleProjectDirectory}/../shared</varve.shared>
 
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -522,14 +522,14 @@
       <!-- Brings other products that the bench measures beside Varve: some 100 MB. -->
       <id>peers</id>
       <modules>
-        <module>varve-bench-peers</module>
+        <module>testing/varve-bench-peers</module>
       </modules>
     </profile>
     <profile>
       <!-- Reads other products' stores with their own libraries: some 100 MB. -->
       <id>import</id>
       <modules>
-        <module>varve-import</module>
+        <module>integrations/varve-import</module>
       </modules>
     </profile>
     <profile>

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-spring</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -111,7 +111,7 @@ final class ForeignImport {
                         ? "importing from "
                             + product
                             + " needs the varve-import module, which is not installed; see"
-                            + " docs/import.md"
+                            + " docs/command-line/import.md"
                         : "unknown product '"
                             + product
                             + "'; "

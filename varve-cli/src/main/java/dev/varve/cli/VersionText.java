@@ -7,7 +7,7 @@ final class VersionText implements IVersionProvider {
   /// The version of the command.
   static String version() {
     String version = VersionText.class.getPackage().getImplementationVersion();
-    return version == null ? "0.1.0-SNAPSHOT" : version;
+    return version == null ? "0.2.0-SNAPSHOT" : version;
   }
 
   /// The version of Java.

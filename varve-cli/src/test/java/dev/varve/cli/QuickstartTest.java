@@ -101,7 +101,7 @@ final class QuickstartTest {
 
   @Test
   void the_example_in_the_robot_guide_finds_the_mug() throws IOException {
-    String script = Files.readString(Path.of("../docs/robots.md")).split("```(sql)?", -1)[1];
+    String script = Files.readString(Path.of("../docs/search/robots.md")).split("```(sql)?", -1)[1];
     Ran ran = Ran.varve("-d", temporary.resolve("guide").toString(), "sql", "--csv", script);
     assertEquals(List.of("id,note", "1,red mug on the desk"), ran.lines(), ran.toString());
   }

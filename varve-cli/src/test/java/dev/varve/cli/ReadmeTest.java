@@ -45,7 +45,12 @@ final class ReadmeTest {
   @Test
   void every_documented_command_and_option_exists() throws IOException {
     int seen = 0;
-    for (String page : List.of("README.md", "docs/cli.md", "docs/backup.md", "docs/loading.md")) {
+    for (String page :
+        List.of(
+            "README.md",
+            "docs/command-line/cli.md",
+            "docs/operations/backup.md",
+            "docs/command-line/loading.md")) {
       for (Matcher line = COMMAND.matcher(Files.readString(Path.of("..", page)));
           line.find();
           seen++) {

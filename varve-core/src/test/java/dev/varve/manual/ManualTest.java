@@ -54,7 +54,7 @@ final class ManualTest {
 
   @Test
   void every_store_option_is_documented() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/options.md"));
+    String page = Files.readString(ROOT.resolve("docs/embedding/options.md"));
     for (String name : StoreOptions.names()) {
       assertTrue(page.contains("`" + name + "`"), name);
     }

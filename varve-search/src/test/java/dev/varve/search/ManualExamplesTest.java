@@ -18,7 +18,7 @@ class ManualExamplesTest {
   void examples_use_the_indexes_and_return_the_expected_rows() throws IOException {
     Matcher block =
         Pattern.compile("(?s)```sql\n(.*?);\n```")
-            .matcher(Files.readString(Path.of("../docs/search.md")));
+            .matcher(Files.readString(Path.of("../docs/search/search.md")));
     List<List<Long>> results = new ArrayList<>();
     Iterator<String> plans =
         List.of(

@@ -128,7 +128,7 @@ final class OperationsTest {
 
   @Test
   void manual_describes_every_setting() throws IOException {
-    String manual = Files.readString(Path.of("../docs/server.md"));
+    String manual = Files.readString(Path.of("../docs/server/server.md"));
     assertEquals(
         List.of(),
         Arrays.stream(Setting.values())

@@ -1,4 +1,4 @@
-/// The HTTP port: metrics, health checks and the admin page. See `docs/monitoring.md`.
+/// The HTTP port: metrics, health checks and the admin page. See `docs/server/monitoring.md`.
 @NullMarked
 package dev.varve.server.http;
 

@@ -16,7 +16,7 @@ public final class VarveDriver implements Driver {
   static final String PREFIX = "jdbc:varve:";
   static final String VERSION =
       Objects.requireNonNullElse(
-          VarveDriver.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
+          VarveDriver.class.getPackage().getImplementationVersion(), "0.2.0-SNAPSHOT");
 
   static {
     try {
