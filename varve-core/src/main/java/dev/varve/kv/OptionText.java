@@ -38,24 +38,11 @@ final class OptionText {
   }
 
   static UsageException unknown(String what, String given, Collection<String> known) {
-    String nearest = "";
-    int distance = Integer.MAX_VALUE;
-    for (String candidate : known) {
-      int d = editDistance(given.toLowerCase(Locale.ROOT), candidate);
-      if (d < distance) {
-        distance = d;
-        nearest = candidate;
-      }
-    }
-    return new UsageException(
-        "there is no "
-            + what
-            + " '"
-            + given
-            + "'; "
-            + (distance <= Math.max(2, given.length() / 3)
-                ? "did you mean '" + nearest + "'?"
-                : "there is " + String.join(", ", known)));
+    String hint =
+        Spelling.nearest(given, known)
+            .map(nearest -> "did you mean '" + nearest + "'?")
+            .orElseGet(() -> "there is " + String.join(", ", known));
+    return new UsageException("there is no " + what + " '" + given + "'; " + hint);
   }
 
   static <E extends Enum<E>> E enumValue(Class<E> type, String what, String text) {
@@ -115,21 +102,5 @@ final class OptionText {
       return nanos / 1_000_000 + "ms";
     }
     return nanos % 1000 == 0 ? nanos / 1000 + "us" : nanos + "ns";
-  }
-
-  /// The least number of insertions, removals and changes of a letter that make one of the other.
-  private static int editDistance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    Arrays.setAll(row, i -> i);
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int change = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(change, Math.min(row[j], row[j - 1]) + 1);
-      }
-    }
-    return row[b.length()];
   }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
+import org.HdrHistogram.Histogram;
 
 /// Runs workloads on a temporary store and shows their figures. Each operation is timed by itself,
 /// which costs some 20 to 50 ns of it.
@@ -45,9 +46,9 @@ public final class Bench {
       int seconds) {}
 
   /** Figures of one workload. */
-  private record Result(Latencies latencies, long nanos) {
+  private record Result(Histogram latencies, long nanos) {
     double perSecond() {
-      return latencies.count() / (nanos / 1e9);
+      return latencies.getTotalCount() / (nanos / 1e9);
     }
   }
 
@@ -130,7 +131,7 @@ public final class Bench {
     if (workloads.contains(Workload.PUT)) {
       Result result = time((worker, index) -> keyspace.put(worker.key(index), worker.value()));
       show(Workload.PUT, result);
-      filled = result.latencies().count() == settings.entries();
+      filled = result.latencies().getTotalCount() == settings.entries();
       if (!filled) {
         console.note(
             "put reached the time limit; writing the remaining entries before the next workload");
@@ -200,8 +201,8 @@ public final class Bench {
       if (value == null) {
         throw new IllegalStateException("an entry is missing after reopening");
       }
-      Latencies latencies = new Latencies();
-      latencies.add(nanos);
+      Histogram latencies = histogram();
+      latencies.recordValue(nanos);
       show(Workload.REOPEN, new Result(latencies, nanos));
     }
   }
@@ -241,7 +242,7 @@ public final class Bench {
       join(thread);
     }
     long nanos = System.nanoTime() - begun;
-    Latencies all = new Latencies();
+    Histogram all = histogram();
     for (Worker worker : workers) {
       if (worker.failure != null) {
         throw worker.failure;
@@ -250,6 +251,11 @@ public final class Bench {
     }
     console.interruption().check();
     return new Result(all, nanos);
+  }
+
+  /// Returns an empty histogram of nanoseconds with two significant digits. It grows as needed.
+  static Histogram histogram() {
+    return new Histogram(2);
   }
 
   private static void join(Thread thread) {
@@ -271,17 +277,17 @@ public final class Bench {
   }
 
   private void show(Workload workload, Result result) {
-    Latencies latencies = result.latencies();
+    Histogram latencies = result.latencies();
     if (console.isJson()) {
       console.json(
           head(workload)
-              .put("operations", latencies.count())
+              .put("operations", latencies.getTotalCount())
               .put("nanos", result.nanos())
               .put("perSecond", result.perSecond())
-              .put("p50Nanos", latencies.percentile(0.5))
-              .put("p99Nanos", latencies.percentile(0.99))
-              .put("p999Nanos", latencies.percentile(0.999))
-              .put("maxNanos", latencies.max()));
+              .put("p50Nanos", latencies.getValueAtPercentile(50))
+              .put("p99Nanos", latencies.getValueAtPercentile(99))
+              .put("p999Nanos", latencies.getValueAtPercentile(99.9))
+              .put("maxNanos", latencies.getMaxValue()));
     } else {
       if (!headed) {
         headed = true;
@@ -290,12 +296,12 @@ public final class Bench {
       console.line(
           row(
               workload.text(),
-              Amounts.count(latencies.count()),
+              Amounts.count(latencies.getTotalCount()),
               Amounts.rate(result.perSecond()),
-              Amounts.nanos(latencies.percentile(0.5)),
-              Amounts.nanos(latencies.percentile(0.99)),
-              Amounts.nanos(latencies.percentile(0.999)),
-              Amounts.nanos(latencies.max())));
+              Amounts.nanos(latencies.getValueAtPercentile(50)),
+              Amounts.nanos(latencies.getValueAtPercentile(99)),
+              Amounts.nanos(latencies.getValueAtPercentile(99.9)),
+              Amounts.nanos(latencies.getMaxValue())));
     }
     console.flush();
   }

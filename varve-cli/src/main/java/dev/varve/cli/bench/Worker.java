@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// One thread's share of a workload.
@@ -20,7 +21,7 @@ final class Worker {
   private static final int KEY_BYTES = 16;
   private static final long MISSING = 1L << 62;
 
-  final Latencies latencies = new Latencies();
+  final Histogram latencies = Bench.histogram();
   final WriteBatch batch = new WriteBatch();
 
   /** The failure that ended the work. */
@@ -57,7 +58,7 @@ final class Worker {
       for (long i = from; i < to && before < endNanos && !stop.getAsBoolean(); i++) {
         step.run(this, i);
         long after = System.nanoTime();
-        latencies.add(after - before);
+        latencies.recordValue(Math.max(0, after - before));
         before = after;
       }
     } catch (RuntimeException e) {

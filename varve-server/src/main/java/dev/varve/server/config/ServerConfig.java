@@ -1,5 +1,7 @@
 package dev.varve.server.config;
 
+import static dev.varve.kv.Spelling.distance;
+
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
@@ -18,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -176,19 +177,5 @@ public final class ServerConfig {
         keys(),
         Comparator.comparingInt(
             known -> Math.min(distance(key, known), 1 + distance(STORE + key, known))));
-  }
-
-  /// Returns the Levenshtein distance.
-  private static int distance(String first, String second) {
-    int[] row = IntStream.rangeClosed(0, second.length()).toArray();
-    for (int i = 0; i < first.length(); i++) {
-      int diagonal = row[0]++;
-      for (int j = 0; j < second.length(); j++) {
-        int replaced = diagonal + (first.charAt(i) == second.charAt(j) ? 0 : 1);
-        diagonal = row[j + 1];
-        row[j + 1] = Math.min(replaced, Math.min(row[j], diagonal) + 1);
-      }
-    }
-    return row[second.length()];
   }
 }

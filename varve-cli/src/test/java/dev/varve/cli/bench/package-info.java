@@ -1,5 +1,0 @@
-/// Tests.
-@NullMarked
-package dev.varve.cli.bench;
-
-import org.jspecify.annotations.NullMarked;
