@@ -48,8 +48,14 @@
     <varve.checks>-XepDisableWarningsInGeneratedCode</varve.checks>
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
-    <!-- The number of test JVMs in modules whose tests mostly wait. -->
+    <!-- The number of test JVMs in modules that others wait for. -->
     <varve.forks>2</varve.forks>
+    <!-- Short tests end before the optimizing compiler pays off; the soak profile turns it on. -->
+    <varve.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</varve.jit>
+    <!-- Modules that are not published set this to true. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
+    <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
     <!-- Outside test data, read by acceptance tests only. -->
     <varve.shared>${maven.multiModuleProjectDirectory}/../shared</varve.shared>
 
@@ -322,7 +328,7 @@
           <configuration>
             <!-- Tests look inside packages; the module boundary is tested with the packaged jar. -->
             <useModulePath>false</useModulePath>
-            <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.testArgs}</argLine>
+            <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.jit} ${varve.testArgs}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The default order depends on the file system, and so differs between clones. -->
             <runOrder>alphabetical</runOrder>
@@ -352,13 +358,6 @@
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.4.0</version>
-          <executions>
-            <execution>
-              <goals>
-                <goal>jar-no-fork</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -378,26 +377,11 @@
               <tag><name>source</name><placement>a</placement><head>Source:</head></tag>
             </tags>
           </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>jar</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.3</version>
-          <executions>
-            <execution>
-              <phase>package</phase>
-              <goals>
-                <goal>makeBom</goal>
-              </goals>
-            </execution>
-          </executions>
           <configuration>
             <includeTestScope>false</includeTestScope>
             <outputFormat>json</outputFormat>
@@ -538,6 +522,7 @@
       <properties>
         <varve.tags>!acceptance</varve.tags>
         <varve.forks>1</varve.forks>
+        <varve.jit/>
         <varve.soakMinutes>60</varve.soakMinutes>
         <varve.testArgs>-Dvarve.soak.minutes=${varve.soakMinutes}</varve.testArgs>
       </properties>
@@ -547,8 +532,51 @@
       <id>acceptance</id>
       <properties>
         <varve.tags>acceptance</varve.tags>
+        <varve.jit/>
         <varve.forks>1</varve.forks>
       </properties>
+    </profile>
+    <profile>
+      <!-- Adds a source jar, a Javadoc jar and an SBOM to each published module. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>format</id>

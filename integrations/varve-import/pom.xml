@@ -120,7 +120,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${varve.testArgs}</argLine>
+          <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${varve.jit} ${varve.testArgs}</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -152,14 +152,11 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <configuration>
+          <!-- The other products' jars do not form a valid module path. -->
+          <legacyMode>true</legacyMode>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -10,6 +10,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ final class ExportTest {
   }
 
   private static Path table(String name) {
-    return Path.of(System.getProperty("varve.shared"), "data", "ourairports", name);
+    return OutsideData.path("data", "ourairports", name);
   }
 
   private void small(String store) {

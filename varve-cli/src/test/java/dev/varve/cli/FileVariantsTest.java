@@ -3,6 +3,7 @@ package dev.varve.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -192,7 +193,7 @@ final class FileVariantsTest {
   private List<String> shared(String name, String... options) {
     return rows(
         load(
-            Path.of(System.getProperty("varve.shared"), "inputs", name),
+            OutsideData.path("inputs", name),
             Stream.concat(Stream.of("--key=id"), Stream.of(options)).toArray(String[]::new)));
   }
 

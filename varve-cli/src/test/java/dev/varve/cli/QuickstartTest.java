@@ -3,6 +3,7 @@ package dev.varve.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,7 @@ final class QuickstartTest {
   @Test
   @Tag("acceptance")
   void it_runs_on_an_airport_table() {
-    assertLoads(
-        Path.of(System.getProperty("varve.shared"), "data", "ourairports", "runways.csv"), 48_184);
+    assertLoads(OutsideData.path("data", "ourairports", "runways.csv"), 48_184);
   }
 
   @Test

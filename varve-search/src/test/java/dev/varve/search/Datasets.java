@@ -3,6 +3,7 @@ package dev.varve.search;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class Datasets {
   private Datasets() {}
 
   static Path shared(String name) {
-    return Path.of(System.getProperty("varve.shared"), "data", name);
+    return OutsideData.path("data", name);
   }
 
   static float[] gaussian(Random random, int dimensions) {

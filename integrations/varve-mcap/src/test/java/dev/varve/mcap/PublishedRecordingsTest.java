@@ -10,6 +10,7 @@ import dev.varve.mcap.file.McapRecord;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.Json;
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystem;
@@ -36,7 +37,6 @@ import tools.jackson.core.json.JsonFactory;
 @Tag("acceptance")
 class PublishedRecordingsTest {
   private static final JsonFactory FACTORY = new JsonFactory();
-  private final Path data = Path.of(System.getProperty("varve.shared"), "data");
   @TempDir Path temporary;
 
   private static List<Path> recordings(Path root) throws IOException {
@@ -82,7 +82,7 @@ class PublishedRecordingsTest {
   @Test
   void all_conformance_files_yield_their_records_and_import() throws IOException {
     try (FileSystem zip =
-            FileSystems.newFileSystem(data.resolve("mcap-conformance/conformance.zip"));
+            FileSystems.newFileSystem(OutsideData.path("data/mcap-conformance/conformance.zip"));
         Database database = Database.inMemory()) {
       List<Path> files = recordings(zip.getPath("/"));
       assertEquals(416, files.size());
@@ -127,7 +127,7 @@ class PublishedRecordingsTest {
   @Test
   void ros2_recordings_give_their_expected_values_through_sql() throws IOException {
     long messages = 0;
-    for (Path file : recordings(data.resolve("ros2-recordings"))) {
+    for (Path file : recordings(OutsideData.path("data/ros2-recordings"))) {
       try (Database database = Database.inMemory();
           Session session = database.session();
           InputStream in =
@@ -194,7 +194,7 @@ class PublishedRecordingsTest {
 
   @Test
   void zstd_and_lz4_recordings_agree_also_when_cut_off() throws IOException {
-    List<Path> files = recordings(data.resolve("intel-lab"));
+    List<Path> files = recordings(OutsideData.path("data/intel-lab"));
     List<String> all = Recordings.messages(files.getFirst());
     assertEquals(3002 + 1515, all.size());
     assertEquals(all, Recordings.messages(files.getLast()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
+import dev.varve.testing.OutsideData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class CompatibilitySuiteTest {
 
   @Test
   void only_scripting_cases_fail(@TempDir Path directory) throws IOException {
-    Path file = Path.of(System.getProperty("varve.shared"), "data", "redis-cts", "cts.json");
+    Path file = OutsideData.path("data", "redis-cts", "cts.json");
     List<String> failures = new ArrayList<>();
     int cases = 0;
     try (ScratchServer varve = ScratchServer.start(directory)) {
