@@ -3,6 +3,7 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.text.ByteText;
+import dev.varve.cli.text.Escapes;
 import dev.varve.kv.Change;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Commit;
@@ -123,7 +124,13 @@ final class ChangesCommand implements Callable<Integer> {
               .put("keyspace", change.keyspace());
       console.json(detail(line, form, change));
     } else {
-      console.line(sequence + "\t" + what + "\t" + change.keyspace() + detail(form, change));
+      console.verbatim(
+          sequence
+              + "\t"
+              + what
+              + "\t"
+              + Escapes.printable(change.keyspace())
+              + detail(form, change));
     }
   }
 

@@ -32,7 +32,7 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    root.console().line(AutoComplete.bash("varve", Main.commandLine(root)));
+    root.console().verbatim(AutoComplete.bash("varve", Main.commandLine(root)));
     return ExitCode.DONE;
   }
 }

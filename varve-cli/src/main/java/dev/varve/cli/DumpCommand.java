@@ -54,7 +54,7 @@ final class DumpCommand implements Callable<Integer> {
                     .put("key", cursor.key(), ByteText.BASE64)
                     .put("value", cursor.value(), ByteText.BASE64));
           } else {
-            console.line(Escapes.escape(cursor.key()) + "\t" + Escapes.escape(cursor.value()));
+            console.verbatim(Escapes.escape(cursor.key()) + "\t" + Escapes.escape(cursor.value()));
           }
           if (++done % ENTRIES_BETWEEN_STEPS == 0) {
             meter.step("dump", "entries", done, total);

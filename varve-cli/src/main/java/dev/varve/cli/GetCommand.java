@@ -48,7 +48,7 @@ final class GetCommand implements Callable<Integer> {
       } else if (form == ByteText.RAW) {
         console.bytes(value);
       } else {
-        console.line(form.block(value));
+        console.verbatim(form.block(value));
       }
       return value == null ? ExitCode.DIFFERS : ExitCode.DONE;
     }

@@ -31,7 +31,8 @@ final class HelpCommand implements Callable<Integer> {
       throw new UsageException(
           "there is no command '" + topic + "'; " + Nearest.hint(topic, names(all)));
     }
-    root.console().line((explained == null ? all : explained).getUsageMessage().stripTrailing());
+    root.console()
+        .verbatim((explained == null ? all : explained).getUsageMessage().stripTrailing());
     return ExitCode.DONE;
   }
 

@@ -46,7 +46,7 @@ public final class Main {
   }
 
   /// As [#run], on the open store of a prompt where there is one.
-  static int run(List<String> arguments, Console console, @Nullable StoreAccess shared) {
+  static int run(List<String> arguments, Console console, @Nullable SharedAccess shared) {
     VarveCommand root = new VarveCommand(console, shared);
     CommandErrors errors = new CommandErrors(root);
     CommandLine line = commandLine(root, arguments);

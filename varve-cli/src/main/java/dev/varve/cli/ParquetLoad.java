@@ -2,7 +2,6 @@ package dev.varve.cli;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
-import dev.varve.cli.sql.ResultPrinter;
 import dev.varve.cli.sql.TableLoad;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.ParquetImport;
@@ -81,7 +80,7 @@ final class ParquetLoad {
       String message = "row " + row + " rejected: " + cause.reason();
       if (strict) {
         meter.wipe();
-        console.error(ResultPrinter.printable(message));
+        console.error(message);
       } else if (++rejected <= SHOWN_MAX) {
         note(message);
       } else if (rejected == SHOWN_MAX + 1) {
@@ -98,7 +97,7 @@ final class ParquetLoad {
     @Override
     public void note(String text) {
       meter.wipe();
-      console.note(ResultPrinter.printable(text));
+      console.note(text);
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Table;
-import dev.varve.cli.sql.ResultPrinter;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,17 +43,15 @@ final class PluginsCommand implements Callable<Integer> {
     if (!valid.isEmpty()) {
       list(console, valid);
     }
-    jars.stream()
-        .filter(jar -> jar.problem() != null)
-        .forEach(jar -> console.error(ResultPrinter.printable(jar.error())));
+    jars.stream().filter(jar -> jar.problem() != null).forEach(jar -> console.error(jar.error()));
     return valid.size() == jars.size() ? ExitCode.DONE : ExitCode.DIFFERS;
   }
 
   private static void list(Console console, List<PluginJars.Jar> jars) {
     Table table = new Table("", "lllll").row("jar", "version", "plugin", "adds", "name");
     for (PluginJars.Jar jar : jars) {
-      String file = ResultPrinter.printable(String.valueOf(jar.file().getFileName()));
-      String version = ResultPrinter.printable(jar.version());
+      String file = String.valueOf(jar.file().getFileName());
+      String version = jar.version();
       for (PluginJars.Item item : jar.items().isEmpty() ? List.of(LIBRARY) : jar.items()) {
         table.row(file, version, item.plugin(), item.kind(), item.name());
         if (console.isJson()) {

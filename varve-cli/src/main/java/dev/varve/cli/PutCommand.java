@@ -5,7 +5,9 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.text.ByteText;
 import dev.varve.kv.Durability;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.server.client.RemoteStore;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -50,6 +52,9 @@ final class PutCommand implements Callable<Integer> {
     Limits.checkValue(content);
     try (StoreAccess.Lease lease = root.access().existingOrNew()) {
       Durability durability = writing.durability(lease.store());
+      if (root.server().isGiven()) {
+        checkServer(lease.store(), durability);
+      }
       writing.existingOrNew(lease.store(), keyspace.name()).put(wanted, content, durability);
       if (console.isJson()) {
         console.json(
@@ -61,6 +66,15 @@ final class PutCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE;
+  }
+
+  /// Finds a server's objections before the keyspace is created, since a client cannot drop one.
+  private void checkServer(Store store, Durability durability) {
+    RemoteStore.requireDurability(store, durability);
+    if (root.console().isJson()) {
+      // The result needs the statistics, which the user may not be allowed to read.
+      var _ = store.stats();
+    }
   }
 
   private byte[] value(ByteText form) throws IOException {

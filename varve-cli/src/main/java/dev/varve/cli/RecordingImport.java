@@ -4,7 +4,6 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.console.Table;
-import dev.varve.cli.sql.ResultPrinter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.mcap.McapImport;
 import dev.varve.mcap.file.McapReader;
@@ -81,25 +80,21 @@ final class RecordingImport {
     } else {
       print(file, report, console);
     }
-    report
-        .problems()
-        .forEach(problem -> console.error(ResultPrinter.printable(file + ": " + problem)));
+    report.problems().forEach(problem -> console.error(file + ": " + problem));
     return report.problems().isEmpty();
   }
 
   private static void print(Path file, McapImport.Report report, Console console) {
     Table table = new Table("", "llr").row("topic", "table", "messages");
     for (McapImport.Topic topic : report.topics()) {
-      table.row(
-          ResultPrinter.printable(topic.name()), topic.table(), Amounts.count(topic.messages()));
+      table.row(topic.name(), topic.table(), Amounts.count(topic.messages()));
       if (topic.undecoded() > 0) {
         console.note(
-            ResultPrinter.printable(
-                topic.name()
-                    + ": kept "
-                    + Amounts.count(topic.undecoded(), "message")
-                    + " as bytes in the column raw: "
-                    + topic.reason()));
+            topic.name()
+                + ": kept "
+                + Amounts.count(topic.undecoded(), "message")
+                + " as bytes in the column raw: "
+                + topic.reason());
       }
     }
     console.table(table);

@@ -81,7 +81,7 @@ final class ScanCommand implements Callable<Integer> {
       }
       console.line("");
     } else {
-      console.line(value == null ? form.line(key) : form.line(key) + "\t" + form.line(value));
+      console.verbatim(value == null ? form.line(key) : form.line(key) + "\t" + form.line(value));
     }
   }
 }

@@ -22,7 +22,7 @@ final class ShellCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (StoreAccess.Lease lease = root.access().existingOrNew()) {
-      Shell shell = new Shell(root.console(), new SharedAccess(lease.store()));
+      Shell shell = new Shell(root.console(), new SharedAccess(lease.store(), root.server()));
       boolean prompt =
           root.console().streams().inIsTerminal() && root.console().streams().outIsTerminal();
       return prompt ? ShellPrompt.run(shell, root.console()) : shell.runLines();

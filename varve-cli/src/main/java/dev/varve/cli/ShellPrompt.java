@@ -2,6 +2,7 @@ package dev.varve.cli;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cli.text.Escapes;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jline.reader.EndOfFileException;
@@ -38,7 +39,9 @@ final class ShellPrompt {
         String line;
         try {
           String keyspace = shell.current();
-          line = reader.readLine(keyspace == null ? "varve> " : "varve " + keyspace + "> ");
+          line =
+              reader.readLine(
+                  keyspace == null ? "varve> " : "varve " + Escapes.printable(keyspace) + "> ");
         } catch (UserInterruptException e) {
           continue;
         } catch (EndOfFileException e) {

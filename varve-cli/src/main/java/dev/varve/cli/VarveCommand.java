@@ -4,6 +4,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,8 +26,12 @@ import picocli.CommandLine.Spec;
       "4 store locked. See `varve help COMMAND`, or start with `varve quickstart`."
     })
 final class VarveCommand implements Runnable {
+  /// Commands that need the store's directory in all their forms.
+  private static final Set<String> LOCAL_ONLY =
+      Set.of("load", "export", "import", "checkpoint", "drop", "compact", "switch", "prepared");
+
   private final Console console;
-  private final @Nullable StoreAccess shared;
+  private final @Nullable SharedAccess shared;
 
   @Option(
       names = {"-d", "--dir"},
@@ -73,7 +78,7 @@ final class VarveCommand implements Runnable {
   @Spec private @Nullable CommandSpec spec;
 
   /// @param shared the open store of a prompt, or null to open the one that is named
-  VarveCommand(Console console, @Nullable StoreAccess shared) {
+  VarveCommand(Console console, @Nullable SharedAccess shared) {
     this.console = console;
     this.shared = shared;
   }
@@ -81,7 +86,7 @@ final class VarveCommand implements Runnable {
   @Override
   public void run() {
     if (spec != null && !help && !version) {
-      console.line(spec.commandLine().getUsageMessage().stripTrailing());
+      console.verbatim(spec.commandLine().getUsageMessage().stripTrailing());
     }
   }
 
@@ -93,6 +98,16 @@ final class VarveCommand implements Runnable {
     server.check(shared != null || directory != null);
     keys.check(commandName(), shared != null || server.isGiven());
     console.configure(json, quiet);
+    if (server().isGiven() && LOCAL_ONLY.contains(commandName()) && !asksForHelp()) {
+      throw new UsageException(
+          commandName() + " is not available with --server; stop the server and use -d DIR");
+    }
+  }
+
+  private boolean asksForHelp() {
+    return spec != null
+        && spec.commandLine().getParseResult().asCommandLineList().stream()
+            .anyMatch(line -> line.isUsageHelpRequested() || line.isVersionHelpRequested());
   }
 
   private String commandName() {
@@ -114,8 +129,9 @@ final class VarveCommand implements Runnable {
     return keys;
   }
 
+  /// Returns the server options of the shell, or else those of the command line.
   ServerChoice server() {
-    return server;
+    return shared == null ? server : shared.server();
   }
 
   Console console() {
@@ -123,7 +139,7 @@ final class VarveCommand implements Runnable {
   }
 
   @Nullable Path directory() {
-    if (server.isGiven()) {
+    if (server().isGiven()) {
       throw new UsageException("this command works on a directory, not with --server");
     }
     return directory;

@@ -6,6 +6,7 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.Store;
 import dev.varve.kv.VerifyReport;
+import dev.varve.server.client.RemoteStore;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
@@ -65,23 +66,28 @@ final class VerifyCommand implements Callable<Integer> {
 
   private VerifyReport withTables(VerifyReport files, Store store) {
     long start = System.nanoTime();
+    TableVerifier.Report sql =
+        root.server().isGiven() ? RemoteStore.verifyTables(store) : verifyTables(store);
+    root.console()
+        .note(
+            "compared SQL indexes ("
+                + sql.indexes()
+                + ") with "
+                + Amounts.count(sql.rows(), "row")
+                + " in "
+                + Amounts.count(sql.tables(), "table"));
+    return new VerifyReport(
+        files.files(),
+        files.bytes(),
+        files.entries(),
+        sql.problems(),
+        Stream.concat(files.notices().stream(), sql.notices().stream()).toList(),
+        files.elapsed().plusNanos(System.nanoTime() - start));
+  }
+
+  private static TableVerifier.Report verifyTables(Store store) {
     try (Database database = Database.on(store)) {
-      TableVerifier.Report sql = database.verify();
-      root.console()
-          .note(
-              "compared SQL indexes ("
-                  + sql.indexes()
-                  + ") with "
-                  + Amounts.count(sql.rows(), "row")
-                  + " in "
-                  + Amounts.count(sql.tables(), "table"));
-      return new VerifyReport(
-          files.files(),
-          files.bytes(),
-          files.entries(),
-          sql.problems(),
-          Stream.concat(files.notices().stream(), sql.notices().stream()).toList(),
-          files.elapsed().plusNanos(System.nanoTime() - start));
+      return database.verify();
     }
   }
 

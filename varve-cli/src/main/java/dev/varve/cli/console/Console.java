@@ -1,13 +1,16 @@
 package dev.varve.cli.console;
 
+import dev.varve.cli.text.Escapes;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a command writes, in UTF-8 whatever the locale: results on standard output, everything else
-/// on standard error.
+/// on standard error. Control characters are escaped, except by [#verbatim] and [#bytes].
 ///
 /// @threads one at a time
 public final class Console {
@@ -56,6 +59,11 @@ public final class Console {
 
   /// Writes a line of a result.
   public void line(String line) {
+    verbatim(Escapes.printable(line));
+  }
+
+  /// Writes text and a line end without escaping. The caller has escaped any names and data in it.
+  public void verbatim(String line) {
     out.write(line.getBytes(StandardCharsets.UTF_8));
     out.write(LINE_END);
   }
@@ -72,7 +80,12 @@ public final class Console {
 
   /// Writes a JSON object on a line of its own.
   public void json(JsonLine object) {
-    line(object.end());
+    json(object.end());
+  }
+
+  /// Writes JSON text on a line of its own.
+  public void json(String text) {
+    verbatim(Escapes.printableJson(text));
   }
 
   /// Hands on what was written so far.
@@ -107,13 +120,18 @@ public final class Console {
 
   /// Tells where an error came from.
   public void trace(Throwable failure) {
-    failure.printStackTrace(err);
+    StringWriter trace = new StringWriter();
+    failure.printStackTrace(new PrintWriter(trace));
+    for (String line : trace.toString().lines().toList()) {
+      String text = line.stripLeading();
+      errorText("\t".repeat(line.length() - text.length()) + Escapes.printable(text) + "\n");
+    }
   }
 
   void errorLine(String line) {
     // What was written before comes first, should both go to one place.
     flush();
-    errorText(line + "\n");
+    errorText(Escapes.printable(line) + "\n");
   }
 
   void errorText(String text) {

@@ -1,6 +1,7 @@
 package dev.varve.cli.console;
 
 import dev.varve.cli.text.Amounts;
+import dev.varve.cli.text.Escapes;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public final class Meter implements ProgressListener, AutoCloseable {
   /// The progress as text of at most 79 columns.
   static String text(Progress progress, @Nullable String bar) {
     boolean bytes = progress.unit().equals("bytes");
-    StringBuilder text = new StringBuilder(progress.task());
+    StringBuilder text = new StringBuilder(Escapes.printable(progress.task()));
     if (bar != null) {
       text.append("  ").append(bar);
     }

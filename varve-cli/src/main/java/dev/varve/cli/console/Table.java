@@ -1,7 +1,9 @@
 package dev.varve.cli.console;
 
+import dev.varve.cli.text.Escapes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Rows in aligned columns.
 public final class Table {
@@ -20,9 +22,9 @@ public final class Table {
     }
   }
 
-  /// Adds a row.
+  /// Adds a row. Control characters are escaped.
   public Table row(String... cells) {
-    rows.add(List.of(cells));
+    rows.add(Stream.of(cells).map(Escapes::printable).toList());
     return this;
   }
 

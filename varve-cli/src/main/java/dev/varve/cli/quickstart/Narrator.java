@@ -3,6 +3,7 @@ package dev.varve.cli.quickstart;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Table;
+import dev.varve.cli.text.Escapes;
 
 /// Tells the story of the quick start: chapters, tables, and claims, each checked as it is made.
 ///
@@ -23,14 +24,15 @@ final class Narrator {
   }
 
   private String styled(String code, String text) {
-    return console.isColoured() ? "\033[" + code + "m" + text + "\033[0m" : text;
+    String plain = Escapes.printable(text);
+    return console.isColoured() ? "\033[" + code + "m" + plain + "\033[0m" : plain;
   }
 
   /** Begins the story. */
   void title(String title, String subtitle) {
     if (!console.isJson()) {
-      console.line(styled(BOLD, title));
-      console.line(styled(FAINT, subtitle));
+      console.verbatim(styled(BOLD, title));
+      console.verbatim(styled(FAINT, subtitle));
     }
   }
 
@@ -39,7 +41,7 @@ final class Narrator {
     chapter++;
     if (!console.isJson()) {
       console.line("");
-      console.line(styled(BOLD, chapter + "  " + title));
+      console.verbatim(styled(BOLD, chapter + "  " + title));
     }
     console.flush();
   }
@@ -57,7 +59,7 @@ final class Narrator {
     if (!console.isJson()) {
       boolean head = true;
       for (String line : table.lines()) {
-        console.line(head ? styled(FAINT, line) : line);
+        console.verbatim(head ? styled(FAINT, line) : line);
         head = false;
       }
     }
@@ -71,7 +73,11 @@ final class Narrator {
     if (console.isJson()) {
       console.json(new JsonLine().put("chapter", chapter).put("claim", claim).put("holds", holds));
     } else {
-      console.line("   " + (holds ? styled(GREEN, "ok") : styled(RED, "FAILED:")) + "  " + claim);
+      console.verbatim(
+          "   "
+              + (holds ? styled(GREEN, "ok") : styled(RED, "FAILED:"))
+              + "  "
+              + Escapes.printable(claim));
     }
     console.flush();
   }

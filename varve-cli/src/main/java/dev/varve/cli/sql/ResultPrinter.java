@@ -1,11 +1,8 @@
 package dev.varve.cli.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.text.Amounts;
-import dev.varve.cli.text.Escapes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
@@ -68,7 +65,7 @@ public final class ResultPrinter {
     long count = 0;
     Object[] row = next();
     do {
-      Table page = new Table("", alignment).row(cells(i -> printable(columns.get(i).name())));
+      Table page = new Table("", alignment).row(cells(i -> columns.get(i).name()));
       page.row(cells(i -> "-".repeat(columns.get(i).name().length())));
       for (long size = 0; row != null && size < PAGE_SIZE; row = next(), count++) {
         size += addRow(page, row);
@@ -83,19 +80,12 @@ public final class ResultPrinter {
     String[] cells = cells(i -> row[i] == null ? "NULL" : text(row, i));
     if (cells.length == 1) {
       for (String line : cells[0].split("\n", -1)) {
-        page.row(printable(line));
+        page.row(line);
       }
     } else {
-      page.row(cells(i -> printable(cells[i])));
+      page.row(cells);
     }
     return Arrays.stream(cells).mapToLong(cell -> cell.length() + 16).sum();
-  }
-
-  /// Escapes the characters that a terminal would interpret.
-  public static String printable(String text) {
-    return text.codePoints().allMatch(Escapes::isPrintable)
-        ? text
-        : Escapes.escape(text.getBytes(UTF_8));
   }
 
   private void json() {
@@ -110,7 +100,7 @@ public final class ResultPrinter {
                     ? text(row, i)
                     : Json.of(row[i]).text()));
       }
-      console.line(line.toString());
+      console.json(line.toString());
     }
   }
 
@@ -124,13 +114,13 @@ public final class ResultPrinter {
   }
 
   private void csv(boolean guard) {
-    console.line(String.join(",", cells(i -> field(columns.get(i).name(), guard))));
+    console.verbatim(String.join(",", cells(i -> field(columns.get(i).name(), guard))));
     for (Object[] row = next(); row != null; row = next()) {
       StringJoiner line = new StringJoiner(",");
       for (int i = 0; i < row.length; i++) {
         line.add(row[i] == null ? "" : field(text(row, i), guard && row[i] instanceof String));
       }
-      console.line(line.toString());
+      console.verbatim(line.toString());
     }
   }
 

@@ -115,7 +115,7 @@ public final class ScriptRunner implements AutoCloseable {
     int lineStart = text.lastIndexOf('\n', at - 1) + 1;
     long line = firstLine + text.chars().limit(at).filter(c -> c == '\n').count();
     console.error(
-        ResultPrinter.printable(failure.reason())
+        failure.reason()
             + " (line "
             + line
             + ", column "
@@ -130,7 +130,7 @@ public final class ScriptRunner implements AutoCloseable {
               .lines()
               .findFirst()
               .orElse("");
-      console.note("  " + ResultPrinter.printable(excerpt.replace('\t', ' ')));
+      console.note("  " + excerpt.replace('\t', ' '));
       console.note(" ".repeat(2 + at - from) + "^");
     }
   }

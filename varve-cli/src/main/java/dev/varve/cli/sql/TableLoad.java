@@ -56,7 +56,7 @@ public final class TableLoad {
     this.notes =
         note -> {
           meter.wipe();
-          notes.accept(ResultPrinter.printable(note));
+          notes.accept(note);
         };
     this.onRejected = onRejected;
   }
@@ -131,7 +131,7 @@ public final class TableLoad {
 
     @Override
     public boolean skip(SqlException cause) {
-      reject(new InputRecord.Malformed(line, ResultPrinter.printable(cause.reason()), false));
+      reject(new InputRecord.Malformed(line, cause.reason(), false));
       return !settings.strict();
     }
   }

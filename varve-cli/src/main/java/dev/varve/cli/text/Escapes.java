@@ -43,6 +43,32 @@ public final class Escapes {
     };
   }
 
+  /// Returns the text, in its escaped form if a terminal would interpret any of its characters.
+  public static String printable(String text) {
+    return text.codePoints().allMatch(Escapes::isPrintable)
+        ? text
+        : escape(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Returns equivalent JSON in which every unprintable character is escaped.
+  public static String printableJson(String json) {
+    if (json.codePoints().allMatch(Escapes::isPrintable)) {
+      return json;
+    }
+    StringBuilder escaped = new StringBuilder();
+    for (int codePoint : json.codePoints().toArray()) {
+      // Valid JSON has the characters below a space only between its tokens.
+      if (codePoint < ' ' || isPrintable(codePoint)) {
+        escaped.appendCodePoint(Math.max(codePoint, ' '));
+      } else {
+        for (char unit : Character.toChars(codePoint)) {
+          escaped.append("\\u").append(HEX.toHexDigits(unit));
+        }
+      }
+    }
+    return escaped.toString();
+  }
+
   /// Returns whether the text has no unpaired surrogate, so that UTF-8 can hold it.
   public static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {

@@ -29,11 +29,19 @@ record Partial(Object target) implements InvocationHandler {
     } catch (InvocationTargetException e) {
       throw Objects.requireNonNull(e.getCause());
     } catch (NoSuchMethodException e) {
-      if (method.isDefault()) {
-        return InvocationHandler.invokeDefault(proxy, method, arguments);
+      if (!method.isDefault()) {
+        throw unavailable(e);
       }
-      throw new UsageException(
-          "this operation is not available on a running server; stop it and use -d DIR");
     }
+    try {
+      return InvocationHandler.invokeDefault(proxy, method, arguments);
+    } catch (UnsupportedOperationException e) {
+      throw unavailable(e);
+    }
+  }
+
+  private static UsageException unavailable(Exception cause) {
+    return new UsageException(
+        "this operation is not available on a running server; stop it and use -d DIR", cause);
   }
 }

@@ -57,16 +57,16 @@ record RemoteKeyspace(
   }
 
   public void put(byte[] key, byte[] value, Durability durability) {
-    requireOffered(durability);
+    requireOffered(requests, durability);
     requests.call("KV.PUT", name, key, value);
   }
 
   public void delete(byte[] key, Durability durability) {
-    requireOffered(durability);
+    requireOffered(requests, durability);
     requests.call("KV.DEL", name, key);
   }
 
-  private void requireOffered(Durability wanted) {
+  static void requireOffered(Requests requests, Durability wanted) {
     Durability offered =
         StoreOptions.parse(Requests.text(requests.call("VARVE", "OPTIONS"))).durability();
     if (offered != wanted) {

@@ -4,6 +4,7 @@ import dev.varve.kv.Advice;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.ChangeFeed;
+import dev.varve.kv.Durability;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.FeedOptions;
 import dev.varve.kv.Keyspace;
@@ -18,6 +19,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.VerifyReport;
 import dev.varve.server.reply.Reply;
+import dev.varve.sql.storage.TableVerifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,6 +49,20 @@ public final class RemoteStore {
   /// @param password empty if there is none
   public static Store over(RespClient client, @Nullable String user, String password) {
     return Partial.of(Store.class, new RemoteStore(Requests.logIn(client, user, password)));
+  }
+
+  /// Compares the SQL indexes of a store that [#over] returned with their rows, on the server.
+  public static TableVerifier.Report verifyTables(Store remote) {
+    return requestsOf(remote).json(TableVerifier.Report.class, "VARVE", "VERIFY", "TABLES");
+  }
+
+  /// Throws [dev.varve.kv.UsageException] unless the server writes at this durability.
+  public static void requireDurability(Store remote, Durability wanted) {
+    RemoteKeyspace.requireOffered(requestsOf(remote), wanted);
+  }
+
+  private static Requests requestsOf(Store remote) {
+    return ((RemoteStore) Partial.targetOf(remote)).requests;
   }
 
   public Keyspace keyspace(String name) {
@@ -82,8 +98,23 @@ public final class RemoteStore {
     SortedMap<String, Keyspace> found = new TreeMap<>();
     layerStats()
         .getOrDefault(layer, Map.of())
-        .forEach((name, stats) -> found.put(name, handle(stats.name(), stats)));
+        .forEach(
+            (name, stats) ->
+                found.put(
+                    name,
+                    Partial.of(Keyspace.class, new LayerKeyspace(requests, layer, name, stats))));
     return found;
+  }
+
+  /// An internal keyspace, whose entries the server counts but does not reveal.
+  record LayerKeyspace(Requests requests, String layer, String nameInLayer, KeyspaceStats stats) {
+    public String name() {
+      return stats.name();
+    }
+
+    public long count() {
+      return Requests.number(requests.call("VARVE", "COUNT", layer, nameInLayer));
+    }
   }
 
   private Map<String, Map<String, KeyspaceStats>> layerStats() {

@@ -16,6 +16,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.sql.TableCheck;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -48,16 +49,22 @@ final class StoreCommands {
         "the statistics of internal keyspaces, by layer and name,",
         StoreCommands::layers);
     table.add(
+        "varve|count layer name",
+        4,
+        "no_multi @dangerous",
+        "Counts the entries of an internal keyspace.",
+        StoreCommands::count);
+    table.add(
         "varve|options",
         2,
         "@connection",
         "Returns the store's options.",
         (call, _) -> Reply.bulk(call.service.store().options().toText()));
     table.add(
-        "varve|verify [DEEP]",
+        "varve|verify [DEEP|TABLES]",
         -2,
         ADMIN,
-        "Verifies every file and returns a JSON report.",
+        "Verifies every file, or with TABLES the SQL indexes, and returns a JSON report.",
         StoreCommands::verify);
     table.add(
         "varve|backup name [FULL] [EVERY-COMMIT]",
@@ -133,6 +140,15 @@ final class StoreCommands {
     return layers;
   }
 
+  private static Reply count(Call call, Args args) {
+    Keyspace keyspace =
+        call.service
+            .store()
+            .findLayerKeyspace(args.text(2), new String(args.get(3), UTF_8))
+            .orElseThrow(() -> CommandException.error("no such keyspace; see VARVE LAYERS"));
+    return call.offload(call.service.readWorkers, () -> Reply.of(keyspace.count()));
+  }
+
   private static Set<String> flags(Args args, int start, String... known) {
     Set<String> given =
         IntStream.range(start, args.size()).mapToObj(args::word).collect(Collectors.toSet());
@@ -143,8 +159,11 @@ final class StoreCommands {
   }
 
   private static Reply verify(Call call, Args args) {
-    boolean deep = flags(args, 2, "deep").contains("deep");
     Maintenance maintenance = call.service.maintenance();
+    if (args.size() == 3 && args.is(2, "tables")) {
+      return call.offload(maintenance, () -> Texts.json(TableCheck.run(call.service.sql)));
+    }
+    boolean deep = flags(args, 2, "deep").contains("deep");
     return call.offload(maintenance, () -> Texts.json(maintenance.verify(deep)));
   }
 
