@@ -67,11 +67,11 @@ public final class CatalogCodec {
   public static byte[] encode(View view) {
     Out out = new Out().text(view.name());
     out.list(view.columns(), out::text).list(view.types(), out::type);
-    return out.text(view.sql())
-        .list(view.dependencies(), out::text)
-        .list(view.sources(), out::text)
-        .bytes
-        .toByteArray();
+    out.text(view.sql()).list(view.dependencies(), out::text).list(view.sources(), out::text);
+    if (view.securityBarrier()) {
+      out.flag(true);
+    }
+    return out.bytes.toByteArray();
   }
 
   /// Encodes the privileges on one object.
@@ -130,7 +130,8 @@ public final class CatalogCodec {
         in.list(in::type),
         in.text(),
         in.list(in::text),
-        in.list(in::text));
+        in.list(in::text),
+        in.bytes.hasRemaining() && in.flag());
   }
 
   private static final class Out {

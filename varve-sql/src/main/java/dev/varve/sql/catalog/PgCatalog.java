@@ -63,10 +63,10 @@ public final class PgCatalog {
     define(
         "pg_class",
         "#oid relname relkind #relowner #relam #relnatts #relchecks ?relhasindex ?relhastriggers"
-            + " relacl #relnamespace=2200 relpersistence=p relreplident=d #reltablespace=0"
-            + " #reloftype=0 #reltoastrelid=0 #reltuples=-1 #relpages=0 ?relhasrules=false"
-            + " ?relrowsecurity=false ?relforcerowsecurity=false ?relispartition=false"
-            + " reloptions=null relpartbound=null",
+            + " relacl reloptions #relnamespace=2200 relpersistence=p relreplident=d"
+            + " #reltablespace=0 #reloftype=0 #reltoastrelid=0 #reltuples=-1 #relpages=0"
+            + " ?relhasrules=false ?relrowsecurity=false ?relforcerowsecurity=false"
+            + " ?relispartition=false relpartbound=null",
         rows -> rows.relations().forEach(rows::relation));
     define(
         "pg_attribute",
@@ -215,7 +215,10 @@ public final class PgCatalog {
         // set.
         table != null
             && !(table.foreignKeys().isEmpty() && objects.schema.referencesTo(table).isEmpty()),
-        index == null ? privileges(relation) : null);
+        index == null ? privileges(relation) : null,
+        relation.view() != null && relation.view().securityBarrier()
+            ? "{security_barrier=true}"
+            : null);
   }
 
   private @Nullable String privileges(PgObjects.Relation relation) {

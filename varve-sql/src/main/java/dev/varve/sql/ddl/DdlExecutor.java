@@ -37,6 +37,13 @@ public final class DdlExecutor {
     ddl = new DdlContext(context, new SchemaEditor(context), functions);
   }
 
+  /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted. A caller
+  /// without the privilege does not get the catalog lock.
+  public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
+    Privileges.check(context, functions, statement);
+    return new DdlExecutor(context, functions).execute(statement);
+  }
+
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
     Privileges.check(ddl.statement(), ddl.functions(), statement);
@@ -184,6 +191,14 @@ public final class DdlExecutor {
   private void alter(Ddl.Alter alter) {
     Name name = alter.name();
     if (alter.ifExists() && !ddl.exists(name.text())) {
+      return;
+    }
+    // As in PostgreSQL, ALTER TABLE also sets the options of a view.
+    if ((alter.kind() == Ddl.ObjectKind.VIEW || ddl.schema().findView(name.text()) != null)
+        && alter.changes().stream().allMatch(Ddl.SetOptions.class::isInstance)) {
+      for (Ddl.Change change : alter.changes()) {
+        new Views(ddl).setOptions(name, view(name), ((Ddl.SetOptions) change).options());
+      }
       return;
     }
     if (alter.kind() == Ddl.ObjectKind.TABLE) {

@@ -24,14 +24,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
+///
+/// Names are resolved in the statement's schema, but grants and owners come from the latest one, so
+/// `GRANT` and `REVOKE` reach a transaction with an older snapshot.
 public final class Privileges {
   private final StatementContext context;
   private final Schema schema;
+  private final Schema latest;
   private final String user;
 
   private Privileges(StatementContext context) {
     this.context = context;
     schema = context.schema();
+    latest = context.latestSchema();
     user = context.caller().user();
   }
 
@@ -59,10 +64,8 @@ public final class Privileges {
   private void reads(Prepared plan, Privilege privilege) {
     for (Use use : plan.uses()) {
       String reader =
-          use.through() == null ? user : schema.grants().owner(schema.grantKey(use.through()));
-      if (reader != null) {
-        require(reader, privilege, use.relation());
-      }
+          use.through() == null ? user : latest.grants().owner(schema.grantKey(use.through()));
+      require(reader, privilege, use.relation());
     }
   }
 
@@ -139,7 +142,7 @@ public final class Privileges {
   }
 
   private void create(FunctionRegistry functions, Ddl.@Nullable Source query) {
-    if (!schema.grants().allows(Grants.SCHEMA, user, Privilege.CREATE)) {
+    if (!latest.grants().allows(Grants.SCHEMA, user, Privilege.CREATE)) {
       throw denied("user " + Names.quote(user) + " lacks CREATE on the schema public");
     }
     if (query != null) {
@@ -164,8 +167,8 @@ public final class Privileges {
   }
 
   /// Passes if the object does not exist, which the statement itself reports. An index belongs to
-  /// its table.
-  private void require(String holder, Privilege privilege, String name) {
+  /// its table. A null holder is an administrator.
+  private void require(@Nullable String holder, Privilege privilege, String name) {
     View view = schema.findView(name);
     Table table = view != null ? null : schema.findTable(name);
     table = view == null && table == null ? schema.findIndexOwner(name) : table;
@@ -173,7 +176,17 @@ public final class Privileges {
         view != null
             ? Grants.key(view)
             : table != null && !table.isVirtual() ? Grants.key(table) : null;
-    if (key != null && !schema.grants().allows(key, holder, privilege)) {
+    // The latest grants say nothing about an object that no longer exists in this form.
+    if (view != null
+        ? latest.findView(name) != view
+        : key != null && latest.findTable(requireNonNull(table).id()) == null) {
+      throw new SqlException(
+          SqlState.SERIALIZATION_FAILURE,
+          Names.quote(name)
+              + " was dropped or replaced after this transaction's snapshot; the transaction was"
+              + " rolled back and can be retried");
+    }
+    if (key != null && holder != null && !latest.grants().allows(key, holder, privilege)) {
       throw denied(
           "user "
               + Names.quote(holder)

@@ -13,6 +13,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 record Views(DdlContext ddl) {
   void create(Ddl.CreateView create) {
     String name = create.name().text();
+    boolean barrier = securityBarrier(create.name(), create.options(), false);
     if (create.ifNotExists() && ddl.exists(name)) {
       return;
     }
@@ -48,23 +50,63 @@ record Views(DdlContext ddl) {
     if (query.dependencies().contains(name)) {
       throw error(SqlState.INVALID_RECURSION, "view", create.name(), "cannot refer to itself");
     }
-    put(name, columns, ddl.functions().withPluginNotes(create.query().text()), query);
+    put(name, columns, ddl.functions().withPluginNotes(create.query().text()), barrier, query);
     recheck(name, false);
   }
 
-  private void put(String name, List<String> columns, String sql, Prepared query) {
+  private void put(String name, List<String> columns, String sql, boolean barrier, Prepared query) {
     List<ResultColumn> used = query.columns().subList(0, columns.size());
-    ddl.editor()
-        .set(
-            ddl.schema()
-                .with(
-                    new View(
-                        name,
-                        columns,
-                        used.stream().map(ResultColumn::type).toList(),
-                        sql,
-                        List.copyOf(query.dependencies()),
-                        sources(used))));
+    put(
+        new View(
+            name,
+            columns,
+            used.stream().map(ResultColumn::type).toList(),
+            sql,
+            List.copyOf(query.dependencies()),
+            sources(used),
+            barrier));
+  }
+
+  /// An unchanged view keeps its instance, by which [Privileges] recognizes it in a later schema.
+  private void put(View view) {
+    if (!view.equals(ddl.schema().findView(view.name()))) {
+      ddl.editor().set(ddl.schema().with(view));
+    }
+  }
+
+  void setOptions(Name name, View view, Map<String, String> options) {
+    put(view.withSecurityBarrier(securityBarrier(name, options, view.securityBarrier())));
+  }
+
+  /// Checks the options, and returns the value of `security_barrier`.
+  private static boolean securityBarrier(Name view, Map<String, String> options, boolean current) {
+    boolean barrier = current;
+    for (Map.Entry<String, String> option : options.entrySet()) {
+      Name name = new Name(option.getKey(), view.position());
+      switch (name.text()) {
+        case "security_barrier" -> barrier = isOn(name, option.getValue());
+        case "security_invoker", "check_option" -> {
+          if (name.text().equals("check_option") || isOn(name, option.getValue())) {
+            throw error(SqlState.FEATURE_NOT_SUPPORTED, "view option", name, "is not supported");
+          }
+        }
+        default ->
+            throw error(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "view option",
+                name,
+                "does not exist; use security_barrier");
+      }
+    }
+    return barrier;
+  }
+
+  private static boolean isOn(Name option, String value) {
+    boolean on = value.matches("(?i)t|tr|tru|true|y|ye|yes|on|1");
+    if (!on && !value.matches("(?i)f|fa|fal|fals|false|n|no|of|off|0")) {
+      throw error(SqlState.INVALID_PARAMETER_VALUE, "view option", option, "must be true or false");
+    }
+    return on;
   }
 
   private static List<String> sources(List<ResultColumn> columns) {
@@ -77,17 +119,7 @@ record Views(DdlContext ddl) {
   }
 
   void rename(View view, Name to) {
-    ddl.editor()
-        .set(
-            ddl.schema()
-                .with(
-                    new View(
-                        ddl.newName(to),
-                        view.columns(),
-                        view.types(),
-                        view.sql(),
-                        view.dependencies(),
-                        view.sources())));
+    put(view.withName(ddl.newName(to)));
     Grants grants = ddl.schema().grants();
     ddl.editor()
         .set(
@@ -124,7 +156,7 @@ record Views(DdlContext ddl) {
     if (Collections.indexOfSubList(sources(query.columns()), view.sources()) != 0) {
       return false;
     }
-    put(view.name(), view.columns(), view.sql(), query);
+    put(view.name(), view.columns(), view.sql(), view.securityBarrier(), query);
     return true;
   }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class Prepared {
   private record Size(Table table, long rows) {}
 
   private final Schema schema;
+  private final @Nullable String reader;
   private final Command command;
   private final Statement.@Nullable Explain explain;
   private final Set<String> dependencies;
@@ -52,6 +54,7 @@ public final class Prepared {
 
   private Prepared(Statement statement, StatementContext context, Binder binder) {
     schema = context.schema();
+    reader = reader(context);
     explain = statement instanceof Statement.Explain e ? e : null;
     Optimizer optimizer = new Optimizer(context);
     command = optimizer.optimize(binder.bind(explain == null ? statement : explain.statement()));
@@ -75,7 +78,9 @@ public final class Prepared {
       List<SqlType> parameterTypes) {
     try {
       return new Prepared(
-          statement, context, new Binder(context.schema(), functions, parameterTypes));
+          statement,
+          context,
+          new Binder(context.schema(), functions, parameterTypes, reader(context)));
     } catch (StackOverflowError _) {
       // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
       // small.
@@ -83,6 +88,11 @@ public final class Prepared {
           SqlState.STATEMENT_TOO_COMPLEX,
           "the statement is too deeply nested for this thread's stack");
     }
+  }
+
+  /// The reader decides which views are barriers.
+  private static @Nullable String reader(StatementContext context) {
+    return context.caller().isAdministrator() ? null : context.caller().user();
   }
 
   /// Returns the columns of the result.
@@ -115,10 +125,10 @@ public final class Prepared {
     return parameterTypes;
   }
 
-  /// Returns whether the schema is unchanged and the tables have about the sizes that the plan
-  /// assumes.
+  /// Returns whether the schema and the reader are unchanged and the tables have about the sizes
+  /// that the plan assumes.
   public boolean isCurrent(StatementContext context) {
-    if (context.schema() != schema) {
+    if (context.schema() != schema || !Objects.equals(reader, reader(context))) {
       return false;
     }
     for (int i = 0; i < sizes.size(); i++) {

@@ -71,6 +71,7 @@ public final class PlanText {
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();
       case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
+      case Rel.Barrier r -> "Security Barrier on " + r.view();
       case Rel.Compute r -> "Compute " + list(r.values(), ", ");
       case Rel.Aggregate r ->
           (r.calls().isEmpty() ? "Distinct" : "Aggregate " + list(Rels.results(r.calls()), ", "))

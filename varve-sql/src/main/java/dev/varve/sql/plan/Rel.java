@@ -38,6 +38,13 @@ public sealed interface Rel {
   /// Keeps the rows for which all conditions are true.
   record Filter(Rel input, List<Scalar> conditions) implements Unary {}
 
+  /// The rows of a view that hides others. The reader's expressions stay above it, apart from
+  /// conditions that cannot leak.
+  ///
+  /// @param opaque whether `EXPLAIN ANALYZE` must not count the rows below it
+  /// @param gate conditions that read no row; the input is read only if they are true
+  record Barrier(Rel input, String view, boolean opaque, List<Scalar> gate) implements Unary {}
+
   /// Adds columns.
   record Compute(Rel input, List<Var> columns, List<Scalar> values) implements Unary {}
 

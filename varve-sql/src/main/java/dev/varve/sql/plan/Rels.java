@@ -42,6 +42,7 @@ public final class Rels {
     return switch (rel) {
       case Rel.Scan r -> r.access().operands();
       case Rel.Filter r -> r.conditions();
+      case Rel.Barrier r -> r.gate();
       case Rel.Compute r -> r.values();
       case Rel.Rows r -> r.rows().stream().flatMap(List::stream).toList();
       case Rel.Series r -> List.of(r.start(), r.stop(), r.step());

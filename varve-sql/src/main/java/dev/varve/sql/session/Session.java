@@ -247,8 +247,7 @@ public final class Session implements AutoCloseable {
       new OnlineIndexBuild(store, functions, interrupts).run(create);
       return FixedResult.count(0);
     }
-    return FixedResult.count(
-        run(context -> new DdlExecutor(context, functions).execute((Ddl) statement)));
+    return FixedResult.count(run(context -> DdlExecutor.run(context, functions, (Ddl) statement)));
   }
 
   private SqlResult start(

@@ -69,6 +69,14 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return schema;
   }
 
+  /// Returns the schema whose privileges apply: the latest one, even if the transaction keeps an
+  /// older snapshot.
+  public Schema latestSchema() {
+    return transaction.hasFixedSnapshot() && transaction.changedSchema == null
+        ? transaction.store.schema()
+        : schema;
+  }
+
   void schema(Schema changed) {
     schema = changed;
     transaction.changedSchema = changed;

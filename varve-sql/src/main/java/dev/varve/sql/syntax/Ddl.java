@@ -79,8 +79,19 @@ public sealed interface Ddl extends Statement {
 
   /// `CREATE VIEW`.
   record CreateView(
-      Name name, boolean orReplace, boolean ifNotExists, List<Name> columns, Source query)
-      implements Ddl {}
+      Name name,
+      boolean orReplace,
+      boolean ifNotExists,
+      List<Name> columns,
+      Source query,
+      Map<String, String> options)
+      implements Ddl {
+    /// Creates the statement without options.
+    public CreateView(
+        Name name, boolean orReplace, boolean ifNotExists, List<Name> columns, Source query) {
+      this(name, orReplace, ifNotExists, columns, query, Map.of());
+    }
+  }
 
   /// The kinds of schema object.
   enum ObjectKind {
@@ -112,7 +123,7 @@ public sealed interface Ddl extends Statement {
   /// `ANALYZE [table]` or `VACUUM [table]`.
   record Analyze(@Nullable Name table) implements Ddl {}
 
-  /// `ALTER`. Views and indexes take only [RenameTo].
+  /// `ALTER`. An index takes only [RenameTo], and a view also [SetOptions].
   record Alter(ObjectKind kind, Name name, boolean ifExists, List<Change> changes) implements Ddl {}
 
   /// One action of `ALTER`.

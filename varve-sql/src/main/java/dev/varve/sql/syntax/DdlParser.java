@@ -1,5 +1,6 @@
 package dev.varve.sql.syntax;
 
+import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,13 @@ final class DdlParser {
       Ddl.ObjectKind kind = objectKind();
       boolean ifExists = in.accept("if", "exists");
       Name name = in.tableName();
+      if (kind == Ddl.ObjectKind.VIEW
+          ? !in.at("rename")
+          : kind == Ddl.ObjectKind.TABLE
+              && in.peek(2).is("security_barrier")
+              && in.peek(1).is("(")) {
+        return new Ddl.Alter(kind, name, ifExists, in.list(this::viewChange));
+      }
       if (kind == Ddl.ObjectKind.TABLE) {
         return new Ddl.Alter(kind, name, ifExists, in.list(this::change));
       }
@@ -99,8 +107,10 @@ final class DdlParser {
       boolean ifNotExists = ifNotExists();
       Name name = in.tableName();
       List<Name> columns = in.optionalNames();
+      Map<String, String> options = in.accept("with") ? viewOptions(false) : Map.of();
       in.expect("as");
-      return new Ddl.CreateView(name, orReplace, ifNotExists, columns, in.source(queries::query));
+      return new Ddl.CreateView(
+          name, orReplace, ifNotExists, columns, in.source(queries::query), options);
     }
     boolean unique = in.accept("unique");
     String kind = in.peek(1).is("index") ? in.name().text() : "btree";
@@ -108,6 +118,29 @@ final class DdlParser {
       throw in.expected("TABLE, VIEW or INDEX");
     }
     return createIndex(unique, kind);
+  }
+
+  private Ddl.Change viewChange() {
+    boolean reset = in.accept("reset");
+    if (!reset && !in.accept("set")) {
+      throw in.expected("RENAME, SET or RESET");
+    }
+    return new Ddl.SetOptions(viewOptions(reset));
+  }
+
+  /// An option without a value is true, or false after `RESET`.
+  private Map<String, String> viewOptions(boolean reset) {
+    Map<String, String> options = new LinkedHashMap<>();
+    in.expect("(");
+    do {
+      if (options.containsKey(in.peek().text())) {
+        throw in.error(SqlState.INVALID_PARAMETER_VALUE, "this option is given more than once");
+      }
+      String name = in.label().text();
+      options.put(name, !reset && in.accept("=") ? in.optionValue() : String.valueOf(!reset));
+    } while (in.accept(","));
+    in.expect(")");
+    return options;
   }
 
   private Ddl createIndex(boolean unique, String declaredKind) {

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PrivilegesTest {
   @TempDir Path directory;
@@ -135,6 +137,111 @@ class PrivilegesTest {
       run(admin, "REVOKE SELECT ON t FROM ann");
       denied(bob, "SELECT * FROM w");
       denied(ann, "SELECT * FROM w");
+    }
+  }
+
+  /// Opens a transaction, fixes its snapshot, and caches a plan for each statement.
+  private static Session begun(Database database, String user, String level, String... warm) {
+    Session session = as(database, user);
+    run(session, "BEGIN ISOLATION LEVEL " + level);
+    run(session, "SELECT 1");
+    for (String sql : warm) {
+      run(session, sql);
+    }
+    return session;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"})
+  void grant_and_revoke_reach_an_open_transaction(String level) {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE t AS SELECT 1 id
+          CREATE TABLE later AS SELECT 2 id
+          CREATE VIEW v AS SELECT * FROM t
+          GRANT ALL ON t, v TO ann
+          GRANT CREATE ON SCHEMA public TO ann
+          """);
+      String[] statements = {
+        "SELECT * FROM t",
+        "SELECT * FROM v",
+        "INSERT INTO t VALUES (3)",
+        "UPDATE t SET id = 4",
+        "DELETE FROM t"
+      };
+      Session admin = database.session();
+      Session ann = begun(database, "ann", level, statements);
+      denied(ann, "SELECT * FROM later");
+      run(admin, "BEGIN");
+      run(admin, "REVOKE ALL ON t, v FROM ann");
+      run(admin, "REVOKE CREATE ON SCHEMA public FROM ann");
+      run(admin, "GRANT SELECT ON later TO PUBLIC");
+      run(ann, "SELECT * FROM t");
+      run(admin, "INSERT INTO later VALUES (2)");
+      run(admin, "COMMIT");
+      denied(ann, statements);
+      denied(ann, "TRUNCATE t", "CREATE TABLE own (id INT)");
+      assertEquals(level.startsWith("READ") ? "2" : "1", run(ann, "SELECT count(*) FROM later"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REPEATABLE READ", "SERIALIZABLE"})
+  void an_open_transaction_follows_the_owner_of_a_view(String level) {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE t AS SELECT 1 id
+          GRANT SELECT ON t TO ann
+          GRANT CREATE ON SCHEMA public TO ann
+          """);
+      Session admin = database.session();
+      run(as(database, "ann"), "CREATE VIEW v AS SELECT * FROM t");
+      run(admin, "GRANT SELECT ON v TO bob");
+      Session ann = begun(database, "ann", level, "SELECT * FROM v");
+      Session bob = begun(database, "bob", level, "SELECT * FROM v");
+      database.retire("ann");
+      run(admin, "ALTER TABLE t ADD note TEXT");
+      denied(ann, "SELECT * FROM v", "SELECT * FROM t", "DROP VIEW v");
+      assertEquals("1", run(bob, "SELECT * FROM v"));
+      run(admin, "REVOKE SELECT ON t FROM \"ann (deleted 1)\"");
+      denied(bob, "SELECT * FROM v");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CREATE OR REPLACE VIEW base AS SELECT * FROM t WHERE id = 2",
+        "CREATE OR REPLACE VIEW v AS SELECT * FROM base WHERE id = 2",
+        "ALTER VIEW v RENAME TO w",
+        "DROP TABLE t CASCADE; CREATE TABLE t (id INT); CREATE VIEW base AS SELECT * FROM t;"
+            + " CREATE VIEW v AS SELECT * FROM base; GRANT SELECT ON v TO ann"
+      })
+  void an_old_snapshot_does_not_keep_a_replaced_view(String change) {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE t AS SELECT 1 id
+          CREATE VIEW base AS SELECT * FROM t
+          CREATE VIEW v AS SELECT * FROM base
+          GRANT SELECT ON v TO ann
+          """);
+      Session ann = begun(database, "ann", "REPEATABLE READ", "SELECT * FROM v");
+      Scripts.check(database, change.replace("; ", "\n"));
+      assertTrue(outcome(ann, "SELECT * FROM v").startsWith("!40001"));
+    }
+  }
+
+  @Test
+  void a_denied_schema_change_does_not_hold_the_catalog_lock() {
+    try (Database database = Database.inMemory()) {
+      denied(begun(database, "ann", "READ COMMITTED"), "CREATE TABLE own (id INT)");
+      Scripts.check(database, "b: CREATE TABLE t (id INT)");
     }
   }
 

@@ -45,6 +45,9 @@ public final class OperatorBuilder {
   private final Map<CommonTable, StoredTable> commonTables = new HashMap<>();
   private final Map<Subquery, Operator> subqueries = new HashMap<>();
 
+  /// Whether the operators being built see rows that are hidden from the reader.
+  private boolean hidden;
+
   /// Creates a builder. If `measurements` is given, every operator reports to it.
   public OperatorBuilder(
       Environment environment, @Nullable IdentityHashMap<Rel, Measurement> measurements) {
@@ -120,6 +123,7 @@ public final class OperatorBuilder {
                       environment, r, among(r.columns(), needed), constants(r.access().operands())),
                   among(r.columns(), needed));
           case Rel.Filter r -> filter(r, needed);
+          case Rel.Barrier r -> barrier(r, needed);
           case Rel.Compute r -> compute(r, needed);
           case Rel.Rows r ->
               new Node(
@@ -159,7 +163,7 @@ public final class OperatorBuilder {
   }
 
   private Node measured(Rel rel, Node node) {
-    return measurements == null
+    return measurements == null || hidden
         ? node
         : new Node(
             measurements.computeIfAbsent(rel, _ -> new Measurement()).wrap(node.operator),
@@ -221,6 +225,15 @@ public final class OperatorBuilder {
             : new Pipes.Gate(
                 input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
     return new Node(new Pipes.Filter(rows, condition, positions(layout, input.layout)), layout);
+  }
+
+  private Node barrier(Rel.Barrier barrier, Set<Var> needed) {
+    Evaluator gate = compiler(List.of()).compile(Scalars.join(Op.AND, barrier.gate()));
+    boolean enclosing = hidden;
+    hidden |= barrier.opaque();
+    Node input = build(barrier.input(), needed);
+    hidden = enclosing;
+    return new Node(new Pipes.Gate(input.operator, gate), input.layout);
   }
 
   private Node compute(Rel.Compute compute, Set<Var> needed) {

@@ -42,6 +42,9 @@ public final class Binder {
   final Set<String> dependencies = new LinkedHashSet<>();
   final Set<Use> uses = new LinkedHashSet<>();
 
+  /// The user who runs the statement, or null for an administrator.
+  final @Nullable String reader;
+
   /// The innermost view that is being expanded.
   @Nullable String view;
 
@@ -53,6 +56,16 @@ public final class Binder {
 
   /// Creates a binder. Without a schema it accepts no queries.
   public Binder(@Nullable Schema schema, FunctionRegistry functions, List<SqlType> parameterTypes) {
+    this(schema, functions, parameterTypes, null);
+  }
+
+  /// Creates a binder for a user's statement. A null user is an administrator.
+  public Binder(
+      @Nullable Schema schema,
+      FunctionRegistry functions,
+      List<SqlType> parameterTypes,
+      @Nullable String reader) {
+    this.reader = reader;
     this.schema = schema;
     this.functions = functions;
     this.parameterTypes = parameterTypes;
@@ -133,6 +146,14 @@ public final class Binder {
           SqlState.UNDEFINED_PARAMETER, "parameter " + (index + 1) + " has no value");
     }
     return new Scalar.Parameter(index, parameterTypes.get(index));
+  }
+
+  /// Records that a function reads the whole table of a column, also if the column comes from a
+  /// view.
+  void readsTableOf(Scalar value) {
+    if (value instanceof Var column && column.table() != null) {
+      uses.add(new Use(column.table().name(), view));
+    }
   }
 
   void countExpression() {

@@ -313,6 +313,9 @@ final class ExprBinder {
       return new NearestCalls(binder).bind(name, args);
     }
     if (SearchCalls.handles(name)) {
+      if (name.equals("knn_search") && !args.isEmpty()) {
+        binder.readsTableOf(args.getFirst());
+      }
       return function(SearchCalls.rewrite(binder.functions, name, args), args);
     }
     if (!args.isEmpty()

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.Access;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Binds one `FROM` clause.
 final class FromBinder {
@@ -116,15 +119,28 @@ final class FromBinder {
             SqlState.UNDEFINED_COLUMN,
             "a column of view " + Names.quote(view.name()) + " no longer exists");
       }
+      Rel plan = guarded(view, enclosing, rows.plan());
       return width == 0
-          ? rows
-          : new Relation(rows.plan(), rows.columns().subList(0, width), view.columns());
+          ? rows.withPlan(plan)
+          : new Relation(plan, rows.columns().subList(0, width), view.columns());
     } catch (SqlException e) {
       // The error's own position is in the view's text.
       throw new SqlException(e.state(), e.reason()).at(position);
     } finally {
       binder.view = enclosing;
     }
+  }
+
+  /// Adds a barrier if the view asks for one, or lends its owner's privileges to the caller or to
+  /// the owner of the enclosing view.
+  private Rel guarded(View view, @Nullable String enclosing, Rel plan) {
+    Schema schema = binder.schema();
+    String owner = schema.grants().owner(Grants.key(view));
+    String author = enclosing == null ? null : schema.grants().owner(schema.grantKey(enclosing));
+    boolean foreign = binder.reader != null && !binder.reader.equals(owner);
+    return foreign || view.securityBarrier() || (author != null && !author.equals(owner))
+        ? new Rel.Barrier(plan, view.name(), foreign, List.of())
+        : plan;
   }
 
   private Relation series(Query.TableCall from, Scope scope) {

@@ -36,6 +36,7 @@ record NearestCalls(Binder binder) {
         Stream.of(args.get(1), args.get(2), flat ? Scalars.ZERO : args.get(3))
             .map(value -> binder.types.require(value, SqlType.DOUBLE, "a coordinate"))
             .toList();
+    binder.readsTableOf(column);
     Name table = new Name(column.table().name(), 0);
     Relation rows = new FromBinder(binder).table(new Query.Named(table, table, List.of()));
     Var point = rows.columns().get(column.ordinal());

@@ -43,6 +43,9 @@ record Relation(Rel plan, List<Var> columns, List<String> names) {
   /// Returns the constant that defines a column, or else the column.
   Scalar definition(int index) {
     Var column = columns.get(index);
+    if (plan instanceof Rel.Barrier barrier) {
+      return withPlan(barrier.input()).definition(index);
+    }
     if (plan instanceof Rel.Compute compute && compute.columns().contains(column)) {
       Scalar value = compute.values().get(compute.columns().indexOf(column));
       return Coercion.isUntyped(value) ? value : column;

@@ -5,6 +5,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class JoinPlanner {
   private static final double BUILD_COST = 1.5;
   private static final double PROBE_COST = 0.4;
+  private static final int MAX_PROBED_SOURCES = 5;
 
   private final Optimizer optimizer;
   private final Estimates estimates;
@@ -105,13 +107,29 @@ final class JoinPlanner {
         && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
       base = ((Rel.Unary) base).input();
     }
-    if (!(base instanceof Rel.Scan)
+    if (!(base instanceof Rel.Scan || (base instanceof Rel.Barrier && isSmall(base)))
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
     Candidate candidate = optimizer.plan(inner, conditions, Goal.NONE);
     return seeksBy(candidate.plan(), outer) ? candidate : null;
+  }
+
+  /// A view behind a barrier is planned again for each join order, so it must be quick to plan.
+  private static boolean isSmall(Rel view) {
+    return sources(view) <= MAX_PROBED_SOURCES;
+  }
+
+  private static int sources(Rel rel) {
+    int count = Rels.inputs(rel).isEmpty() ? 1 : 0;
+    for (Rel input : Rels.inputs(rel)) {
+      count += sources(input);
+    }
+    for (Subquery subquery : Scalars.subqueries(Rels.expressions(rel))) {
+      count += count > MAX_PROBED_SOURCES ? 0 : sources(subquery.logical());
+    }
+    return count;
   }
 
   /// Returns whether a plan uses any of the columns as an index key.

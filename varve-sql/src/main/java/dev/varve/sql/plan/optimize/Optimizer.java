@@ -86,6 +86,7 @@ public final class Optimizer {
         switch (rel) {
           case Rel.Scan r -> scan(r, filters, goal);
           case Rel.Filter r -> filter(r, filters, goal);
+          case Rel.Barrier r -> barrier(r, filters, goal);
           case Rel.Compute r -> compute(r, filters, goal);
           case Rel.Join r -> joins.plan(r, filters, goal);
           case Rel.LoopJoin r -> lateral(r, filters, goal);
@@ -146,6 +147,16 @@ public final class Optimizer {
             new ScanPlanner(
                     context, estimates, scan, applied, applied == filters ? goal : Goal.NONE)
                 .best());
+  }
+
+  private Candidate barrier(Rel.Barrier barrier, List<Scalar> filters, Goal goal) {
+    BarrierPlanner planner = new BarrierPlanner(this, estimates, barrier);
+    return Rels.isVolatile(barrier)
+        ? planner.plan(filters, goal)
+        : withLookup(
+            List.copyOf(Rels.columns(barrier)),
+            filters,
+            applied -> planner.plan(applied, applied == filters ? goal : Goal.NONE));
   }
 
   private Candidate commonScan(Rel.CommonScan scan, List<Scalar> filters) {
@@ -255,10 +266,14 @@ public final class Optimizer {
   /// For nothing but `min` and `max` of indexed columns, plans an input of one row for each.
   private @Nullable Candidate extremes(Rel.Aggregate aggregate) {
     Rel input = aggregate.input();
+    Rel base = input;
+    while ((base instanceof Rel.Filter || base instanceof Rel.Barrier)
+        && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
+      base = ((Rel.Unary) base).input();
+    }
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
-        || !((input instanceof Rel.Filter filter ? filter.input() : input) instanceof Rel.Scan scan)
-        || !Scalars.subqueries(Rels.expressions(input)).isEmpty()
+        || !(base instanceof Rel.Scan scan)
         || Rels.isVolatile(input)) {
       return null;
     }
