@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ final class Call implements Context {
 
   /// Set if the handler asked to block.
   Blocking.@Nullable Request blockOn;
+
+  /// The time spent in the handler, if the command continues on another thread.
+  long handlerNanos;
 
   Call(Session session, CommandTable.Entry entry, Args args) {
     this.session = session;
@@ -100,6 +105,7 @@ final class Call implements Context {
     if (inTransaction) {
       throw Transactions.notAllowed();
     }
+    AtomicLong nanos = new AtomicLong();
     CompletableFuture<T> result =
         service
             .shard
@@ -109,19 +115,32 @@ final class Call implements Context {
                   if (session.account.isClosed()) {
                     throw new CancellationException("the client disconnected");
                   }
-                  return work.get();
+                  long began = System.nanoTime();
+                  try {
+                    return work.get();
+                  } finally {
+                    nanos.set(System.nanoTime() - began);
+                  }
                 },
                 workers);
-    return await(result, finish);
+    return await(result, nanos::get, finish);
   }
 
   /// Suspends the session until `result` completes, and then runs `finish` on the shard's thread.
-  /// Returns a placeholder for the handler to return.
+  /// The whole wait counts as the command's time. Returns a placeholder for the handler to return.
   <T> Reply await(CompletableFuture<T> result, Function<T, Reply> finish) {
+    long began = System.nanoTime();
+    return await(result, () -> System.nanoTime() - began, finish);
+  }
+
+  private <T> Reply await(
+      CompletableFuture<T> result, LongSupplier nanos, Function<T, Reply> finish) {
     session.offloaded = true;
     var _ =
         result.whenCompleteAsync(
-            (_, _) -> service.dispatcher.resume(this, () -> finish.apply(result.join())),
+            (_, _) ->
+                service.dispatcher.resume(
+                    this, nanos.getAsLong(), () -> finish.apply(result.join())),
             service.shard);
     return Reply.OK;
   }

@@ -232,19 +232,22 @@ final class Dispatcher {
       reply = e.reply();
     }
     call.session.activeAt = System.nanoTime();
+    long nanos = call.session.activeAt - began;
+    if (call.session.offloaded) {
+      call.handlerNanos = nanos;
+      return reply;
+    }
     if (call.blockOn == null) {
-      long nanos = call.session.activeAt - began;
       call.entry.stats().record(nanos, reply instanceof Reply.Failure);
       service.slowLog.offer(call, nanos);
     }
-    if (!call.session.offloaded) {
-      audit(call, reply);
-    }
+    audit(call, reply);
     return reply;
   }
 
-  /// Finishes an offloaded command.
-  void resume(Call call, Supplier<Reply> finish) {
+  /// Finishes an offloaded command that spent `awayNanos` on other threads.
+  void resume(Call call, long awayNanos, Supplier<Reply> finish) {
+    long began = System.nanoTime();
     call.session.offloaded = false;
     Reply reply;
     try {
@@ -255,6 +258,12 @@ final class Dispatcher {
     } catch (RuntimeException | Error e) {
       reply = undo(call, e);
     }
+    long nanos = call.handlerNanos + awayNanos + (System.nanoTime() - began);
+    // PostgreSQL connections add to the counters of SQL RUN from their own threads.
+    synchronized (call.entry.stats()) {
+      call.entry.stats().record(nanos, reply instanceof Reply.Failure);
+    }
+    service.slowLog.offer(call, nanos);
     audit(call, reply);
     call.session.resume(
         reply, call.entry.onFailure(), call.route instanceof Route.Spread ? null : call.shard());

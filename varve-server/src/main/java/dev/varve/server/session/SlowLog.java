@@ -26,7 +26,7 @@ final class SlowLog {
   void offer(Call call, long nanos) {
     ServerConfig config = call.service.config();
     long threshold = config.number(Setting.SLOWLOG_LOG_SLOWER_THAN);
-    if (nanos < threshold * 1000 || threshold < 0 || call.entry.command().has(Flag.SKIP_SLOWLOG)) {
+    if (nanos < threshold * 1000 || threshold < 0 || isSkipped(call)) {
       return;
     }
     entries.addFirst(
@@ -41,6 +41,12 @@ final class SlowLog {
     while (entries.size() > config.number(Setting.SLOWLOG_MAX_LEN)) {
       entries.removeLast();
     }
+  }
+
+  /// `EXEC` is logged as its commands, unless they ran together across shards.
+  private static boolean isSkipped(Call call) {
+    return call.entry.command().has(Flag.SKIP_SLOWLOG)
+        && !(call.route instanceof Route.Spread && call.entry.name().equals("exec"));
   }
 
   private static Reply abbreviate(Args args) {
