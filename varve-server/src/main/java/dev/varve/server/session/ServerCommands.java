@@ -105,7 +105,7 @@ final class ServerCommands {
         -1,
         "admin no_multi",
         "Does the same as SAVE.",
-        (call, _) -> save(call, new Reply.Simple("Background saving started")));
+        ServerCommands::backgroundSave);
     table.add(
         "lastsave",
         1,
@@ -191,8 +191,17 @@ final class ServerCommands {
     return call.offload(call.service.readWorkers, () -> ok(call.service.store()::sync), _ -> reply);
   }
 
+  private static Reply backgroundSave(Call call, Args args) {
+    if (args.size() > 2 || (args.size() == 2 && !args.is(1, "schedule"))) {
+      throw CommandException.syntax();
+    }
+    return save(call, new Reply.Simple("Background saving started"));
+  }
+
   private static Reply shutdown(Call call, Args args) {
-    if (!Texts.from(args, 1).stream().allMatch(word -> word.matches("(?i)nosave|save|now|force"))) {
+    List<String> options = IntStream.range(1, args.size()).mapToObj(args::word).toList();
+    if (!List.of("nosave", "save", "now", "force").containsAll(options)
+        || options.containsAll(List.of("save", "nosave"))) {
       throw CommandException.syntax();
     }
     call.session.end();
