@@ -17,7 +17,6 @@ import dev.varve.server.session.LocalSession;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests the protocol, transactions, blocking and pub/sub through sockets.
+/// Tests what the Redis scripts cannot express: raw bytes, disconnects and the embedding API.
 @Timeout(180)
 final class SessionTest {
   @AutoClose private final TestServer server = new TestServer();
@@ -64,28 +63,6 @@ final class SessionTest {
   }
 
   @Test
-  void transaction_continues_after_a_command_error_but_not_a_queueing_error() {
-    assertEquals(
-        "[OK, -ERR value is not an integer or out of range, 1]",
-        a.call("MULTI", "SET k v", "INCR k", "INCR n", "EXEC"));
-    assertTrue(a.call("MULTI", "INCR n", "NOPE", "EXEC").startsWith("-EXECABORT"));
-    a.expect("GET n", "1");
-  }
-
-  @Test
-  void watch_detects_writes_flushes_and_swaps() {
-    for (String change :
-        List.of("SET k v", "DEL k", "FLUSHALL", "SWAPDB 0 1", "RENAME k j", "EXPIRE k 1000")) {
-      a.call("SET k v", "WATCH k");
-      b.call(change);
-      assertEquals("null", a.call("MULTI", "PING", "EXEC"), change);
-    }
-    a.call("WATCH absent");
-    b.call("SELECT 2", "SET absent v", "FLUSHALL");
-    assertEquals("[PONG]", a.call("MULTI", "PING", "EXEC"));
-  }
-
-  @Test
   void watch_detects_expiry() {
     TestServer.await(() -> a.call("UNWATCH", "SET k v PX 50", "WATCH k", "EXISTS k").equals("1"));
     TestServer.await(() -> b.call("EXISTS k").equals("0"));
@@ -97,34 +74,11 @@ final class SessionTest {
   }
 
   @Test
-  void blocked_clients_are_served_in_order_after_the_transaction() {
-    List<TestClient> waiters = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
-      waiters.add(server.connect().send("BLPOP other q 0", "PING"));
-      awaitBlocked(i);
-    }
-    assertEquals(
-        "[3, x, null]", a.call("MULTI", "RPUSH q x 0 1", "LPOP q", "BLPOP none 0", "EXEC"));
-    a.call("RPUSH q 2");
-    for (int i = 0; i < 3; i++) {
-      assertEquals("[q, " + i + "]", waiters.get(i).read());
-      assertEquals("PONG", waiters.get(i).read());
-    }
-  }
-
-  @Test
-  void any_command_that_creates_the_key_wakes_a_waiter() {
-    for (String script :
-        List.of(
-            "RPUSH s 1;RENAME s q",
-            "SET q text;SADD t 1;SORT t STORE q",
-            "SELECT 1;RPUSH q 1;MOVE q 0",
-            "RPUSH q 1;SWAPDB 0 1")) {
-      a.send("BLPOP q 0");
-      awaitBlocked(1);
-      b.call(script.split(";", -1));
-      assertEquals("[q, 1]", a.read(), script);
-    }
+  void replacing_a_key_of_another_type_wakes_a_waiter() {
+    a.send("BLPOP q 0");
+    awaitBlocked(1);
+    b.call("SET q text", "SADD t 1", "SORT t STORE q");
+    assertEquals("[q, 1]", a.read());
   }
 
   @Test
@@ -163,16 +117,6 @@ final class SessionTest {
   }
 
   @Test
-  void served_client_wakes_the_next() {
-    a.send("BLMOVE first second LEFT LEFT 0");
-    b.send("BLPOP second 0");
-    awaitBlocked(2);
-    server.connect().call("LPUSH first x");
-    assertEquals("x", a.read());
-    assertEquals("[second, x]", b.read());
-  }
-
-  @Test
   void disconnected_waiter_consumes_nothing() {
     a.send("BLPOP q 0");
     awaitBlocked(1);
@@ -182,68 +126,11 @@ final class SessionTest {
   }
 
   @Test
-  void wait_ends_by_timeout_or_unblock() {
-    a.expect("BLPOP q 0.01", "null");
-    String id = a.call("CLIENT ID");
-    a.send("BLPOP q 0");
-    awaitBlocked(1);
-    b.expect("CLIENT UNBLOCK " + id + " ERROR", "1");
-    assertTrue(a.read().startsWith("-UNBLOCKED"));
-    b.expect("CLIENT KILL ID " + id, "1");
-    a.expectClosed();
-  }
-
-  @Test
-  void messages_reach_channels_and_patterns() {
-    a.expect("SUBSCRIBE news", "[subscribe, news, 1]");
-    a.expect("PSUBSCRIBE n*", "[psubscribe, n*, 2]");
-    a.expectPart("GET k", "-ERR Can't execute 'get'");
+  void disconnected_subscriber_receives_nothing() {
+    a.call("SUBSCRIBE news", "PSUBSCRIBE n*");
     b.expect("PUBLISH news hi", "2");
-    assertEquals("[message, news, hi]", a.read());
-    assertEquals("[pmessage, n*, news, hi]", a.read());
     a.close();
     TestServer.await(() -> b.call("PUBLISH news hi").equals("0"));
-  }
-
-  @Test
-  void message_to_the_publisher_follows_the_reply_of_its_transaction() {
-    assertEquals(
-        "[1, PONG]", a.call("HELLO 3", "SUBSCRIBE c", "MULTI", "PUBLISH c m", "PING", "EXEC"));
-    assertEquals(">[message, c, m]", a.read());
-  }
-
-  @Test
-  void replies_can_be_suppressed() {
-    assertEquals("2", a.send("CLIENT REPLY SKIP", "INCR n", "INCR n").read());
-    assertEquals("OK", a.send("CLIENT REPLY OFF", "INCR n", "CLIENT REPLY ON").read());
-    a.expect("GET n", "3");
-  }
-
-  @Test
-  void pause_holds_writes_but_not_reads() {
-    a.call("CLIENT PAUSE 600000 WRITE");
-    assertEquals("PONG", b.send("PING", "SET k v").read());
-    a.expect("GET k", "null");
-    a.call("CLIENT UNPAUSE");
-    assertEquals("OK", b.read());
-  }
-
-  @Test
-  void server_describes_itself() {
-    a.call(
-        "CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 2", "CLIENT SETNAME me", "SET k v");
-    a.expectPart("SLOWLOG GET 1", "[SET, k, v]");
-    a.expect("SLOWLOG LEN", "2");
-    a.expectPart("INFO", "db0:keys=1,expires=0");
-    a.expectPart("INFO commandstats", "cmdstat_set:calls=1,");
-    b.expectPart("CLIENT LIST", "name=me");
-    a.expectPart("COMMAND", "[get, 2, [readonly, fast], 1, 1, 1,");
-    a.expectPart("COMMAND DOCS", "client|list");
-    a.expect("COMMAND GETKEYS MSET a 1 b 2", "[a, b]");
-    a.expectPart("CONFIG SET slowlog-max-len 5 port 1", "immutable");
-    a.expect("CONFIG GET slowlog-max*", "[slowlog-max-len, 2]");
-    a.expectPart("SCRIPT FLUSH x", "SCRIPT FLUSH only support SYNC|ASYNC option");
-    a.expectPart("EVAL x 0", "does not support scripting");
   }
 
   @Test

@@ -8,18 +8,24 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 
-/// A Redis 7.2 process on a loopback port, with one connected client.
-record ReferenceRedis(Process process, RespClient client) implements AutoCloseable {
+/// A Redis or Valkey process on a loopback port, with one connected client.
+record ReferenceRedis(Process process, int port, RespClient client) implements AutoCloseable {
   static ReferenceRedis start(Path directory) throws Exception {
-    String version = Programs.run("", "redis-server", "--version");
-    assertTrue(version.contains("v=7.2."), "needs redis-server 7.2 on the PATH, found " + version);
+    return start(directory, "redis-server", "7.2");
+  }
+
+  static ReferenceRedis start(Path directory, String program, String version) throws Exception {
+    String found = Programs.run("", program, "--version");
+    assertTrue(
+        found.contains("v=" + version + "."),
+        "needs " + program + " " + version + " on the PATH, found " + found);
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     Process process =
         new ProcessBuilder(
-                "redis-server",
+                program,
                 "--bind",
                 ScratchServer.HOST,
                 "--port",
@@ -35,8 +41,8 @@ record ReferenceRedis(Process process, RespClient client) implements AutoCloseab
             .start();
     assertTrue(
         process.inputReader(UTF_8).lines().anyMatch(line -> line.contains("Ready to accept")),
-        "Redis did not start");
-    return new ReferenceRedis(process, RespClient.connect(ScratchServer.HOST, port));
+        program + " did not start");
+    return new ReferenceRedis(process, port, RespClient.connect(ScratchServer.HOST, port));
   }
 
   @Override
