@@ -133,6 +133,17 @@ final class ExpiryTable {
     }
   }
 
+  /// Deletes all entries and the index. The caller then waits for durability. Holding every lock
+  /// keeps an update from writing back an entry that it read before.
+  void clear() {
+    Arrays.stream(locks).forEach(ReentrantLock::lock);
+    try {
+      store.write(new WriteBatch().deleteRange(keyspace, KeyRange.all()), Durability.NONE);
+    } finally {
+      Arrays.stream(locks).forEach(ReentrantLock::unlock);
+    }
+  }
+
   private WriteBatch replacement(byte[] key, @Nullable Stamped old, @Nullable Stamped updated) {
     WriteBatch batch = new WriteBatch();
     if (old != null && old.deadline != NEVER) {

@@ -62,6 +62,12 @@ record TypedExpiringKeyspace<K, V>(
   }
 
   @Override
+  public void clear() {
+    table.clear();
+    awaitDurable.run();
+  }
+
+  @Override
   public Stream<Map.Entry<K, V>> stream() {
     return scan(ExpiryTable.ALL_DATA);
   }

@@ -39,6 +39,12 @@ public interface ExpiringKeyspace<K, V> {
   /// Removes `key`. Returns its value, or null if it was absent or expired.
   @Nullable V remove(K key);
 
+  /// Removes all entries. A store's keyspace does so atomically, in one commit; the default
+  /// implementation removes them one by one.
+  default void clear() {
+    stream().forEach(entry -> remove(entry.getKey()));
+  }
+
   /// Returns the live entries in key order. The stream is weakly consistent and needs no closing.
   Stream<Map.Entry<K, V>> stream();
 

@@ -116,6 +116,23 @@ class ExpiryTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LSM", "BTREE", "RBTREE"})
+  void clear_durably_removes_entries_and_their_deadlines(EngineKind engine) {
+    try (Store store = open(Durability.GROUP)) {
+      var cache =
+          store.expiringKeyspace("cache", KeyspaceOptions.of(engine), Codecs.STRING, Codecs.STRING);
+      cache.put("a", "flushed", ExpiringKeyspace.FOREVER);
+      store.flush();
+      cache.put("b", "logged", SECOND);
+      cache.clear();
+      fs = fs.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY));
+    }
+    try (Store store = open(Durability.GROUP)) {
+      assertEquals(0, stored(store).count());
+    }
+  }
+
   @Test
   void deadline_survives_power_loss_and_an_older_value_does_not_return() {
     try (Store store = open(Durability.GROUP)) {

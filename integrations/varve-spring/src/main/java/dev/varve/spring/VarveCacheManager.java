@@ -1,5 +1,6 @@
 package dev.varve.spring;
 
+import dev.varve.kv.Codecs;
 import dev.varve.kv.Store;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,7 +37,14 @@ public final class VarveCacheManager implements CacheManager {
   @Override
   public Cache getCache(String name) {
     return caches.computeIfAbsent(
-        name, _ -> new VarveCache(name, store, PREFIX + name, timeToLive.apply(name), classes));
+        name,
+        _ ->
+            new VarveCache(
+                name,
+                store.expiringKeyspace(PREFIX + name, Codecs.BYTES, Codecs.BYTES),
+                timeToLive.apply(name),
+                VarveCache.PATIENCE,
+                classes));
   }
 
   @Override

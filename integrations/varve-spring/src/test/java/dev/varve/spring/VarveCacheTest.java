@@ -7,6 +7,7 @@ import dev.varve.Varve;
 import dev.varve.kv.Codecs;
 import dev.varve.kv.Store;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -62,6 +63,18 @@ class VarveCacheTest {
     assertThat(lifetimes.of("c")).isEqualTo(Duration.ofDays(2));
     stored.put(key, new byte[] {1, 2, 3}, Duration.ofHours(1));
     assertThat(manager.getCache("short").get("k", () -> 2)).isEqualTo(2);
+  }
+
+  @Test
+  void an_entry_written_by_release_0_1_1_is_a_hit() {
+    HexFormat hex = HexFormat.of();
+    store
+        .expiringKeyspace("spring-cache.c", Codecs.BYTES, Codecs.BYTES)
+        .put(
+            hex.parseHex("f00596dcdf1902a309517d94491ea64265fc639bafc2d613cb395306b04eb17e"),
+            hex.parseHex("aced000574000176"),
+            Duration.ofHours(1));
+    assertThat(cache.get("k", () -> "miss")).isEqualTo("v");
   }
 
   @Test
