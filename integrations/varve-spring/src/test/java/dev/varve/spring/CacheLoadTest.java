@@ -32,7 +32,7 @@ class CacheLoadTest {
   @AutoClose private final Store store = Varve.inMemory();
 
   @AutoClose("shutdownNow")
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
 
   private final Cache cache = cache("c", HOUR);
 
@@ -91,7 +91,6 @@ class CacheLoadTest {
         () -> {
           for (int least = 0; least < 1000; least = evicted.get()) {
             assertThat(cache.get("k", source::get)).isGreaterThanOrEqualTo(least);
-            Thread.yield();
           }
           return null;
         };
