@@ -29,6 +29,7 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("soak")
   void it_holds_in_a_temporary_store() {
     assertHolds(Ran.varve("-q", "quickstart"));
   }
@@ -74,6 +75,7 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("soak")
   void it_colours_a_terminal_unless_told_not_to() {
     Ran coloured = Ran.with(new byte[0], Map.of(), true, "quickstart");
     assertEquals(0, coloured.code(), coloured.toString());

@@ -16,6 +16,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.Transaction;
 import dev.varve.store.StoreFixture;
 import dev.varve.store.TransactionFixture;
+import dev.varve.testing.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(StoreGuard.class)
 final class RandomTransactionsTest {
   private static final int THREADS = 6;
-  private static final int TRANSACTIONS = Integer.getInteger("varve.transactions", 250);
+  private static final int TRANSACTIONS =
+      Integer.getInteger("varve.transactions", Samples.size(100, 250));
   private static final long SEED = Long.getLong("varve.seed", 14);
 
   /** As often a bug is given the chance to show. */

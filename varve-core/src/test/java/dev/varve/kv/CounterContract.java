@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Expect;
+import dev.varve.testing.Samples;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// bounds, and no step lost under many threads.
 public abstract class CounterContract extends StoreContract {
   private static final int THREADS = 32;
-  private static final int STEPS = 500;
+  private static final int STEPS = Samples.size(150, 500);
   private static final BigInteger HUNDRED = BigInteger.valueOf(100);
 
   private static final long[] EDGES = {

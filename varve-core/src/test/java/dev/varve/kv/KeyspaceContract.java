@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Expect;
+import dev.varve.testing.Samples;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -425,7 +426,7 @@ public abstract class KeyspaceContract extends StoreContract {
     long seed = Long.getLong("varve.seed", 11);
     SplittableRandom random = new SplittableRandom(seed);
     TreeMap<byte[], byte[]> model = new TreeMap<>(Bytes::compare);
-    for (int step = 0; step < 4000; step++) {
+    for (int step = 0; step < Samples.size(1500, 4000); step++) {
       byte[] key = b("key " + random.nextInt(200));
       byte[] value = b("value " + step);
       String where = "seed " + seed + " step " + step;

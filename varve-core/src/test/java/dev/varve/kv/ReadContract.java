@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Expect;
+import dev.varve.testing.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -245,7 +246,7 @@ public abstract class ReadContract extends StoreContract {
                     }
                   }));
     }
-    Thread.sleep(400);
+    Thread.sleep(Samples.size(150, 400));
     stop.set(true);
     for (Thread thread : threads) {
       thread.join();

@@ -9,6 +9,7 @@ import dev.varve.fs.CrashImage;
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.log.LogRecovery.ReplayFrom;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// Cuts the power at every operation of random runs of the log: what is recovered is a prefix of
 /// what was appended, holds everything that was acknowledged, and is the same the second time.
 final class LogCrashTest {
-  private static final int RUNS = 6;
+  private static final int RUNS = Samples.size(2, 6);
 
   /** One run of several lives, the power cut at each operation. */
   private static final class Run {
@@ -156,7 +157,7 @@ final class LogCrashTest {
       }
       cuts += run.cuts;
     }
-    assertTrue(cuts > 1000, "cuts: " + cuts);
+    assertTrue(cuts > 1000 * RUNS / 6, "cuts: " + cuts);
     System.out.println("log crash test: " + cuts + " cuts");
   }
 }

@@ -35,6 +35,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.StoreOptions;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ final class BulkLoadTest {
   void loads_and_writes_and_ranges_and_compactions_are_one_order() {
     try (Store store = open(fs)) {
       Keyspace keyspace = store.keyspace("k", SMALL);
-      for (int round = 0; round < 25; round++) {
+      for (int round = 0; round < Samples.size(11, 25); round++) {
         for (int i = 0; i < 400; i++) {
           put(keyspace, random.nextInt(6000));
         }
@@ -445,7 +446,7 @@ final class BulkLoadTest {
 
   @Test
   void a_full_device_refuses_the_load_and_nothing_is_left() throws IOException {
-    for (int at = 0; at < 60; at++) {
+    for (int at = 0; at < 60; at += Samples.size(5, 1)) {
       MemoryFileSystem where = new MemoryFileSystem();
       try (Store store = open(where)) {
         Keyspace keyspace = store.keyspace("k", SMALL);

@@ -22,6 +22,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
+import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,10 +69,10 @@ final class CommitRestoreTest {
     try (Store store =
             Varve.open(fs, STORE, BackupFixture.options().withLanes(lanes), ProgressListener.NONE);
         BackupFixture.Writer _ = new BackupFixture.Writer(store)) {
-      for (int round = 0; round < 4; round++) {
+      for (int round = 0; round < Samples.size(3, 4); round++) {
         long from = store.stats().visibleThrough();
         while (store.stats().visibleThrough() < from + 400) {
-          Thread.onSpinWait();
+          Thread.yield();
         }
         made.add(backUp(store));
       }

@@ -33,6 +33,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.VerifyReport;
 import dev.varve.store.salvage.Salvager;
 import dev.varve.store.state.StoreEnvironment;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -424,7 +425,9 @@ final class LsmSalvageTest {
         requireWhole(salvage("users"), "sound, without a log");
       }
       int known = 0;
-      for (int at = 0; at < whole.length; at += 1 + random.nextInt(whole.length / 40)) {
+      for (int at = 0;
+          at < whole.length;
+          at += 1 + random.nextInt(whole.length / Samples.size(15, 40))) {
         byte[] damaged = whole.clone();
         damaged[at] ^= 1;
         replace(name, damaged);

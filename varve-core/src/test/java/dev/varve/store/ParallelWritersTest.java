@@ -21,6 +21,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.Transaction;
 import dev.varve.kv.WriteBatch;
+import dev.varve.testing.Samples;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,8 +53,7 @@ final class ParallelWritersTest {
   private static final int THREADS = 4;
   private static final byte[] COUNTER = {0};
   private static final long SEED = Long.getLong("varve.stress.seed", 20_26L);
-  private static final Duration LENGTH =
-      Duration.ofSeconds(Long.getLong("varve.stress.seconds", 1));
+  private static final Duration LENGTH = Samples.stress(1);
 
   private final MemoryFileSystem fs = StoreFixture.memory();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

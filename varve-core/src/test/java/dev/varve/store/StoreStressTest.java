@@ -20,6 +20,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
+import dev.varve.testing.Samples;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoreStressTest {
   private static final int PAIRS = 40;
   private static final long SEED = Long.getLong("varve.stress.seed", 20_25L);
-  private static final Duration LENGTH =
-      Duration.ofSeconds(Long.getLong("varve.stress.seconds", 1));
+  private static final Duration LENGTH = Samples.stress(1);
 
   private final MemoryFileSystem fs = MemoryFileSystem.withoutCrashes();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

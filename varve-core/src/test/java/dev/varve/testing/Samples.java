@@ -1,5 +1,7 @@
 package dev.varve.testing;
 
+import java.time.Duration;
+
 /// Chooses how much a randomized or repeated test does.
 public final class Samples {
   private static final boolean SOAK = System.getProperty("varve.soak.minutes") != null;
@@ -9,5 +11,14 @@ public final class Samples {
   /// Returns `quick` in the default tests and `full` with `-Psoak`.
   public static int size(int quick, int full) {
     return SOAK ? full : quick;
+  }
+
+  /// Returns how long a stress test runs: `seconds` with `-Psoak` and a third of that by default.
+  /// The property `varve.stress.seconds` overrides both.
+  public static Duration stress(int seconds) {
+    Long chosen = Long.getLong("varve.stress.seconds");
+    return chosen != null
+        ? Duration.ofSeconds(chosen)
+        : Duration.ofSeconds(seconds).dividedBy(size(3, 1));
   }
 }

@@ -19,6 +19,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.Transaction;
 import dev.varve.kv.TypedMap;
+import dev.varve.testing.Samples;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
@@ -28,13 +29,15 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import junit.framework.TestResult;
+import junit.framework.TestSuite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Runs guava-testlib's suite for `ConcurrentNavigableMap`, with no test suppressed.
+/// Runs guava-testlib's suite for `ConcurrentNavigableMap`, with no test suppressed. The default
+/// run takes every seventh test.
 class MapContractTest {
   /** One test uses fewer maps at a time than this, so their keyspaces can be reused. */
   private static final int MAPS = 8;
@@ -96,21 +99,31 @@ class MapContractTest {
           }
         };
     TestResult result = new TestResult();
-    ConcurrentNavigableMapTestSuiteBuilder.using(generator)
-        .named("TypedMap")
-        .withFeatures(
-            MapFeature.GENERAL_PURPOSE,
-            CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
-            CollectionFeature.KNOWN_ORDER,
-            CollectionSize.ANY)
-        .createTestSuite()
-        .run(result);
+    TestSuite suite =
+        ConcurrentNavigableMapTestSuiteBuilder.using(generator)
+            .named("TypedMap")
+            .withFeatures(
+                MapFeature.GENERAL_PURPOSE,
+                CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
+                CollectionFeature.KNOWN_ORDER,
+                CollectionSize.ANY)
+            .createTestSuite();
+    List<junit.framework.Test> tests = leaves(suite).toList();
+    assertTrue(tests.size() > 30_000, tests.size() + " tests");
+    for (int at = 0; at < tests.size(); at += Samples.size(7, 1)) {
+      tests.get(at).run(result);
+    }
     assertEquals(
         List.of(),
         Stream.of(result.failures(), result.errors())
             .flatMap(each -> Collections.list(each).stream())
             .limit(5)
             .toList());
-    assertTrue(result.runCount() > 30_000, result.runCount() + " tests ran");
+  }
+
+  private static Stream<junit.framework.Test> leaves(junit.framework.Test test) {
+    return test instanceof TestSuite suite
+        ? Collections.list(suite.tests()).stream().flatMap(MapContractTest::leaves)
+        : Stream.of(test);
   }
 }

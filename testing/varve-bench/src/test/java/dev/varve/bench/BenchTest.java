@@ -24,6 +24,7 @@ import picocli.CommandLine;
 /// Every row runs, and samples come to the figures that they should.
 class BenchTest {
   private static final double TINY = 0.0002;
+  private static final int QUICK_ROWS = 4;
 
   @TempDir Path directory;
 
@@ -37,8 +38,17 @@ class BenchTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> everyRowRuns() {
+  Stream<DynamicTest> theFirstRowsRun() {
     return Rows.all().stream()
+        .limit(QUICK_ROWS)
+        .map(row -> DynamicTest.dynamicTest(row.name(), () -> runAndCheck(row)));
+  }
+
+  @TestFactory
+  @Tag("soak")
+  Stream<DynamicTest> everyOtherRowRuns() {
+    return Rows.all().stream()
+        .skip(QUICK_ROWS)
         .filter(row -> !row.name().equals("peers"))
         .map(row -> DynamicTest.dynamicTest(row.name(), () -> runAndCheck(row)));
   }

@@ -99,7 +99,7 @@ final class Evidence {
           new Promise(
               "Corruption never gives a wrong result",
               "damage, fuzz",
-              "[undetected corruption](../durability.md#undetected-corruption)"),
+              "[undetected corruption](../operations/durability.md#undetected-corruption)"),
           new Promise(
               "Each isolation level prevents its anomalies",
               "transactions, `ScheduleTest`, `RandomTransactionsTest`",
@@ -111,7 +111,7 @@ final class Evidence {
               "only one recovery in 20 is crashed again"),
           new Promise(
               "Write stalls are bounded",
-              "[benchmarks](../BENCHMARKS.md)",
+              "[benchmarks](../benchmarks/README.md)",
               "no harness enforces a bound"),
           new Promise(
               "Interrupts, exhaustion and closing lose no data",

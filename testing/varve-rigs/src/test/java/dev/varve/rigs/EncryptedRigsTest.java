@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
+import dev.varve.testing.Samples;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
@@ -33,12 +34,12 @@ final class EncryptedRigsTest {
 
   @Test
   void crashes_lose_nothing() {
-    CrashRig.Sample sample = new CrashRig.Sample(307, 20, -1);
+    CrashRig.Sample sample = new CrashRig.Sample(Samples.size(1201, 307), 20, -1);
     Findings findings =
         sweep(300, (one, found) -> CrashRig.explore(one, CrashRig.Planted.NOTHING, sample, found));
-    atLeast(60, findings, "images");
-    atLeast(5, findings, "checkpoints opened");
-    atLeast(5, findings, "backups restored");
+    atLeast(Samples.size(15, 60), findings, "images");
+    atLeast(Samples.size(1, 5), findings, "checkpoints opened");
+    atLeast(Samples.size(1, 5), findings, "backups restored");
     atLeast(1, findings, "merges");
     atLeast(1, findings, "blob files");
     atLeast(1, findings, "leaves divided");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.model.OperationList;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -39,7 +40,13 @@ final class MetamorphicListsTest {
     assertTrue(!list.operations().isEmpty(), file + " is empty");
     for (EngineKind engine : TinyEngines.kinds()) {
       List<OptionSet> sets = OptionSets.extremes(engine);
-      sets.forEach(options -> requireSame(list, engine, options));
+      // The default run takes a third of the sets, and the list's name selects which.
+      int stride = Samples.size(3, 1);
+      for (int at = Math.floorMod(file.getFileName().toString().hashCode(), stride);
+          at < sets.size();
+          at += stride) {
+        requireSame(list, engine, sets.get(at));
+      }
       String own = list.notes().get("options");
       if (own != null) {
         requireSame(list, engine, OptionSet.parse(own).of(engine));

@@ -9,6 +9,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.model.OperationDraw;
 import dev.varve.model.OperationList;
+import dev.varve.testing.Samples;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,10 +28,25 @@ final class RigsTest {
   private static final int CRASH_STRIDE = 499;
   private static final int ERROR_STRIDE = 997;
   private static final int DAMAGE_STRIDE = 2003;
+  private static final int CASE_STRIDE = Samples.size(3, 1);
   private static final int FUZZ_ATTEMPTS = 400;
   private static final long TIMEOUT_MILLIS = 60_000;
   private static final int METAMORPHIC_STEPS = 900;
   private static final int METAMORPHIC_STRIDE = 5;
+
+  /// Returns every case with `-Psoak`. By default it returns a third, in which every engine,
+  /// durability level and lane count still occurs.
+  private static List<RigCase> cases(int steps) {
+    List<RigCase> all = RigCase.all(SEED, steps);
+    return IntStream.iterate(0, at -> at < all.size(), at -> at + CASE_STRIDE)
+        .mapToObj(all::get)
+        .toList();
+  }
+
+  /// Checks a count whose bound is stated for all cases.
+  private static void atLeastInSample(long least, Findings findings, String what) {
+    atLeast(Math.max(1, least / Samples.size(4, 1)), findings, what);
+  }
 
   private static Findings sweep(List<RigCase> cases, BiConsumer<RigCase, Findings> explore) {
     Findings findings = new Findings();
@@ -90,27 +106,27 @@ final class RigsTest {
     CrashRig.Sample sample = new CrashRig.Sample(CRASH_STRIDE, 20, -1);
     Findings findings =
         sweep(
-            RigCase.all(SEED, 300),
+            cases(300),
             (one, found) -> {
               CrashRig.explore(one, CrashRig.Planted.NOTHING, sample, found);
               if (one.engine() == EngineKind.LSM) {
                 requireReachedInLong(found);
               }
             });
-    atLeast(33_000, findings, "cuts");
-    atLeast(800, findings, "images");
-    atLeast(32, findings, "images cut again");
-    atLeast(400, findings, "recovered with prepared");
-    atLeast(100, findings, "recovered with another engine");
-    atLeast(200, findings, "checkpoints opened");
-    atLeast(100, findings, "backups restored");
-    atLeast(5, findings, "restored between backups");
-    atLeast(100, findings, "recovered with a named snapshot");
-    atLeast(8, findings, "manifests replaced");
-    atLeast(8, findings, "tombstones dropped");
-    atLeast(8, findings, "leaves joined");
-    atLeast(16, findings, "maps replaced");
-    atLeast(1, findings, "objects moved");
+    atLeastInSample(33_000, findings, "cuts");
+    atLeastInSample(800, findings, "images");
+    atLeastInSample(32, findings, "images cut again");
+    atLeastInSample(400, findings, "recovered with prepared");
+    atLeastInSample(100, findings, "recovered with another engine");
+    atLeastInSample(200, findings, "checkpoints opened");
+    atLeastInSample(100, findings, "backups restored");
+    atLeastInSample(5, findings, "restored between backups");
+    atLeastInSample(100, findings, "recovered with a named snapshot");
+    atLeastInSample(8, findings, "manifests replaced");
+    atLeastInSample(8, findings, "tombstones dropped");
+    atLeastInSample(8, findings, "leaves joined");
+    atLeastInSample(16, findings, "maps replaced");
+    atLeastInSample(1, findings, "objects moved");
   }
 
   @Test
@@ -118,18 +134,21 @@ final class RigsTest {
     ErrorRig.Sample sample = new ErrorRig.Sample(ERROR_STRIDE, -1);
     Findings findings =
         sweep(
-            RigCase.all(SEED, 120),
+            cases(120),
             (one, found) -> ErrorRig.explore(one, CrashRig.Planted.NOTHING, sample, found));
-    atLeast(100, findings, "runs");
-    atLeast(100, findings, "checkpoints opened");
-    atLeast(50, findings, "backups restored");
+    atLeastInSample(100, findings, "runs");
+    atLeastInSample(100, findings, "checkpoints opened");
+    atLeastInSample(50, findings, "backups restored");
   }
 
   @Test
   void damage_gives_the_right_answer_or_a_typed_error() {
     DamageRig.Sample sample = new DamageRig.Sample(DAMAGE_STRIDE, -1);
     List<RigCase> cases =
-        RigCase.all(SEED, 60).stream().filter(one -> one.level() == Durability.SYNC).toList();
+        RigCase.all(SEED, 60).stream()
+            .filter(one -> one.level() == Durability.SYNC)
+            .filter(one -> CASE_STRIDE == 1 || one.lanes() == (one.engine().isOrdered() ? 1 : 3))
+            .toList();
     Findings findings =
         sweep(
             cases,
@@ -139,8 +158,8 @@ final class RigsTest {
                 rig.sweep();
               }
             });
-    atLeast(5_000, findings, "flips");
-    atLeast(20, findings, "stale files");
+    atLeastInSample(5_000, findings, "flips");
+    atLeastInSample(20, findings, "stale files");
   }
 
   @Test
@@ -234,9 +253,9 @@ final class RigsTest {
     Findings findings = new Findings();
     new TransactionRig(
             directory.resolve("store"), SEED, level, TransactionWriter.Planted.NOTHING, findings)
-        .run(1000, 4);
+        .run(Samples.size(400, 1000), Samples.size(2, 4));
     requireNone(findings);
-    atLeast(300, findings, "committed");
+    atLeast(Samples.size(120, 300), findings, "committed");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.varve.engine.WritePlan;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.ProgressListener;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Random commits, plans, pins, walks, flushes and evictions against a map for each moment.
 final class BtreeModelTest {
   private static final List<String> NO_PROBLEMS = List.of();
-  private static final int SEEDS = 8;
+  private static final int SEEDS = Samples.size(3, 8);
 
   /** A moment behind all others. */
   private static final long FAR = 1L << 40;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineFixture;
 import dev.varve.kv.EngineKind;
+import dev.varve.testing.Samples;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +21,7 @@ import org.junit.jupiter.api.Test;
 final class HashIndexRaceTest {
   private static final int READERS = 6;
   private static final int CHURNED = 64;
-  private static final Duration LENGTH =
-      Duration.ofSeconds(Long.getLong("varve.stress.seconds", 2));
+  private static final Duration LENGTH = Samples.stress(2);
 
   private static byte[] b(String text) {
     return text.getBytes(StandardCharsets.UTF_8);

@@ -9,6 +9,7 @@ import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// Mutated and oversized statements must end in a result or an ordinary SQL error.
 final class BadInputTest {
-  private static final int ROUNDS = Integer.getInteger("varve.fuzz", 20_000);
+  private static final int ROUNDS = Integer.getInteger("varve.fuzz", Samples.size(8_000, 20_000));
 
   @Test
   void mutated_statements_cause_no_internal_error() throws IOException {

@@ -3,6 +3,7 @@ package dev.varve.sql.query;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import dev.varve.testing.Samples;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs random queries on tables with and without indexes, and on DuckDB.
 final class RandomQueryTest {
-  private static final int SEEDS = Integer.getInteger("varve.seeds", 4);
+  private static final int SEEDS = Integer.getInteger("varve.seeds", Samples.size(2, 4));
 
   @Test
   void indexes_do_not_change_results() throws SQLException {

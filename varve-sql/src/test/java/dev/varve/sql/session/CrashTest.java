@@ -15,6 +15,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.catalog.Table;
+import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ class CrashTest {
   @Test
   void power_cuts_keep_time_series_and_spatial_indexes_whole() {
     series = true;
-    crash(2, 30, 4);
+    crash(2, 30, Samples.size(9, 4));
   }
 
   @Test

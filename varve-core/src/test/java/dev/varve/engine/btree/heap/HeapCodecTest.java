@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.engine.btree.heap.MapEdit.Move;
 import dev.varve.format.StoreId;
 import dev.varve.kv.CorruptionException;
+import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -161,9 +162,10 @@ final class HeapCodecTest {
             List.of(new Move(first[3].unit(0), 64 + nextSlab++ * 64, 99)),
             List.of(object(ObjectKind.LEAF, 90, 12)));
     byte[] second = MapCodec.encode(edit).getFirst();
+    int rounds = Samples.size(15_000, 60_000);
     int refused = 0;
     int taken = 0;
-    for (int round = 0; round < 60_000; round++) {
+    for (int round = 0; round < rounds; round++) {
       byte[] bytes = (round % 2 == 0 ? snapshot.getFirst() : second).clone();
       for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
@@ -181,7 +183,7 @@ final class HeapCodecTest {
         refused++;
       }
     }
-    for (int round = 0; round < 60_000; round++) {
+    for (int round = 0; round < rounds; round++) {
       byte[] noise = new byte[random.nextInt(60)];
       random.nextBytes(noise);
       try {
@@ -191,6 +193,8 @@ final class HeapCodecTest {
         refused++;
       }
     }
-    assertTrue(refused > 50_000 && taken > 100, refused + " refused, " + taken + " taken");
+    assertTrue(
+        refused > rounds * 5 / 6 && taken > rounds / 600,
+        refused + " refused, " + taken + " taken");
   }
 }

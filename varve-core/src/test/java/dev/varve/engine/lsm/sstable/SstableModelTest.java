@@ -18,6 +18,7 @@ import dev.varve.engine.lsm.sstable.SstableFixture.Content;
 import dev.varve.engine.lsm.sstable.SstableFixture.Revision;
 import dev.varve.engine.lsm.sstable.SstableProperties.RangeEnd;
 import dev.varve.kv.CorruptionException;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /// An sstable against a sorted map of its entries.
 final class SstableModelTest {
-  private static final long SEEDS = 300;
+  private static final long SEEDS = Samples.size(100, 300);
 
   private final SstableFixture fixture = new SstableFixture();
 
@@ -346,7 +347,7 @@ final class SstableModelTest {
         entries.put(new Revision(key, 9), new Content(Stamp.VALUE, new byte[100]));
         entries.put(new Revision(key, 7), new Content(Stamp.TOMBSTONE, new byte[0]));
       }
-      byte[] huge = new byte[3_000_000];
+      byte[] huge = new byte[Samples.size(1_100_000, 3_000_000)];
       random.nextBytes(huge);
       entries.put(new Revision(ascii("huge"), 3), new Content(Stamp.VALUE, huge));
       entries.put(new Revision(ascii("huge"), 2), new Content(Stamp.VALUE, new byte[400_000]));

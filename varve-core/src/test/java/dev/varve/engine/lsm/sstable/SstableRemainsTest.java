@@ -11,6 +11,7 @@ import dev.varve.codec.BlockCodecs;
 import dev.varve.engine.lsm.sstable.SstableFixture.Content;
 import dev.varve.engine.lsm.sstable.SstableFixture.Revision;
 import dev.varve.kv.CorruptionException;
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -190,7 +191,7 @@ final class SstableRemainsTest {
     dev.varve.base.Expect.failure(
         CorruptionException.class, () -> read(foreign, model, "foreign"), "store");
     TreeSet<String> outcomes = new TreeSet<>();
-    for (int round = 0; round < 60; round++) {
+    for (int round = 0; round < Samples.size(20, 60); round++) {
       byte[] bytes = random.nextBoolean() ? new byte[random.nextInt(3000)] : whole.clone();
       int changes = random.nextInt(1, 40);
       if (bytes.length < whole.length) {
