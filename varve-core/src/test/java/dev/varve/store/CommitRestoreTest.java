@@ -72,7 +72,7 @@ final class CommitRestoreTest {
       for (int round = 0; round < Samples.size(3, 4); round++) {
         long from = store.stats().visibleThrough();
         while (store.stats().visibleThrough() < from + 400) {
-          Thread.yield();
+          Thread.onSpinWait();
         }
         made.add(backUp(store));
       }
