@@ -167,6 +167,13 @@ public interface Engine extends AutoCloseable {
   /// @throws IOException if an I/O error occurs
   default void compact(KeyRange range, ProgressListener listener) throws IOException {}
 
+  /// Releases disk space for a store that is nearly full.
+  ///
+  /// @param thorough whether to do work that may gain little
+  /// @throws java.util.concurrent.CancellationException as [#compact]
+  /// @throws IOException if an I/O error occurs
+  default void reclaimDisk(boolean thorough, ProgressListener listener) throws IOException {}
+
   /// The names of the files that a state, or only the log, names.
   Set<String> files(byte[] state);
 

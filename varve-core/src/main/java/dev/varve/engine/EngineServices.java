@@ -39,6 +39,16 @@ public interface EngineServices {
   /// Starts a flush of the whole store in the background. Not to be called during a commit.
   default void flushStore() {}
 
+  /// Returns how large the store's directory could become.
+  default long diskBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /// Returns by how much the store's files can still grow, including the reserve.
+  default long freeDiskBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /// Fails the store because the state on disk is unknown.
   void fail(Throwable cause);
 }

@@ -183,6 +183,16 @@ public final class FaultFileSystem implements FileSystem {
   }
 
   @Override
+  public long totalSpace(Path directory) {
+    return below.totalSpace(directory);
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    return below.size(path);
+  }
+
+  @Override
   public boolean overwritesNeedSpace(Path directory) throws IOException {
     return below.overwritesNeedSpace(directory);
   }

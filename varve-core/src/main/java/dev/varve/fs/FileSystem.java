@@ -114,6 +114,21 @@ public interface FileSystem {
   /// @throws IOException if an I/O error occurs
   long usableSpace(Path directory) throws IOException;
 
+  /// Returns the size of the volume of this directory, or [Long#MAX_VALUE] if it is unknown.
+  default long totalSpace(Path directory) {
+    return Long.MAX_VALUE;
+  }
+
+  /// Returns the length of a file.
+  ///
+  /// @throws java.nio.file.NoSuchFileException if it is missing
+  /// @throws IOException if an I/O error occurs
+  default long size(Path path) throws IOException {
+    try (StoreFile file = open(path, OpenMode.READ)) {
+      return file.size();
+    }
+  }
+
   /// Returns whether overwriting a preallocated file in this directory may need free space, as on a
   /// copy-on-write file system. A store then rejects writes before the device is completely full.
   ///

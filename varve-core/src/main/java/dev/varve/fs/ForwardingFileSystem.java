@@ -81,6 +81,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public long totalSpace(Path directory) {
+    return below.totalSpace(directory);
+  }
+
+  @Override
   public boolean overwritesNeedSpace(Path directory) throws IOException {
     return below.overwritesNeedSpace(directory);
   }

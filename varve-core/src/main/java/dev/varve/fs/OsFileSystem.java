@@ -174,6 +174,17 @@ public final class OsFileSystem implements FileSystem {
   }
 
   @Override
+  public long totalSpace(Path directory) {
+    long bytes = directory.toFile().getTotalSpace();
+    return bytes > 0 ? bytes : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    return Files.size(path);
+  }
+
+  @Override
   public boolean overwritesNeedSpace(Path directory) {
     try {
       return !IN_PLACE.contains(

@@ -455,6 +455,11 @@ public interface Store extends AutoCloseable {
   /// Returns the current statistics.
   StoreStats stats();
 
+  /// Measures how much disk space the store uses and may still use.
+  default DiskSpace diskSpace() {
+    return new DiskSpace(Long.MAX_VALUE, stats().diskBytes(), 0, Long.MAX_VALUE);
+  }
+
   /// Returns tuning recommendations with their evidence, or an empty list. They use statistics
   /// collected since the store opened, and so improve with use. Reads of in-memory engines are not
   /// counted.

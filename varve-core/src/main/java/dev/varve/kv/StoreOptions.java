@@ -33,6 +33,8 @@ import java.util.Map;
 /// @param snapshotBytes how many bytes may be committed while a snapshot is open, which bounds what
 ///   is kept for it (`snapshot-bytes`, default 0 for no limit)
 /// @param history log retention for change feeds (`history-bytes`, `history-age`, `history-held`)
+/// @param disk the largest size of the store's directory (`disk`, at least 8 MiB, default 0 for the
+///   space of the volume). The log and the engines' files are sized to fit either
 public record StoreOptions(
     Durability durability,
     int groupBatchMax,
@@ -47,7 +49,8 @@ public record StoreOptions(
     boolean leakDetection,
     Duration snapshotAge,
     ByteSize snapshotBytes,
-    HistoryOptions history) {
+    HistoryOptions history,
+    ByteSize disk) {
 
   private static final List<String> NAMES =
       List.of(
@@ -66,10 +69,12 @@ public record StoreOptions(
           "snapshot-bytes",
           "history-bytes",
           "history-age",
-          "history-held");
+          "history-held",
+          "disk");
 
   private static final Duration SNAPSHOT_AGE_MAX = Duration.ofDays(365);
   private static final ByteSize MEMORY_MIN = ByteSize.ofMebibytes(1);
+  private static final ByteSize DISK_MIN = ByteSize.ofMebibytes(8);
   private static final ByteSize SEGMENT_MIN = ByteSize.ofKibibytes(4);
   private static final ByteSize SEGMENT_MAX = ByteSize.ofGibibytes(1);
 
@@ -110,6 +115,41 @@ public record StoreOptions(
         "snapshot-age",
         OptionText.text(snapshotAge));
     require(checkpointAfter.compareTo(SEGMENT_MIN) >= 0, "checkpoint-after", checkpointAfter);
+    require(disk.bytes() == 0 || disk.compareTo(DISK_MIN) >= 0, "disk", disk);
+  }
+
+  /// Creates options without a [#disk] bound.
+  public StoreOptions(
+      Durability durability,
+      int groupBatchMax,
+      Duration groupWait,
+      Duration periodicInterval,
+      ByteSize memory,
+      ByteSize segment,
+      int lanes,
+      ByteSize checkpointAfter,
+      EngineKind defaultEngine,
+      boolean createIfMissing,
+      boolean leakDetection,
+      Duration snapshotAge,
+      ByteSize snapshotBytes,
+      HistoryOptions history) {
+    this(
+        durability,
+        groupBatchMax,
+        groupWait,
+        periodicInterval,
+        memory,
+        segment,
+        lanes,
+        checkpointAfter,
+        defaultEngine,
+        createIfMissing,
+        leakDetection,
+        snapshotAge,
+        snapshotBytes,
+        history,
+        ByteSize.ofBytes(0));
   }
 
   private static void require(boolean holds, String name, Object value) {
@@ -122,6 +162,7 @@ public record StoreOptions(
             case "memory" -> MEMORY_MIN + " or more";
             case "segment" -> SEGMENT_MIN + " to " + SEGMENT_MAX;
             case "lanes" -> "1 to 16";
+            case "disk" -> DISK_MIN + " or more, or 0 for no bound";
             case "snapshot-age" -> "0 to 365 days";
             default -> SEGMENT_MIN + " or more";
           };
@@ -226,11 +267,13 @@ public record StoreOptions(
       case "history-bytes" -> withHistory(history.withBytes(ByteSize.parse(value)));
       case "history-age" -> withHistory(history.withAge(OptionText.duration(name, value)));
       case "history-held" -> withHistory(history.withHeldMax(ByteSize.parse(value)));
+      case "disk" -> withDisk(ByteSize.parse(value));
       default -> throw OptionText.unknown("option", name, NAMES);
     };
   }
 
-  /// The text form: one `name=value` a line, every option named.
+  /// The text form: one `name=value` a line. It names every option but an unset `disk`, which
+  /// earlier releases could not parse.
   public String toText() {
     // Values in place of functions: each of those is a class that every opening would make.
     List<Object> values =
@@ -252,10 +295,10 @@ public record StoreOptions(
             OptionText.text(history.age()),
             history.heldMax());
     StringBuilder text = new StringBuilder();
-    for (int i = 0; i < NAMES.size(); i++) {
+    for (int i = 0; i < values.size(); i++) {
       text.append(NAMES.get(i)).append('=').append(values.get(i)).append('\n');
     }
-    return text.toString();
+    return disk.bytes() == 0 ? text.toString() : text + "disk=" + disk + "\n";
   }
 
   /// The names of all options, in the order of the text form.
@@ -270,78 +313,30 @@ public record StoreOptions(
 
   /// Returns a copy with the given [#durability].
   public StoreOptions withDurability(Durability durability) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.durability = durability;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#groupBatchMax].
   public StoreOptions withGroupBatchMax(int groupBatchMax) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.groupBatchMax = groupBatchMax;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#groupWait].
   public StoreOptions withGroupWait(Duration groupWait) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.groupWait = groupWait;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#periodicInterval].
   public StoreOptions withPeriodicInterval(Duration periodicInterval) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.periodicInterval = periodicInterval;
+    return copy.options();
   }
 
   /// Returns a copy with the default [#memory] if the budget exceeds 90 % of the maximum heap,
@@ -353,191 +348,115 @@ public record StoreOptions(
 
   /// Returns a copy with the given [#memory].
   public StoreOptions withMemory(ByteSize memory) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.memory = memory;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#segment].
   public StoreOptions withSegment(ByteSize segment) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.segment = segment;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#lanes].
   public StoreOptions withLanes(int lanes) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.lanes = lanes;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#checkpointAfter].
   public StoreOptions withCheckpointAfter(ByteSize checkpointAfter) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.checkpointAfter = checkpointAfter;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#defaultEngine].
   public StoreOptions withDefaultEngine(EngineKind defaultEngine) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.defaultEngine = defaultEngine;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#createIfMissing].
   public StoreOptions withCreateIfMissing(boolean createIfMissing) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.createIfMissing = createIfMissing;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#leakDetection].
   public StoreOptions withLeakDetection(boolean leakDetection) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.leakDetection = leakDetection;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#snapshotAge].
   public StoreOptions withSnapshotAge(Duration snapshotAge) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.snapshotAge = snapshotAge;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#snapshotBytes].
   public StoreOptions withSnapshotBytes(ByteSize snapshotBytes) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.snapshotBytes = snapshotBytes;
+    return copy.options();
   }
 
   /// Returns a copy with the given [#history].
   public StoreOptions withHistory(HistoryOptions history) {
-    return new StoreOptions(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history);
+    Copy copy = new Copy();
+    copy.history = history;
+    return copy.options();
+  }
+
+  /// Returns a copy with the given [#disk].
+  public StoreOptions withDisk(ByteSize disk) {
+    Copy copy = new Copy();
+    copy.disk = disk;
+    return copy.options();
+  }
+
+  private final class Copy {
+    Durability durability = durability();
+    int groupBatchMax = groupBatchMax();
+    Duration groupWait = groupWait();
+    Duration periodicInterval = periodicInterval();
+    ByteSize memory = memory();
+    ByteSize segment = segment();
+    int lanes = lanes();
+    ByteSize checkpointAfter = checkpointAfter();
+    EngineKind defaultEngine = defaultEngine();
+    boolean createIfMissing = createIfMissing();
+    boolean leakDetection = leakDetection();
+    Duration snapshotAge = snapshotAge();
+    ByteSize snapshotBytes = snapshotBytes();
+    HistoryOptions history = history();
+    ByteSize disk = disk();
+
+    StoreOptions options() {
+      return new StoreOptions(
+          durability,
+          groupBatchMax,
+          groupWait,
+          periodicInterval,
+          memory,
+          segment,
+          lanes,
+          checkpointAfter,
+          defaultEngine,
+          createIfMissing,
+          leakDetection,
+          snapshotAge,
+          snapshotBytes,
+          history,
+          disk);
+    }
   }
 }

@@ -25,6 +25,7 @@ public final class WriteBatch {
   private final List<Keyspace> keyspaces = new ArrayList<>();
 
   private boolean onlyDeletes = true;
+  private boolean freesSpace;
 
   /// An empty batch. It grows up to [Limits#BATCH_BYTES_MAX].
   public WriteBatch() {
@@ -103,6 +104,7 @@ public final class WriteBatch {
     writer.clear();
     keyspaces.clear();
     onlyDeletes = true;
+    freesSpace = false;
     return this;
   }
 
@@ -153,6 +155,19 @@ public final class WriteBatch {
   /// full.
   public boolean isOnlyDeletes() {
     return onlyDeletes;
+  }
+
+  /// Declares that the batch removes data, and that its puts only keep the books, such as a row
+  /// count. It is then accepted like one that [only deletes][#isOnlyDeletes]. Declaring this for a
+  /// batch that adds data uses up the reserve that lets a full store be emptied.
+  public WriteBatch markFreesSpace() {
+    freesSpace = true;
+    return this;
+  }
+
+  /// Returns whether the batch only deletes, or was [marked][#markFreesSpace].
+  public boolean freesSpace() {
+    return onlyDeletes || freesSpace;
   }
 
   /// The mutations in their encoded form.

@@ -94,7 +94,7 @@ final class Lane {
       if (active != null) {
         return;
       }
-      Segment first = maker.take(nextBytes, nextBytes, previous.segment());
+      Segment first = maker.take(nextBytes, SegmentMaker.PAGE_BYTES, previous.segment());
       try {
         writeBegin(first, previous, durableThrough);
         first.force(first.end(), false);
@@ -415,8 +415,8 @@ final class Lane {
       }
       Segment last = segment();
       LaneEnd before = endOf(last);
-      nextBytes = bytesFirst;
-      leave(last, takeBegun(bytesFirst, before, durableThrough), before, durableThrough);
+      nextBytes = maker.limited(bytesFirst);
+      leave(last, takeBegun(nextBytes, before, durableThrough), before, durableThrough);
       return true;
     } finally {
       lock.unlock();
@@ -472,8 +472,8 @@ final class Lane {
       lock.unlock();
     }
     // The lane's next ones have this length; shorter ones are of no use.
-    List<ClosedSegment> usable =
-        gone.stream().filter(one -> reuse && one.bytes() == options.segmentBytesMax()).toList();
+    long size = maker.limited(options.segmentBytesMax());
+    List<ClosedSegment> usable = gone.stream().filter(one -> reuse && one.bytes() == size).toList();
     gone.removeAll(usable);
     maker.remove(gone);
     maker.retire(usable);

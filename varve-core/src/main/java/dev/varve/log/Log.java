@@ -37,6 +37,7 @@ public final class Log implements AutoCloseable {
   private final Supplier<RuntimeException> onFailed;
   private final AtomicLong sequence;
   private final List<Lane> lanes = new ArrayList<>();
+  private final LogSpace space;
   private final List<RecoveredLane> recovered;
   private final int incarnation;
   private final SyncGroup group;
@@ -87,18 +88,21 @@ public final class Log implements AutoCloseable {
     this.recovered = recovered.lanes();
     this.incarnation = recovered.incarnation() + 1;
     int count = Math.max(options.lanes(), recovered.lanes().size());
+    List<SegmentMaker> makers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       RecoveredLane lane =
           i < recovered.lanes().size()
               ? recovered.lanes().get(i)
               : new RecoveredLane(LaneEnd.NONE, 0, 0, List.of(), List.of());
       SegmentMaker maker = new SegmentMaker(env, i, incarnation, count, lane.highestNumber());
+      makers.add(maker);
       lanes.add(new Lane(env, options, i, sequence, count == 1, lane, maker, this::syncFilled));
     }
     this.history =
         new LogHistory(
             options.history(),
             recovered.lanes().stream().mapToLong(RecoveredLane::keptAfter).max().orElse(0));
+    this.space = new LogSpace(env, lanes, makers, history);
     this.group =
         new SyncGroup(
             this::sync, options.groupBatchMax(), options.groupWait(), recovered.knownDurable());
@@ -155,10 +159,12 @@ public final class Log implements AutoCloseable {
         return;
       }
       requireSound();
+      space.cutTails(group::syncNow, false);
       for (Lane lane : lanes) {
         lane.begin(durableThrough());
       }
-      removeLeftovers();
+      space.removeLeftovers(recovered);
+      space.cutTails(group::syncNow, true);
       begun = true;
     } finally {
       beginLock.unlock();
@@ -170,17 +176,9 @@ public final class Log implements AutoCloseable {
     return begun;
   }
 
-  /** The new begins are durable: what they do not count can go. */
-  private void removeLeftovers() {
-    for (int i = 0; i < recovered.size(); i++) {
-      for (long number : recovered.get(i).leftovers()) {
-        try {
-          env.fileSystem().delete(env.path(new SegmentPlace(i, number)));
-        } catch (IOException e) {
-          // It does no harm: the next recovery finds it left over again.
-        }
-      }
-    }
+  /// Returns the controls for the log's disk space.
+  public LogSpace space() {
+    return space;
   }
 
   /// Appends a record to a lane that this thread has locked; answers its number.

@@ -64,10 +64,17 @@ public final class LogHistory {
   private final HistoryOptions options;
   private final Set<Hold> holds = new HashSet<>();
   private volatile long keptAfter;
+  private volatile long heldBytesMax;
 
   LogHistory(HistoryOptions options, long keptAfter) {
     this.options = options;
     this.keptAfter = keptAfter;
+    this.heldBytesMax = options.heldMax().bytes();
+  }
+
+  /// Lets lagging consumers retain at most `bytes`, if the options allow more.
+  void limit(long bytes) {
+    heldBytesMax = Math.min(bytes, options.heldMax().bytes());
   }
 
   /// Every record behind this number is in the log.
@@ -115,9 +122,7 @@ public final class LogHistory {
     spare.sort(Comparator.comparingLong(ClosedSegment::lastSequence).reversed());
     long held = holds.stream().mapToLong(Hold::position).min().orElse(Long.MAX_VALUE);
     long after =
-        Math.min(
-            keptForAll(spare, nowMillis),
-            Math.max(held, lastBeyond(spare, options.heldMax().bytes())));
+        Math.min(keptForAll(spare, nowMillis), Math.max(held, lastBeyond(spare, heldBytesMax)));
     List<Long> firstKept = new ArrayList<>();
     long gone = keptAfter;
     for (int lane = 0; lane < closed.size(); lane++) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe. Its lock guards the spare, the numbers and the files for reuse, comes behind the
 ///   lane's in the order of locks, and is not held while a file is written.
 final class SegmentMaker {
-  private static final long PAGE_BYTES = 4096;
+  static final long PAGE_BYTES = 4096;
 
   /** After a full disk was met, how long nobody looks again: a look may write a whole segment. */
   private static final long FULL_PAUSE_NANOS = 200_000_000;
@@ -66,6 +66,9 @@ final class SegmentMaker {
   private boolean closed;
   private @Nullable NoSpaceException full;
   private long fullNanos;
+  private long fullBytes;
+  private volatile long bytesMax = Long.MAX_VALUE;
+  private volatile boolean spaceFreed;
 
   SegmentMaker(LogEnvironment env, int lane, int incarnation, int lanes, long highestNumber) {
     this.env = env;
@@ -81,6 +84,24 @@ final class SegmentMaker {
     return margin;
   }
 
+  /// Shortens new segments to `bytes`, unless one record needs more.
+  void limit(long bytes) {
+    bytesMax = Math.max(PAGE_BYTES, bytes);
+  }
+
+  /// Returns the length of a segment for which `bytes` are wanted.
+  long limited(long bytes) {
+    return Math.min(bytes, bytesMax);
+  }
+
+  /// Removes the files kept for reuse, and ends the pause after a full disk.
+  ///
+  /// @throws IOException when one cannot be removed
+  void releaseIdle() throws IOException {
+    int _ = keep(0);
+    spaceFreed = true;
+  }
+
   /// Has the next segment be made in the background, unless that is so already.
   void prepare(long bytes, long previous) {
     lock.lock();
@@ -89,7 +110,7 @@ final class SegmentMaker {
         return;
       }
       state = State.ASKED;
-      askedBytes = bytes;
+      askedBytes = limited(bytes);
       askedPrevious = previous;
     } finally {
       lock.unlock();
@@ -163,7 +184,7 @@ final class SegmentMaker {
       if (ready != null) {
         discard(ready);
       }
-      return makeWithin(Math.max(bytes, bytesMin), bytesMin, previous);
+      return makeWithin(Math.max(limited(bytes), bytesMin), bytesMin, previous);
     } finally {
       finishMaking(null, 0);
     }
@@ -171,9 +192,13 @@ final class SegmentMaker {
 
   /** Makes a segment, a shorter one where the device has no space for the one wanted. */
   private Segment makeWithin(long bytes, long bytesMin, long previous) throws IOException {
-    if (full != null && env.clock().nanos() - fullNanos < FULL_PAUSE_NANOS) {
+    if (full != null
+        && !spaceFreed
+        && bytesMin >= fullBytes
+        && env.clock().nanos() - fullNanos < FULL_PAUSE_NANOS) {
       throw full;
     }
+    spaceFreed = false;
     full = null;
     for (long size = bytes; ; size = Math.max(bytesMin, size / 8)) {
       try {
@@ -181,6 +206,7 @@ final class SegmentMaker {
       } catch (NoSpaceException e) {
         if (size == bytesMin) {
           full = e;
+          fullBytes = bytesMin;
           fullNanos = env.clock().nanos();
           throw e;
         }
@@ -205,7 +231,7 @@ final class SegmentMaker {
     FileSystem fs = env.fileSystem();
     StoreFile file;
     if (old == null) {
-      if (fs.usableSpace(env.directory()) < bytes + (copyOnWrite ? SpaceMargin.RESERVE_BYTES : 0)) {
+      if (fs.usableSpace(env.directory()) < bytes + margin.bytes(true)) {
         throw new NoSpaceException(path);
       }
       file = fs.create(path);
@@ -360,7 +386,7 @@ final class SegmentMaker {
       if (old != null) {
         discard(old);
       }
-      segment = make(bytes, previous);
+      segment = make(limited(bytes), previous);
     } finally {
       finishMaking(segment, previous);
     }

@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads [#require] under the lane's lock; [#applies] any
 final class SpaceMargin {
-  /// The free space that an ordinary commit must leave.
-  static final long BYTES = 32 << 20;
+  /// The free space that an ordinary commit must leave, on a volume of at least 512 MiB.
+  private static final long BYTES = 32 << 20;
 
-  /// The free space that deletes and the log's control records must leave.
-  static final long RESERVE_BYTES = 4 << 20;
+  /// Deletes and the log's control records must leave only this fraction of it.
+  private static final int RESERVE_SHARE = 8;
+
+  private static final int VOLUME_SHARE = 16;
 
   /** A measurement is used for this many appended bytes and for this long. */
   private static final long VALID_BYTES = 256 << 10;
@@ -22,6 +24,7 @@ final class SpaceMargin {
 
   private final LogEnvironment env;
   private volatile @Nullable Boolean applies;
+  private volatile long margin = BYTES;
   private long usable;
   private long measuredNanos;
   private long appended;
@@ -35,9 +38,15 @@ final class SpaceMargin {
     Boolean known = applies;
     if (known == null) {
       known = env.fileSystem().overwritesNeedSpace(env.directory());
+      margin = Math.min(BYTES, env.fileSystem().totalSpace(env.directory()) / VOLUME_SHARE);
       applies = known;
     }
     return known;
+  }
+
+  /// Returns the free space that a record must leave; 0 if the file system needs no margin.
+  long bytes(boolean useReserve) throws IOException {
+    return !applies() ? 0 : useReserve ? margin / RESERVE_SHARE : margin;
   }
 
   /// Checks that a record of `bytes` leaves the margin free.
@@ -47,7 +56,7 @@ final class SpaceMargin {
     if (!applies()) {
       return;
     }
-    long needed = bytes + (useReserve ? RESERVE_BYTES : BYTES);
+    long needed = bytes + bytes(useReserve);
     long now = env.clock().nanos();
     appended += bytes;
     if (usable < needed || appended > VALID_BYTES || now - measuredNanos > VALID_NANOS) {

@@ -38,7 +38,7 @@ final class BatchCommit {
     CommitPipeline pipeline = store.pipeline();
     for (Keyspace keyspace : batch.keyspaces()) {
       pipeline.awaitRoom(
-          own(store, keyspace).keyspace().engine(), batch.byteSize(), !batch.isOnlyDeletes());
+          own(store, keyspace).keyspace().engine(), batch.byteSize(), !batch.freesSpace());
     }
     BeforeLane.fetch(store, encoded);
     int lane = pipeline.lock();
@@ -48,7 +48,9 @@ final class BatchCommit {
         own(store, keyspace).requireReadable();
       }
       boolean onlyDeletes = validate(store, batch, encoded);
-      return batch.isEmpty() ? 0 : pipeline.commit(lane, encoded, durability, onlyDeletes);
+      // The encoding decides, not the batch's flag: a caller may have written to it directly.
+      boolean freesSpace = batch.isOnlyDeletes() ? onlyDeletes : batch.freesSpace();
+      return batch.isEmpty() ? 0 : pipeline.commit(lane, encoded, durability, freesSpace);
     } finally {
       pipeline.unlock(lane);
     }

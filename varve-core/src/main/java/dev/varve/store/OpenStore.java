@@ -8,6 +8,7 @@ import dev.varve.kv.BackupReport;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.Codec;
+import dev.varve.kv.DiskSpace;
 import dev.varve.kv.Durability;
 import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ExportReport;
@@ -488,6 +489,7 @@ public final class OpenStore implements ImportJournal.Host {
 
   @Override
   public void flush(ProgressListener listener) {
+    core.disk().relieve();
     core.flusher().flush(new ThrottledListener(listener, core.clock()));
   }
 
@@ -550,6 +552,12 @@ public final class OpenStore implements ImportJournal.Host {
   public StoreStats stats() {
     core.pipeline().requireOpen();
     return core.stats();
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    core.pipeline().requireOpen();
+    return core.disk().space();
   }
 
   @Override

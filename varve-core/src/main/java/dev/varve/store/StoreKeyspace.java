@@ -2,9 +2,11 @@ package dev.varve.store;
 
 import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
+import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Counter;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Durability;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
@@ -332,6 +334,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   void compact(KeyRange range, ProgressListener listener) {
     CommitPipeline pipeline = store.pipeline();
     pipeline.requireUsable();
+    store.disk().relieve();
     pipeline.lockLanes();
     try {
       keyspace().engine().prepareFlush();
@@ -343,6 +346,13 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     } catch (CancellationException e) {
       requireReadable();
       throw e;
+    } catch (NoSpaceException e) {
+      pipeline.requireUsable();
+      throw new DiskFullException(
+          "the disk is too full to compact keyspace '"
+              + keyspace().name()
+              + "', and nothing is lost; delete data or free disk space",
+          e);
     } catch (IOException e) {
       pipeline.requireUsable();
       throw new StoreIoException(

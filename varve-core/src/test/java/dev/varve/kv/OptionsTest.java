@@ -39,6 +39,7 @@ final class OptionsTest {
       {"history-bytes", "5MiB"},
       {"history-age", "7ms"},
       {"history-held", "6MiB"},
+      {"disk", "64MiB"},
     };
     assertEquals(StoreOptions.names().size(), examples.length);
     for (String[] example : examples) {

@@ -83,7 +83,9 @@ public final class BtreeEngine implements Engine {
 
   /// Makes the engine with other settings than its options lead to.
   public static BtreeEngine of(EngineContext context, UnaryOperator<BtreeSettings> tuning) {
-    BtreeSettings settings = BtreeSettings.of(context.options(), context.budget().bytesMax());
+    BtreeSettings settings =
+        BtreeSettings.of(
+            context.options(), context.budget().bytesMax(), context.services().diskBytes());
     return new BtreeEngine(context, tuning.apply(settings));
   }
 
@@ -396,6 +398,16 @@ public final class BtreeEngine implements Engine {
   public void compact(KeyRange range, ProgressListener listener) throws IOException {
     // Objects of all ranges are side by side in the heap.
     parts().flush.compact(listener);
+  }
+
+  @Override
+  public void reclaimDisk(boolean thorough, ProgressListener listener) throws IOException {
+    BtreeFlush flush = parts().flush;
+    flush.reclaim(false, listener);
+    long payload = keyBytesSeen.get() + valueBytesSeen.get();
+    if (thorough || parts().heap.stats().liveBytes() > 2 * payload) {
+      flush.reclaim(true, listener);
+    }
   }
 
   @Override

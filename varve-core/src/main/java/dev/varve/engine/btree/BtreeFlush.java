@@ -1,5 +1,7 @@
 package dev.varve.engine.btree;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.WriteThrottle;
 import dev.varve.engine.btree.FlushEpochs.Sealed;
@@ -23,6 +25,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,9 @@ final class BtreeFlush {
 
   /** What was written of keys and values in the epoch that is sealed. The flush's. */
   private long sealedBytes;
+
+  /** Whether the open epoch was left open because the disk cannot take it. Guarded by flushing. */
+  private boolean tooLarge;
 
   /** Whether empty leaves are left for the next flush. */
   private volatile boolean sweeping;
@@ -215,6 +221,9 @@ final class BtreeFlush {
         return false;
       }
       sealed = epochs.sealed();
+      if (tooLarge) {
+        throw new NoSpaceException(context.directory());
+      }
     }
     if (sealed != null) {
       flush(sealed, listener);
@@ -229,6 +238,11 @@ final class BtreeFlush {
   }
 
   private void seal() {
+    // A sealed epoch must be written before any later one, so no delete could shrink it.
+    tooLarge = !EpochSize.fits(context, settings, heap, epochs);
+    if (tooLarge) {
+      return;
+    }
     sweeping = writer.sweep();
     begunNanos = context.clock().nanos();
     sealedBytes = writtenBytes.getAndSet(0);
@@ -333,6 +347,47 @@ final class BtreeFlush {
         flushing.unlock();
         release();
       }
+    }
+  }
+
+  /// Removes empty leaves and releases the free space of the heap file.
+  ///
+  /// @param scrub whether to read every leaf first, and rewrite those that keep deleted entries
+  /// @throws IOException as [#compact]
+  void reclaim(boolean scrub, ProgressListener listener) throws IOException {
+    AtomicReference<byte @Nullable []> next = new AtomicReference<>(scrub ? new byte[0] : null);
+    do {
+      while (next.get() != null && epochs.openBytes() < settings.dirtyBytesMax() / 4) {
+        requireWanted(listener);
+        boolean _ =
+            context
+                .services()
+                .betweenCommits(
+                    () -> next.set(closed ? null : writer.scrub(requireNonNull(next.get()))));
+      }
+      requireWanted(listener);
+      boolean _ = run(context.visibility().visibleThrough(), listener);
+    } while (next.get() != null || sweeping);
+    // The slots that one batch frees are cut off by a later one.
+    int attempts = REST_ATTEMPTS;
+    while (attempts > 0
+        && heap.stats().fileBytes() > 0
+        && heap.stats().fill() < settings.heap().targetFill()) {
+      requireWanted(listener);
+      flushing.lock();
+      try {
+        attempts = heap.isPinned() ? 0 : shorten(attempts);
+      } finally {
+        flushing.unlock();
+        release();
+      }
+    }
+  }
+
+  private void requireWanted(ProgressListener listener) {
+    Progress progress = new Progress("reclaim " + context.name(), "bytes", 0, -1, Duration.ZERO);
+    if (closing || closed || !listener.onProgress(progress)) {
+      throw new CancellationException("reclaiming was stopped");
     }
   }
 

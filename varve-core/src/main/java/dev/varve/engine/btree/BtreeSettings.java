@@ -34,7 +34,16 @@ public record BtreeSettings(
   /** Changed leaves have half of the memory. */
   private static final int DIRTY_SHIFT = 1;
 
+  /// A flush writes changed leaves before it frees their old copies, so they must fit the reserve.
+  private static final int DISK_SHARE = 16;
+
+  private static final long DIRTY_BYTES_MIN = 512 << 10;
+
   static BtreeSettings of(KeyspaceOptions options, long memoryBytes) {
+    return of(options, memoryBytes, Long.MAX_VALUE);
+  }
+
+  static BtreeSettings of(KeyspaceOptions options, long memoryBytes, long diskBytes) {
     return new BtreeSettings(
         options.btree().order(),
         options.btree().adaptiveOrder(),
@@ -42,7 +51,7 @@ public record BtreeSettings(
         LEAF_BYTES_FIRST,
         Math.toIntExact(options.blobThreshold().bytes() - 1),
         BlockCodecs.idOf(options.compression()),
-        memoryBytes >> DIRTY_SHIFT,
+        Math.min(memoryBytes >> DIRTY_SHIFT, Math.max(DIRTY_BYTES_MIN, diskBytes / DISK_SHARE)),
         LOG_BYTES_MAX,
         HeapOptions.DEFAULTS.withTargetFill(options.btree().fill() / HUNDREDTHS));
   }

@@ -5,6 +5,7 @@ import dev.varve.engine.CommitMemory;
 import dev.varve.engine.EmptyRanges;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.WritePlan;
+import dev.varve.engine.btree.heap.StoredObject;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import java.util.Arrays;
@@ -426,6 +427,35 @@ final class TreeWriter {
     tree.replaceBoth(path, left, right, newLeft, newRight);
     leaves.leave(left, applying);
     leaves.leave(right, applying);
+  }
+
+  /// Marks for rewriting the next few leaves whose pages keep deleted entries for a snapshot that
+  /// has closed. Called between commits.
+  ///
+  /// @return the key at which to go on, or null after the last leaf
+  byte @Nullable [] scrub(byte[] from) {
+    Retention retention = Retention.of(visibility);
+    Tree.Place place = new Tree.Place();
+    byte @Nullable [] next = from;
+    for (int i = 0; i < SWEEP_READS_MAX && next != null; i++) {
+      tree.place(next, place);
+      Leaf leaf = place.leaf();
+      next = place.high();
+      StoredObject stored = leaf.stored();
+      if (stored == null || stored.payloadBytes() == PageCodec.EMPTY_BYTES) {
+        continue;
+      }
+      LeafEntries in = loader.entries(leaf);
+      boolean obsolete =
+          leaf.isCovered()
+              ? retention.needsNoneBefore(leaf.cover())
+              : (in.count() > in.live() || in.live() == 0)
+                  && retention.needsNoneBefore(in.newestSequence());
+      if (obsolete && writable(leaf).live() == 0) {
+        emptied.add(leaf.low());
+      }
+    }
+    return next;
   }
 
   /// Takes note of a leaf whose page has no keys as of a commit. Before anybody uses the tree.

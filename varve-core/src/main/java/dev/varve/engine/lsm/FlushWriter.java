@@ -4,6 +4,7 @@ import dev.varve.base.Bytes;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.lsm.blob.BlobOutputs;
+import dev.varve.engine.lsm.compaction.Superseded;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableCursor;
 import dev.varve.engine.lsm.memtable.RangeTombstones;
@@ -70,7 +71,8 @@ final class FlushWriter {
   ///
   /// @throws CancellationException when the listener, or the engine's end, stopped it
   /// @throws IOException when the device refuses
-  void write(Memtable memtable, SstableWriter writer, BlobOutputs blobs) throws IOException {
+  void write(Memtable memtable, Superseded superseded, SstableWriter writer, BlobOutputs blobs)
+      throws IOException {
     MemtableCursor cursor = memtable.cursor(Stamp.SEQUENCE_MAX, false);
     byte @Nullable [] key = null;
     int keyOffset = 0;
@@ -88,7 +90,10 @@ final class FlushWriter {
                   cursor.array(),
                   cursor.keyOffset(),
                   cursor.keyOffset() + cursor.keyLength());
-      if ((!same || isNeeded(sequence, newer)) && !isDeleted(memtable, cursor, sequence)) {
+      if ((!same || isNeeded(sequence, newer))
+          && !isDeleted(memtable, cursor, sequence)
+          && !superseded.includes(
+              cursor.array(), cursor.keyOffset(), cursor.keyLength(), sequence)) {
         add(cursor, writer, blobs);
       }
       key = cursor.array();

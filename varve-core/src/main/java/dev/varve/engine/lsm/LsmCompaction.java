@@ -10,6 +10,7 @@ import dev.varve.engine.lsm.compaction.CompactionEnvironment;
 import dev.varve.engine.lsm.compaction.CompactionFailure;
 import dev.varve.engine.lsm.compaction.CompactionScheduler;
 import dev.varve.engine.lsm.compaction.CompactionStats;
+import dev.varve.engine.lsm.compaction.Superseded;
 import dev.varve.engine.lsm.sstable.SstableReader;
 import dev.varve.engine.lsm.sstable.SstableWriter;
 import dev.varve.engine.lsm.version.SstableMeta;
@@ -196,6 +197,16 @@ final class LsmCompaction implements CompactionEnvironment {
   @Override
   public Set<Long> rewrites() {
     return collector.wanted();
+  }
+
+  @Override
+  public Superseded superseded(long inputBytes) {
+    return NewerWrites.forJob(context, state, inputBytes);
+  }
+
+  @Override
+  public long freeDiskBytes() {
+    return context.services().freeDiskBytes();
   }
 
   @Override

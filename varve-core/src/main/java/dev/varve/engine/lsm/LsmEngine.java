@@ -119,7 +119,9 @@ public final class LsmEngine implements Engine {
               + ", which is not installed. Nothing was changed; "
               + BlockCodecs.remedy(codec));
     }
-    LsmSettings settings = LsmSettings.of(context.options(), context.budget().bytesMax());
+    LsmSettings settings =
+        LsmSettings.of(
+            context.options(), context.budget().bytesMax(), context.services().diskBytes());
     return new LsmEngine(context, tuning.apply(settings));
   }
 
@@ -444,6 +446,13 @@ public final class LsmEngine implements Engine {
   public void compact(KeyRange range, ProgressListener listener) throws IOException {
     flush.run(Long.MAX_VALUE, listener);
     compaction.compact(range, listener);
+  }
+
+  @Override
+  public void reclaimDisk(boolean thorough, ProgressListener listener) throws IOException {
+    if (SpaceReclaimer.hasGarbage(state.now(), thorough)) {
+      compaction.compact(KeyRange.all(), listener);
+    }
   }
 
   @Override

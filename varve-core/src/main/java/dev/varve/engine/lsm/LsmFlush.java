@@ -4,6 +4,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.WriteThrottle;
 import dev.varve.engine.lsm.blob.BlobInfo;
 import dev.varve.engine.lsm.blob.BlobOutputs;
+import dev.varve.engine.lsm.compaction.Superseded;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableStats;
 import dev.varve.engine.lsm.sstable.SstableInfo;
@@ -257,10 +258,11 @@ final class LsmFlush {
   /** Writes a memtable to files, the blob files first; null when there is nothing to be kept. */
   private @Nullable SstableInfo write(
       Memtable memtable, List<BlobInfo> blobs, ProgressListener listener) throws IOException {
-    try (SstableWriter writer = files.newSstable();
+    try (Superseded superseded = NewerWrites.forJob(context, state, memtable.memoryBytes());
+        SstableWriter writer = files.newSstable();
         BlobOutputs outputs = new BlobOutputs(files::newBlob, blobs, BlobOutputs.FILE_BYTES_MAX)) {
       new FlushWriter(context, settings.blobThreshold(), state::isClosed, listener)
-          .write(memtable, writer, outputs);
+          .write(memtable, superseded, writer, outputs);
       outputs.finish();
       return writer.count() == 0 ? null : writer.finish();
     } catch (Throwable failure) {

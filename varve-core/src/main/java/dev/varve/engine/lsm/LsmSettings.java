@@ -56,12 +56,23 @@ public record LsmSettings(
   /** What one more bit for each key leaves of the false positives, at best. */
   private static final double RATE_OF_BIT = 0.6185;
 
+  /// A compaction of level 0 then fits in the disk reserve, which is an eighth of the capacity.
+  private static final int DISK_SHARE = 64;
+
+  private static final long SMALL_DISK_BYTES_MIN = 64 << 10;
+
   static LsmSettings of(KeyspaceOptions options, long memoryBytes) {
+    return of(options, memoryBytes, Long.MAX_VALUE);
+  }
+
+  static LsmSettings of(KeyspaceOptions options, long memoryBytes, long diskBytes) {
     ByteSize wanted = options.lsm().memtable();
     long memtable =
         wanted != null
             ? Math.min(wanted.bytes(), memoryBytes / MEMTABLE_SHARE)
             : Math.clamp(memoryBytes / MEMORY_SHARE, MEMTABLE_MIN, MEMTABLE_MAX);
+    memtable = Math.min(memtable, Math.max(SMALL_DISK_BYTES_MIN, diskBytes / DISK_SHARE));
+    long fileBytesMax = Math.max(SMALL_DISK_BYTES_MIN, diskBytes / DISK_SHARE / 4);
     double rate =
         options.lsm().filterBits() == 0 ? 1 : Math.pow(RATE_OF_BIT, options.lsm().filterBits());
     CompactionLimits usual = CompactionLimits.DEFAULTS;
@@ -78,7 +89,7 @@ public record LsmSettings(
             .withCodec(BlockCodecs.idOf(options.compression()))
             .withFalsePositives(rate),
         Math.toIntExact(options.blobThreshold().bytes()),
-        compaction(memtable, options.lsm()),
+        compaction(memtable, fileBytesMax, options.lsm()),
         Math.min(memtable / MANIFEST_SHARE, MANIFEST_BYTES_MAX));
   }
 
@@ -88,8 +99,9 @@ public record LsmSettings(
   }
 
   /** Level 1 holds what a few memtables do; 10 MiB of data of the usual size. */
-  private static CompactionOptions compaction(long memtableBytes, LsmOptions options) {
-    long target = Math.min(memtableBytes, TARGET_BYTES_MAX);
+  private static CompactionOptions compaction(
+      long memtableBytes, long fileBytesMax, LsmOptions options) {
+    long target = Math.min(memtableBytes, Math.min(fileBytesMax, TARGET_BYTES_MAX));
     long base = Math.max(4 * memtableBytes, Math.min(BASE_BYTES_MIN, MULTIPLIER * target));
     return new CompactionOptions(
         options.levelZeroFiles(),

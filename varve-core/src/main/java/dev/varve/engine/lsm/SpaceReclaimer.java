@@ -1,11 +1,13 @@
 package dev.varve.engine.lsm;
 
 import dev.varve.engine.EngineContext;
+import dev.varve.engine.lsm.compaction.BlobPolicy;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableStats;
 import dev.varve.engine.lsm.sstable.RangeTombstone;
 import dev.varve.engine.lsm.version.SstableMeta;
 import dev.varve.engine.lsm.version.SstableMeta.Counts;
+import dev.varve.engine.lsm.version.Version;
 import dev.varve.kv.VarveException;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,6 +33,7 @@ final class SpaceReclaimer {
   /** A compaction may read this many bytes for each byte that it frees. */
   private static final int COST_FACTOR = 4;
 
+  private static final double GARBAGE_SHARE = 1.0 / 16;
   private static final long FREED_BYTES_MIN = 256 << 10;
 
   private final EngineContext context;
@@ -53,6 +56,23 @@ final class SpaceReclaimer {
   /// Returns the sstables whose tombstones should be compacted; some may no longer exist.
   Set<Long> wanted() {
     return wanted;
+  }
+
+  /// Returns whether compacting all files could free a fair share of them or, if `any`, anything.
+  static boolean hasGarbage(ReadState seen, boolean any) {
+    Version version = seen.files().version();
+    Counts counts = version.counts();
+    long ranges = counts.rangeTombstones();
+    long tombstones = counts.tombstones();
+    for (Memtable memtable : seen.memtables()) {
+      ranges += memtable.stats().rangeTombstones();
+      tombstones += memtable.stats().tombstones();
+    }
+    long bytes = version.all().stream().mapToLong(SstableMeta::fileBytes).sum();
+    double share =
+        (double) tombstones / Math.max(1, counts.entries())
+            + (double) (bytes - LsmFigures.liveFileBytes(version)) / Math.max(1, bytes);
+    return ranges > 0 || BlobPolicy.deadBytes(version) > 0 || share > (any ? 0 : GARBAGE_SHARE);
   }
 
   /// Schedules a check, unless one is pending.

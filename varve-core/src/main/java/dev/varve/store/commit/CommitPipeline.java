@@ -8,7 +8,6 @@ import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.ByteSize;
-import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Durability;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.MutationReader;
@@ -83,6 +82,7 @@ public final class CommitPipeline {
   private final FailureLatch failure;
   private final MemoryBudget budget;
   private final WriteBuffers buffers;
+  private final DiskBudget disk;
   private final MutationWriter[] scratch;
   private final Flusher flusher;
   private final CatalogFile catalog;
@@ -114,6 +114,7 @@ public final class CommitPipeline {
       FailureLatch failure,
       MemoryBudget budget,
       WriteBuffers buffers,
+      DiskBudget disk,
       Flusher flusher,
       CatalogFile catalog,
       MutationApplier applier,
@@ -129,6 +130,7 @@ public final class CommitPipeline {
     this.failure = failure;
     this.budget = budget;
     this.buffers = buffers;
+    this.disk = disk;
     this.flusher = flusher;
     this.catalog = catalog;
     this.applier = applier;
@@ -152,6 +154,7 @@ public final class CommitPipeline {
       return;
     }
     try {
+      disk.await(bytes, !mayRefuse);
       engine.awaitRoom(bytes, mayRefuse);
       if (mayRefuse) {
         awaitMemory(bytes);
@@ -290,7 +293,7 @@ public final class CommitPipeline {
       log.begin();
       catalog.noteBegin();
     } catch (NoSpaceException e) {
-      throw diskFull(e);
+      throw disk.full(e);
     } catch (IOException e) {
       requireSound();
       throw new StoreIoException("the log in " + directory + " cannot be started", e);
@@ -329,6 +332,9 @@ public final class CommitPipeline {
     if (!freesSpace && !fits(writer.byteSize()) && !hasRoom(writer)) {
       throw outOfMemory(writer.byteSize());
     }
+    if (!freesSpace) {
+      disk.require(writer.byteSize());
+    }
     prepare(writer, plan);
     boolean through = isSynced(durability);
     long sequence;
@@ -337,7 +343,7 @@ public final class CommitPipeline {
           log.append(
               lane, RecordKind.COMMIT, writer.array(), writer.byteSize(), through, freesSpace);
     } catch (NoSpaceException e) {
-      throw diskFull(e);
+      throw disk.full(e);
     } catch (IOException | InternalError e) {
       throw fail(e);
     }
@@ -354,6 +360,7 @@ public final class CommitPipeline {
       dropIfLarge(lane, writer);
       commits++;
       acceptedBytes += writer.byteSize();
+      disk.wrote(writer.byteSize());
       flushes = flusher.wrote(writer.byteSize());
       applying = null;
       // With several lanes the turn is another's from here on.
@@ -377,6 +384,9 @@ public final class CommitPipeline {
       recent.endLate(clock.nanos());
     }
     snapshotLimits.wrote(writer.byteSize());
+    if (freesSpace) {
+      disk.freed();
+    }
     if (flushes) {
       flusher.flushSoon();
     }
@@ -551,15 +561,6 @@ public final class CommitPipeline {
     Throwable cause = failure.cause();
     return new StoreFailedException(
         directory, cause == null ? new IllegalStateException("no failure") : cause);
-  }
-
-  private DiskFullException diskFull(NoSpaceException e) {
-    return new DiskFullException(
-        "the disk of "
-            + directory
-            + " is full: the write was rejected, reads and deletes still work. Free disk space;"
-            + " writes resume automatically",
-        e);
   }
 
   private LimitException outOfMemory(long bytes) {

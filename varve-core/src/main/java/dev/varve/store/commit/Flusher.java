@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -81,7 +80,7 @@ public final class Flusher {
     this.flushedThrough = catalog.newest().flushedThrough();
     this.logBytes = logBytes;
     this.crowded = FlushPolicy.isCrowded(logSegments, logBytes, store.options().segment().bytes());
-    this.nextLook = crowded ? 0 : store.options().checkpointAfter().bytes();
+    this.nextLook = crowded ? 0 : store.disk().logBytesMax();
   }
 
   /// Takes note of a commit's bytes in the log; answers whether [#flushSoon] is due. Whoever calls
@@ -92,16 +91,13 @@ public final class Flusher {
       return false;
     }
     long due =
-        crowded
-            ? 0
-            : FlushPolicy.logBytesMax(
-                store.options().checkpointAfter().bytes(), store.payloadBytes());
+        crowded ? 0 : FlushPolicy.logBytesMax(store.disk().logBytesMax(), store.payloadBytes());
     crowded = false;
     if (logBytes < due) {
       nextLook = due;
       return false;
     }
-    nextLook = logBytes + store.options().checkpointAfter().bytes();
+    nextLook = logBytes + store.disk().logBytesMax();
     return true;
   }
 
@@ -211,12 +207,7 @@ public final class Flusher {
     List<byte[]> states = new ArrayList<>();
     for (int i = 0; i < moment.keyspaces.size(); i++) {
       KeyspaceState keyspace = moment.keyspaces.get(i);
-      boolean resident = keyspace.options().engine().isResident();
-      // What it wrote by itself it is asked for, and no more.
-      states.add(
-          resident
-              ? keyspace.engineState()
-              : keyspace.engine().flush(keyspace.engine().flushedThrough(), ProgressListener.NONE));
+      states.add(writtenState(keyspace));
       due |= !Arrays.equals(states.getLast(), keyspace.engineState());
     }
     if (!due || moment.isPast()) {
@@ -227,7 +218,7 @@ public final class Flusher {
     pipeline.lockLanes();
     try {
       logBytes = Math.min(logBytes, log.usedBytes());
-      nextLook = store.options().checkpointAfter().bytes();
+      nextLook = store.disk().logBytesMax();
     } finally {
       pipeline.unlockAll();
     }
@@ -273,6 +264,16 @@ public final class Flusher {
 
   /// As [#flush(ProgressListener)], with another engine in the place of a keyspace's.
   void flush(ProgressListener listener, @Nullable EngineSwitch change) {
+    flush(listener, change, false);
+  }
+
+  /// Flushes each keyspace as far as the disk allows, and releases the log up to there.
+  void flushWhatFits() {
+    flush(ProgressListener.NONE, null, true);
+    rest();
+  }
+
+  private void flush(ProgressListener listener, @Nullable EngineSwitch change, boolean partly) {
     if (lock.isHeldByCurrentThread()) {
       throw new IllegalStateException(
           "a ProgressListener cannot flush the store: the work that it hears of goes on only when"
@@ -286,7 +287,7 @@ public final class Flusher {
         }
         forgetLog();
       } else {
-        while (!flushLocked(listener, change)) {
+        while (!flushLocked(listener, change, partly)) {
           // A keyspace was dropped meanwhile: the next moment does without it.
         }
       }
@@ -324,8 +325,8 @@ public final class Flusher {
   }
 
   /** Answers whether it is done, and false when a drop got in its way. */
-  private boolean flushLocked(ProgressListener listener, @Nullable EngineSwitch change)
-      throws IOException {
+  private boolean flushLocked(
+      ProgressListener listener, @Nullable EngineSwitch change, boolean partly) throws IOException {
     CommitPipeline pipeline = store.pipeline();
     pipeline.requireUsable();
     if (change == null && store.moments().visibleThrough() == catalog.newest().flushedThrough()) {
@@ -339,8 +340,9 @@ public final class Flusher {
       moment = change == null ? moment() : moment(change.applyTo(store.keyspaceTable().all()));
       pin = store.moments().pinForJob();
       moment.keyspaces.forEach(keyspace -> keyspace.engine().prepareFlush());
+      store.disk().flushing();
       logBytes = 0;
-      nextLook = store.options().checkpointAfter().bytes();
+      nextLook = store.disk().logBytesMax();
     } finally {
       pipeline.unlockAll();
     }
@@ -349,7 +351,7 @@ public final class Flusher {
     try (pin) {
       // What the engines write must not outlive what the log could lose.
       log.syncNow();
-      writeEngines(moment, pin.sequence(), listener, states);
+      List<Long> each = writeEngines(moment, pin.sequence(), listener, states, partly);
       // The engine of a keyspace that is dropped gives up, and answers anything. A catalog must not
       // name that: the drop may not be durable, and then the keyspace comes back.
       if (moment.isPast()) {
@@ -357,7 +359,7 @@ public final class Flusher {
       }
       if (change == null || change.bind()) {
         publishing = true;
-        publish(moment, states, pin.sequence(), change);
+        publish(moment, states, pin.sequence(), each, change);
         ObsoleteFiles.remove(store, moment.keyspaces, moment.nextId, states);
       }
       return true;
@@ -378,11 +380,15 @@ public final class Flusher {
    * All of the keyspaces as of `sequence`; the switch of an engine is done once that is durable.
    */
   private void publish(
-      Moment moment, List<byte[]> states, long sequence, @Nullable EngineSwitch change)
+      Moment moment,
+      List<byte[]> states,
+      long sequence,
+      List<Long> each,
+      @Nullable EngineSwitch change)
       throws IOException {
     Catalog before = catalog.newest();
     try {
-      publish(moment, states, sequence, Collections.nCopies(states.size(), sequence));
+      publish(moment, states, sequence, each);
     } finally {
       if (change != null && catalog.newest() != before) {
         change.flip();
@@ -402,18 +408,36 @@ public final class Flusher {
         store.keyspaceTable().nextId());
   }
 
-  /** Adds the state of each engine to `states` as soon as its files are written. */
-  private void writeEngines(
-      Moment moment, long sequence, ProgressListener listener, List<byte[]> states)
+  /** Adds each engine's state to `states` once its files are written; returns how far each got. */
+  private List<Long> writeEngines(
+      Moment moment, long sequence, ProgressListener listener, List<byte[]> states, boolean partly)
       throws IOException {
+    List<Long> each = new ArrayList<>();
     for (int i = 0; i < moment.keyspaces.size(); i++) {
       KeyspaceState keyspace = moment.keyspaces.get(i);
       long known = keyspace.flushedThrough();
       // A process before may have brought its files further than the catalog knows.
       boolean changed =
           moment.changedAt.get(i) > known || keyspace.engine().flushedThrough() > known;
-      states.add(changed ? flush(keyspace, sequence, listener) : keyspace.engineState());
+      try {
+        states.add(changed ? flush(keyspace, sequence, listener) : keyspace.engineState());
+        each.add(sequence);
+      } catch (NoSpaceException full) {
+        if (!partly || failure.isFailed()) {
+          throw full;
+        }
+        each.add(Math.max(known, keyspace.engine().flushedThrough()));
+        states.add(writtenState(keyspace));
+      }
     }
+    return each;
+  }
+
+  /** Returns the state of the files that an engine has already written. */
+  private static byte[] writtenState(KeyspaceState keyspace) throws IOException {
+    return keyspace.options().engine().isResident()
+        ? keyspace.engineState()
+        : keyspace.engine().flush(keyspace.engine().flushedThrough(), ProgressListener.NONE);
   }
 
   /** An engine that writes its files by itself tells of each of them itself. */
@@ -528,7 +552,7 @@ public final class Flusher {
     flushedThrough = sequence;
     store.pipeline().lockAll();
     logBytes = 0;
-    nextLook = store.options().checkpointAfter().bytes();
+    nextLook = store.disk().logBytesMax();
     store.pipeline().unlockAll();
   }
 

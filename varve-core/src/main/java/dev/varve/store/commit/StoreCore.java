@@ -24,6 +24,7 @@ import dev.varve.store.state.FeedConsumers;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.KeyspaceTable;
 import dev.varve.store.state.LeakDetector;
+import dev.varve.store.state.MeteredFiles;
 import dev.varve.store.state.Moments;
 import dev.varve.store.state.MutationApplier;
 import dev.varve.store.state.OwnKeyspaces;
@@ -52,6 +53,8 @@ public final class StoreCore {
   private final Path directory;
   private final StoreOptions options;
   private final StoreId id;
+  private final MeteredFiles files;
+  private final DiskBudget disk;
   private final FailureLatch failure = new FailureLatch();
   private final ResourcePool pool;
   private final ResourcePool.Lease lease;
@@ -103,6 +106,8 @@ public final class StoreCore {
     this.directory = directory;
     this.options = options;
     this.id = id;
+    this.files = new MeteredFiles(environment.fileSystem(), directory, options.disk().bytes());
+    this.disk = new DiskBudget(this, files);
     this.directoryLock = directoryLock;
     this.pool = environment.pools().apply(options);
     this.lease = pool.lease();
@@ -146,6 +151,7 @@ public final class StoreCore {
             failure,
             budget,
             lease.buffers(),
+            disk,
             newFlusher,
             file,
             applier,
@@ -155,6 +161,7 @@ public final class StoreCore {
             clock(),
             isReadOnly());
     started = true;
+    long _ = disk.grant();
     prepared.load();
     keyspaces.all().forEach(keyspace -> keyspace.engine().started());
     if (!isReadOnly()) {
@@ -217,7 +224,16 @@ public final class StoreCore {
   }
 
   public FileSystem fileSystem() {
-    return environment.fileSystem();
+    return files;
+  }
+
+  MeteredFiles files() {
+    return files;
+  }
+
+  /// Returns the accounts of the store's disk space.
+  public DiskBudget disk() {
+    return disk;
   }
 
   public Clock clock() {
@@ -316,6 +332,7 @@ public final class StoreCore {
 
   /// Passes the names in the store's directory to the engines that are yet to be created.
   public void foundFiles(List<String> names) {
+    files.found(names);
     engines.found(names);
   }
 
@@ -406,6 +423,7 @@ public final class StoreCore {
       return;
     }
     closed = true;
+    disk.close();
     if (!isReadOnly()) {
       LastFlush.run(this);
     }

@@ -152,6 +152,16 @@ final class StoreEngines {
     }
 
     @Override
+    public long diskBytes() {
+      return store.files().capacity();
+    }
+
+    @Override
+    public long freeDiskBytes() {
+      return store.files().dataRoom();
+    }
+
+    @Override
     public void fail(Throwable cause) {
       Throwable _ = store.failure().fail(cause);
     }

@@ -26,7 +26,11 @@ final class BlobMoves implements AutoCloseable {
   BlobMoves(JobPlan plan, SliceTally tally) {
     this.environment = plan.environment();
     this.tally = tally;
-    this.due = BlobPolicy.moved(plan.version(), plan.options());
+    this.due =
+        BlobPolicy.fitting(
+            plan.version(),
+            BlobPolicy.moved(plan.version(), plan.options()),
+            plan.environment().freeDiskBytes() / 3);
     this.outputs =
         new BlobOutputs(
             () -> environment.createBlob(environment.versions().newNumber()),

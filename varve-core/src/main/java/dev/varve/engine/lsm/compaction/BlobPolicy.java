@@ -4,7 +4,9 @@ import dev.varve.engine.lsm.blob.BlobInfo;
 import dev.varve.engine.lsm.version.SstableMeta;
 import dev.varve.engine.lsm.version.Version;
 import dev.varve.engine.lsm.version.Version.BlobFile;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -39,6 +41,24 @@ public final class BlobPolicy {
         .filter(tier -> tier.size() >= SMALL_FILES_MAX)
         .forEach(tier -> tier.forEach(blob -> moved.add(blob.number())));
     return moved;
+  }
+
+  /// Returns the emptiest of the `wanted` files whose live values fit in `bytes` together.
+  static Set<Long> fitting(Version version, Set<Long> wanted, long bytes) {
+    List<BlobFile> emptiestFirst =
+        version.blobs().stream()
+            .filter(blob -> wanted.contains(blob.number()))
+            .sorted(Comparator.comparingLong(BlobFile::liveBytes))
+            .toList();
+    Set<Long> fitting = new HashSet<>();
+    long left = bytes;
+    for (BlobFile blob : emptiestFirst) {
+      left -= blob.liveBytes();
+      if (left >= 0) {
+        fitting.add(blob.number());
+      }
+    }
+    return fitting;
   }
 
   /// How many bytes of a file's records nothing refers to.

@@ -75,6 +75,16 @@ public interface CompactionEnvironment {
   /// readers begin at the last one or a later one. The array is the caller's.
   long[] visible();
 
+  /// Returns what a job with inputs of this size may drop beyond what they hide themselves.
+  default Superseded superseded(long inputBytes) {
+    return Superseded.NOTHING;
+  }
+
+  /// Returns by how much the store's files can still grow.
+  default long freeDiskBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /// What becomes of a blob file when a reference to it, the value of an entry of that kind, goes.
   ///
   /// @throws dev.varve.kv.CorruptionException when it is no reference

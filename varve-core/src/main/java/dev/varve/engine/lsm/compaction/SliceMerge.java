@@ -59,7 +59,8 @@ final class SliceMerge {
   /// @throws dev.varve.kv.CorruptionException when an input is damaged
   /// @throws IOException when the device refuses
   void run() throws IOException {
-    try (MergeInputs inputs = new MergeInputs(plan.environment(), plan.merge());
+    try (Superseded elsewhere = plan.environment().superseded(plan.merge().inputBytes());
+        MergeInputs inputs = new MergeInputs(plan.environment(), plan.merge());
         BlobMoves blobs = new BlobMoves(plan, tally);
         Outputs outputs = new Outputs(plan, fragments, tally, slice)) {
       checkpoint.passed(0, 0);
@@ -71,7 +72,7 @@ final class SliceMerge {
           outputs.beginKey(key, keyLength);
         }
         long hash = hash(entry, entry.stamp());
-        if (decide(entry, hash)) {
+        if (decide(entry, hash, elsewhere)) {
           byte[] moved = blobs.move(entry);
           tally.keptContent += moved == null ? hash : hash(entry.stamp(), moved);
           outputs.add(entry, moved);
@@ -133,7 +134,7 @@ final class SliceMerge {
   }
 
   /** Whether an entry is kept. */
-  private boolean decide(SstableCursor entry, long hash) {
+  private boolean decide(SstableCursor entry, long hash, Superseded elsewhere) throws IOException {
     long stamp = entry.stamp();
     long sequence = Stamp.sequence(stamp);
     int stripe = plan.stripes().of(sequence);
@@ -146,7 +147,8 @@ final class SliceMerge {
     lastSequence = sequence;
     if (superseded) {
       tally.superseded++;
-    } else if (fragments.hides(stripe, sequence)) {
+    } else if (fragments.hides(stripe, sequence)
+        || elsewhere.includes(key, 0, keyLength, sequence)) {
       tally.hidden++;
     } else if (Stamp.kind(stamp) == Stamp.TOMBSTONE
         && stripe == 0
