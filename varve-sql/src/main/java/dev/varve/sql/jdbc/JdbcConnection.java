@@ -184,6 +184,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public void rollback(Savepoint savepoint) throws SQLException {
+    open();
     String key = key(savepoint);
     Errors.run(() -> session.rollbackTo(key));
   }
@@ -202,6 +203,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+    open();
     String key = key(savepoint);
     Errors.run(() -> session.release(key));
   }

@@ -23,7 +23,8 @@ final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaDa
   }
 
   @Override
-  public int isNullable(int index) {
+  public int isNullable(int index) throws SQLException {
+    type(index);
     return parameterNullableUnknown;
   }
 
@@ -58,7 +59,8 @@ final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaDa
   }
 
   @Override
-  public int getParameterMode(int index) {
+  public int getParameterMode(int index) throws SQLException {
+    type(index);
     return parameterModeIn;
   }
 }

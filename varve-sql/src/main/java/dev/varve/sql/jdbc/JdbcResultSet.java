@@ -345,26 +345,30 @@ final class JdbcResultSet extends LabelledResultSet {
 
   @Override
   public boolean isBeforeFirst() throws SQLException {
+    requireOpen();
     return rowsRead == 0 && hasNext();
   }
 
   @Override
-  public boolean isAfterLast() {
+  public boolean isAfterLast() throws SQLException {
+    requireOpen();
     return rowsRead > 0 && row == null;
   }
 
   @Override
-  public boolean isFirst() {
+  public boolean isFirst() throws SQLException {
     return getRow() == 1;
   }
 
   @Override
   public boolean isLast() throws SQLException {
+    requireOpen();
     return row != null && !hasNext();
   }
 
   @Override
-  public int getRow() {
+  public int getRow() throws SQLException {
+    requireOpen();
     return row == null ? 0 : JdbcStatement.narrow(rowsRead);
   }
 

@@ -80,7 +80,9 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public int getColumnDisplaySize(int index) throws SQLException {
-    return Math.max(5, getPrecision(index) + (isSigned(index) ? 2 : 0));
+    SqlType type = column(index).type();
+    int signAndPoint = type.isInteger() ? 1 : type.isNumeric() ? 2 : 0;
+    return Math.max(5, getPrecision(index) + signAndPoint);
   }
 
   @Override
@@ -107,27 +109,32 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
   }
 
   @Override
-  public boolean isSearchable(int column) {
+  public boolean isSearchable(int index) throws SQLException {
+    column(index);
     return true;
   }
 
   @Override
-  public boolean isReadOnly(int column) {
+  public boolean isReadOnly(int index) throws SQLException {
+    column(index);
     return true;
   }
 
   @Override
-  public boolean isCurrency(int column) {
+  public boolean isCurrency(int index) throws SQLException {
+    column(index);
     return false;
   }
 
   @Override
-  public boolean isWritable(int column) {
+  public boolean isWritable(int index) throws SQLException {
+    column(index);
     return false;
   }
 
   @Override
-  public boolean isDefinitelyWritable(int column) {
+  public boolean isDefinitelyWritable(int index) throws SQLException {
+    column(index);
     return false;
   }
 }
