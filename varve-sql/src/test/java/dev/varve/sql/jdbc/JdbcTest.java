@@ -14,7 +14,6 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -245,27 +244,6 @@ class JdbcTest {
     query.get();
     statement.setMaxRows(2);
     assertEquals("null,null", names());
-  }
-
-  @Test
-  void metadata_describes_the_schema() throws SQLException {
-    statement.execute(
-        "CREATE TABLE c_1 (t INT REFERENCES t ON DELETE CASCADE); CREATE VIEW cx1 AS SELECT name"
-            + " FROM t");
-    DatabaseMetaData meta = connection.getMetaData();
-    assertEquals("c_1,cx1", column(meta.getTables(null, "%", "c_%", null), "TABLE_NAME"));
-    assertEquals("c_1", column(meta.getTables(null, null, "c\\_1", null), "TABLE_NAME"));
-    assertEquals("10,9", column(meta.getColumns(null, null, "t", null), "COLUMN_SIZE"));
-    assertEquals("YES,NO", column(meta.getColumns(null, null, "t", null), "IS_AUTOINCREMENT"));
-    assertEquals("id", column(meta.getPrimaryKeys(null, null, "t"), "COLUMN_NAME"));
-    assertEquals(
-        "t_pkey,t_name_key", column(meta.getIndexInfo(null, null, "t", true, true), "INDEX_NAME"));
-    assertEquals("0", column(meta.getImportedKeys(null, null, "c_1"), "DELETE_RULE"));
-    assertEquals("c_1", column(meta.getExportedKeys(null, null, "t"), "FKTABLE_NAME"));
-    assertTrue(column(meta.getTypeInfo(), "TYPE_NAME").contains("vector"));
-    PreparedStatement select = connection.prepareStatement("SELECT * FROM t WHERE name = ?");
-    assertEquals(Types.VARCHAR, select.getParameterMetaData().getParameterType(1));
-    assertTrue(select.getMetaData().isAutoIncrement(1));
   }
 
   @Test

@@ -1,0 +1,150 @@
+package dev.varve.sql.jdbc;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// A script of JDBC calls and expected results. `docs/internals/scripts.md` has the format.
+record JdbcScript(String name, List<String> lines, List<List<Step>> sections) {
+  private static final Pattern STEP =
+      Pattern.compile("(\\S.*?)(?: => (?:(@unordered|@varies|@varve)(?: |$))?([^@].*)?)?");
+  private static final Pattern DIFFERENCE = Pattern.compile(" +differs \\((.+?)\\) => (.+)");
+  private static final Pattern HOLE = Pattern.compile("<<(.+?)>>");
+
+  /// Supplies the URL of an empty database for each section.
+  interface Databases {
+    String empty() throws SQLException;
+  }
+
+  private interface Action {
+    void run(Step step, CallInterpreter interpreter)
+        throws ReflectiveOperationException, IOException, SQLException;
+  }
+
+  /// Varve's result where it is not the reference's, and a phrase of the manual that says so.
+  record Difference(String phrase, String result) {}
+
+  /// One call.
+  ///
+  /// @param line the index in the script's lines
+  /// @param marker empty if there is none
+  /// @param difference null if there is none
+  record Step(int line, String call, String marker, String result, Difference difference) {
+    boolean isRecorded() {
+      return marker.isEmpty() || isUnordered();
+    }
+
+    boolean isUnordered() {
+      return marker.equals("@unordered");
+    }
+  }
+
+  static JdbcScript parse(String name, List<String> lines) {
+    List<List<Step>> sections = new ArrayList<>();
+    sections.add(new ArrayList<>());
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      if (line.startsWith("## ")) {
+        sections.add(new ArrayList<>());
+      } else if (!line.isBlank() && !line.startsWith("#")) {
+        Matcher step = STEP.matcher(line);
+        if (!step.matches() || step.group(1).contains(" => ")) {
+          throw new IllegalArgumentException(name + ":" + (i + 1) + ": malformed line: " + line);
+        }
+        Matcher next = DIFFERENCE.matcher(i + 1 < lines.size() ? lines.get(i + 1) : "");
+        Difference difference =
+            next.matches() ? new Difference(next.group(1), next.group(2)) : null;
+        String marker = Objects.requireNonNullElse(step.group(2), "");
+        String result = Objects.requireNonNullElse(step.group(3), "(not recorded)");
+        sections.getLast().add(new Step(i, step.group(1), marker, result, difference));
+        i += difference == null ? 0 : 1;
+      }
+    }
+    sections.removeIf(List::isEmpty);
+    return new JdbcScript(name, lines, sections);
+  }
+
+  Stream<Step> steps() {
+    return sections.stream().flatMap(List::stream);
+  }
+
+  String place(Step step) {
+    return name + ":" + (step.line + 1) + ": " + step.call;
+  }
+
+  /// Fails with all results that are not the ones that the script expects of Varve.
+  void check(Databases databases) throws SQLException {
+    List<String> mismatches = new ArrayList<>();
+    play(
+        databases,
+        mismatches,
+        (step, interpreter) -> {
+          String actual = interpreter.run(step.call, step.isUnordered());
+          String expected = step.difference == null ? step.result : step.difference.result;
+          boolean exact = step.isRecorded() && step.difference == null;
+          if (!(exact ? expected.equals(actual) : matches(expected, actual))) {
+            mismatches.add(mismatch(step, expected, actual));
+          }
+        });
+  }
+
+  /// Returns the lines with the databases' results. Fails if a varying result does not match.
+  List<String> record(Databases databases) throws SQLException {
+    List<String> recorded = new ArrayList<>(lines);
+    List<String> mismatches = new ArrayList<>();
+    play(
+        databases,
+        mismatches,
+        (step, interpreter) -> {
+          if (!step.marker.equals("@varve")) {
+            String actual = interpreter.run(step.call, step.isUnordered());
+            if (step.isRecorded()) {
+              recorded.set(step.line, step.call + " => " + (step.marker + " " + actual).strip());
+            } else if (!matches(step.result, actual)) {
+              mismatches.add(mismatch(step, step.result, actual));
+            }
+          }
+        });
+    return recorded;
+  }
+
+  private void play(Databases databases, List<String> mismatches, Action action)
+      throws SQLException {
+    for (List<Step> section : sections) {
+      try (CallInterpreter interpreter = new CallInterpreter(databases.empty())) {
+        for (Step step : section) {
+          try {
+            action.run(step, interpreter);
+          } catch (ReflectiveOperationException | IOException | RuntimeException e) {
+            mismatches.add(place(step) + "\n  failed: " + e);
+          }
+        }
+      }
+    }
+    if (!mismatches.isEmpty()) {
+      throw new AssertionError("\n" + String.join("\n", mismatches));
+    }
+  }
+
+  private String mismatch(Step step, String expected, String actual) {
+    return place(step) + "\n  expected: " + expected + "\n    actual: " + actual;
+  }
+
+  /// Matches text in which `<<regex>>` stands for a varying part.
+  private static boolean matches(String expected, String actual) {
+    StringBuilder regex = new StringBuilder();
+    int end = 0;
+    for (MatchResult hole : HOLE.matcher(expected).results().toList()) {
+      regex.append(Pattern.quote(expected.substring(end, hole.start())));
+      regex.append("(?:").append(hole.group(1)).append(')');
+      end = hole.end();
+    }
+    return actual.matches(regex + Pattern.quote(expected.substring(end)));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.varve.sql.jdbc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A PostgreSQL 18 server from the `PATH`, on a loopback port.
+final class ReferencePostgres implements AutoCloseable {
+  /// PostgreSQL refuses to run as root.
+  private static final boolean ROOT = System.getProperty("user.name").equals("root");
+
+  private final Path directory;
+  private final int port;
+
+  /// Starts a server in an empty directory.
+  ReferencePostgres(Path directory) throws IOException {
+    this.directory = directory;
+    if (ROOT) {
+      Files.setOwner(
+          directory,
+          directory
+              .getFileSystem()
+              .getUserPrincipalLookupService()
+              .lookupPrincipalByName("nobody"));
+    }
+    String version = run("pg_ctl", "--version");
+    assertTrue(version.contains(") 18."), "needs PostgreSQL 18 on the PATH, found " + version);
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    run("initdb", "-D", "data", "-U", "admin", "-A", "trust", "-E", "UTF8", "--locale=C", "-N");
+    run("pg_ctl", "-D", "data", "-l", "log", "-o", "-F -h 127.0.0.1 -k '' -p " + port, "start");
+  }
+
+  /// Returns the URL of an empty database, which has the name of Varve's only catalog.
+  String emptyDatabase() throws SQLException {
+    try (Connection admin = DriverManager.getConnection(url("postgres"));
+        Statement statement = admin.createStatement()) {
+      statement.execute("DROP DATABASE IF EXISTS varve WITH (FORCE)");
+      statement.execute("CREATE DATABASE varve");
+    }
+    return url("varve");
+  }
+
+  private String url(String database) {
+    return "jdbc:postgresql://127.0.0.1:%d/%s?user=admin".formatted(port, database);
+  }
+
+  private String run(String... words) throws IOException {
+    List<String> command =
+        new ArrayList<>(ROOT ? List.of("runuser", "-u", "nobody", "--") : List.of());
+    command.addAll(List.of(words));
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    assertEquals(0, process.onExit().join().exitValue(), Files.readString(output));
+    return Files.readString(output);
+  }
+
+  @Override
+  public void close() throws IOException {
+    run("pg_ctl", "-D", "data", "-m", "immediate", "stop");
+  }
+}
