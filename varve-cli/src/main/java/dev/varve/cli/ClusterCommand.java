@@ -150,12 +150,21 @@ final class ClusterCommand {
       name = "init",
       header = "Create and run the first node.",
       description = "A store in DIR becomes the cluster's data.")
-  int init(@Mixin NodeOptions options, @Mixin NodeAddress address, @Mixin SiteKey key) {
+  int init(
+      @Mixin NodeOptions options,
+      @Mixin NodeAddress address,
+      @Mixin SiteKey key,
+      @Option(
+              names = "--nodes",
+              paramLabel = "N",
+              defaultValue = "1",
+              description = "Serve clients only once this many nodes vote. Default: 1.")
+          int nodes) {
     directory().requireNew();
     NodeFile settings =
         address.settings(
             options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
-    directory().init(settings, key.get());
+    directory().init(settings, key.get(), nodes);
     explainJoining();
     return start(options, false, null);
   }
@@ -212,7 +221,9 @@ final class ClusterCommand {
   @Command(
       name = "status",
       header = "Show roles, terms and lag, and the shards' size, load and migrations.",
-      description = "Exits with 1 unless all nodes are online and every shard has a leader.")
+      description =
+          "Exits with 1 unless all nodes are online, none has a problem, and every shard has a"
+              + " leader.")
   int status() {
     try (RemoteCluster node = connect()) {
       return new ClusterReport(console).status(node.replicas(), node.layout());

@@ -44,7 +44,10 @@ record ClusterReport(Console console) {
                 .put("applied", each.applied())
                 .put("lag", each.lag())
                 .put("snapshotReceived", each.snapshotReceived())
-                .put("snapshotBytes", each.snapshotBytes()));
+                .put("snapshotBytes", each.snapshotBytes())
+                .put("problem", each.problem())
+                .put("cluster", layout.cluster().id())
+                .put("clusterVersion", layout.cluster().version()));
       }
       table.row(
           "" + each.shard(),
@@ -63,10 +66,28 @@ record ClusterReport(Console console) {
     if (!console.isJson() || layout.shards().size() > 1) {
       shards(layout);
     }
-    return replicas.stream().allMatch(ReplicaStatus::isOnline)
+    if (!console.isJson()) {
+      notes(replicas, layout.cluster());
+    }
+    return replicas.stream().allMatch(each -> each.isOnline() && each.problem().isEmpty())
             && replicas.stream().filter(ReplicaStatus::isLeader).count() == layout.shards().size()
         ? ExitCode.DONE
         : ExitCode.DIFFERS;
+  }
+
+  private void notes(List<ReplicaStatus> replicas, LayoutStatus.Identity cluster) {
+    console.line("");
+    console.line(
+        cluster.id().isEmpty()
+            ? "cluster version "
+                + cluster.version()
+                + "; no id until every node is upgraded and online"
+            : "cluster " + cluster.id() + ", version " + cluster.version());
+    replicas.stream()
+        .filter(each -> !each.problem().isEmpty())
+        .map(each -> each.address() + ": " + each.problem())
+        .distinct()
+        .forEach(console::line);
   }
 
   private void shards(LayoutStatus layout) {

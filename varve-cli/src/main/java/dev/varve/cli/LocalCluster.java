@@ -134,7 +134,7 @@ final class LocalCluster {
           List<NodeDirectory> others =
               existingNodes(directory).stream().map(NodeDirectory::new).toList();
           if (others.isEmpty()) {
-            new NodeDirectory(path, keys.provider()).init(settings, siteKey.get());
+            new NodeDirectory(path, keys.provider()).init(settings, siteKey.get(), count);
           } else {
             List<Address> peers =
                 others.stream().map(other -> other.settings().peerAddress()).toList();

@@ -6,7 +6,9 @@ import dev.varve.cluster.group.ShardListener;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.net.Network;
+import dev.varve.cluster.net.TimeLimits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.RaftStore;
@@ -81,7 +83,13 @@ public final class ClusterNode implements AutoCloseable {
     this.settings = directory.settings();
     this.config = config.with("port", Integer.toString(settings.address().port()));
     Disk disk = Disk.of(environment.fileSystem(), storeOptions(config), directory.keys());
-    network = new Network(ClusterKey.read(directory.keyFile()), environment.route());
+    Identity identity = new Identity(directory.clusterId(), directory::saveClusterId);
+    network =
+        new Network(
+            ClusterKey.read(directory.keyFile()),
+            identity,
+            new TimeLimits(tuning.electionTimeout()),
+            environment.route());
     closers.push(network::close);
     RaftStore raft = new RaftStore(disk, directory.raft(), this::halt);
     closers.push(raft::close);
@@ -91,7 +99,7 @@ public final class ClusterNode implements AutoCloseable {
             directory, disk, raft, network, tuning, settings.member(nodeId(raft)), Events::new);
     closers.push(replicas::close);
     peers = new Peers(replicas, network);
-    status = new Status(replicas, peers);
+    status = new Status(replicas, peers, new Formation(replicas.first(), peers, identity));
     Membership membership = membership(replicas.first());
     sharding =
         new ShardService(
@@ -184,7 +192,7 @@ public final class ClusterNode implements AutoCloseable {
     network.listen(
         new InetSocketAddress(config.bindAddress(), settings.peerPort()), service::answer);
     try {
-      replicas.start(sharding.site);
+      replicas.start(status.formation().and(sharding.site));
     } catch (CorruptionException e) {
       // JRaft hides the cause, and a full disk or a busy port is no reason to rebuild.
       throw failure.get() instanceof RuntimeException cause ? cause : e;
@@ -216,14 +224,17 @@ public final class ClusterNode implements AutoCloseable {
 
   private void tick() {
     rememberPeers();
-    replicas.refreshVoters();
+    replicas.refresh();
+    status.formation().tick(replicas.voters(0).size());
     memberships.keySet().retainAll(replicas.all());
     PeerId leader = replicas.first().leader();
     peers.exchange(
         new Report(
             replicas.first().self(),
             leader == null ? "" : leader.getEndpoint().toString(),
-            replicas.all().stream().map(this::report).toList()),
+            replicas.all().stream().map(this::report).toList(),
+            Identity.SUPPORTED,
+            replicas.space.isLow()),
         settings.peers());
     service.checkCorruption();
     ShardStore first = replicas.first().data();

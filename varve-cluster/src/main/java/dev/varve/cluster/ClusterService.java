@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import dev.varve.Varve;
+import dev.varve.cluster.group.FreeSpace;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Network;
@@ -177,7 +178,9 @@ final class ClusterService implements Cluster {
 
   private void change(Member member) {
     var _ = await(membership.setGoal(member));
-    if (!Waits.until(PATIENCE, () -> membership.hasReached(member) || !replica.leads())) {
+    if (!Waits.until(
+        network.limits().stretch(PATIENCE),
+        () -> membership.hasReached(member) || !replica.leads())) {
       throw CommandException.error(
           "the change is recorded, and completes when the nodes are online; see 'varve cluster"
               + " status'");
@@ -189,6 +192,9 @@ final class ClusterService implements Cluster {
     Member successor = find(node);
     if (!replica.configuration().contains(successor.peerId()) || !peers.isOnline(0, successor)) {
       throw new UsageException(node + " is not an online voter");
+    }
+    if (peers.isDiskLow(successor) && !peers.isDiskLow(replica.self())) {
+      throw new UsageException(node + " " + FreeSpace.PROBLEM + ", and would hand leadership back");
     }
     if (successor.id() != replica.self().id() && !replica.handOver(successor.peerId())) {
       throw CommandException.error(node + " did not take over in time");
@@ -259,7 +265,7 @@ final class ClusterService implements Cluster {
   }
 
   private String checksum(Replica asked, long index) {
-    Waits.until(PATIENCE, () -> asked.checksumAt(index) != null);
+    Waits.until(network.limits().stretch(PATIENCE), () -> asked.checksumAt(index) != null);
     CompletableFuture<String> sum = asked.checksumAt(index);
     return sum == null
         ? ""

@@ -52,6 +52,9 @@ final class Membership {
       // miss the first response. An idle group would wait forever.
       replica.appendEntry();
     }
+    if (peers.isDiskLow(replica.self())) {
+      successor().filter(member -> !peers.isDiskLow(member)).ifPresent(this::handOver);
+    }
     List<Member> members = replica.data().members();
     if (update.isDone() && replica.shard() == 0) {
       peers.recent().stream()
@@ -117,6 +120,7 @@ final class Membership {
         .sorted(Comparator.comparing(seat -> seat.node() != shard.leader()))
         .flatMap(seat -> find(seat.id()).stream())
         .filter(member -> !member.isRemoved() && peers.isOnline(shard.id(), member))
+        .filter(member -> anyone || !peers.isDiskLow(member))
         .findFirst()
         .ifPresent(this::handOver);
   }
@@ -135,7 +139,7 @@ final class Membership {
     }
   }
 
-  /// Returns an online voter other than this node.
+  /// Returns an online voter other than this node, with enough disk space if possible.
   Optional<Member> successor() {
     Configuration configuration = replica.configuration();
     return replica.data().members().stream()
@@ -145,7 +149,7 @@ final class Membership {
                     && !member.isRemoved()
                     && configuration.contains(member.peerId())
                     && peers.isOnline(replica.shard(), member))
-        .findFirst();
+        .min(Comparator.comparing(peers::isDiskLow));
   }
 
   /// Returns the removed members that have left the committed configuration.

@@ -1,8 +1,11 @@
 package dev.varve.cluster;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.varve.Varve;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.storage.Charter;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.NodeEncryption;
 import dev.varve.cluster.storage.RaftLog;
@@ -10,14 +13,18 @@ import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.fs.OsFileSystem;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The files of a node, and the operations on a stopped one. Each takes effect with one rename.
@@ -78,6 +85,24 @@ public final class NodeDirectory {
     write(root.resolve("node.properties"), settings.toText());
   }
 
+  /// Returns the id of the cluster that the node has joined, or null if it knows none.
+  @Nullable UUID clusterId() {
+    Path file = root.resolve("cluster.id");
+    try {
+      return Files.exists(file)
+          ? UUID.fromString(Files.readString(file, ISO_8859_1).strip())
+          : null;
+    } catch (IOException e) {
+      throw new StoreIoException("cannot read " + file, e);
+    } catch (IllegalArgumentException e) {
+      throw new FormatException(file, file + " is corrupt; copy it from another node");
+    }
+  }
+
+  void saveClusterId(UUID id) {
+    write(root.resolve("cluster.id"), id + "\n");
+  }
+
   Path state() {
     return root.resolve("state");
   }
@@ -107,6 +132,14 @@ public final class NodeDirectory {
 
   /// As [#init(NodeFile)], with the key of another cluster, so that it can become its standby.
   public void init(NodeFile settings, ClusterKey key) {
+    init(settings, key, 1);
+  }
+
+  /// As [#init(NodeFile, ClusterKey)], for a cluster that serves clients only once `nodes` vote.
+  public void init(NodeFile settings, ClusterKey key, int nodes) {
+    if (nodes < 1) {
+      throw new UsageException("a cluster needs at least 1 node");
+    }
     requireNew();
     try (Store source =
         (keys == null ? Varve.builder(parent) : Varve.builder(parent).key(keys)).open()) {
@@ -114,7 +147,7 @@ public final class NodeDirectory {
         throw new UsageException(
             "the store has prepared transactions; resolve them with 'varve prepared' first");
       }
-      Disk.rename(found(source, settings, key), root);
+      Disk.rename(found(source, settings, key, nodes), root);
     }
     Disk.list(parent).stream()
         .filter(
@@ -148,9 +181,9 @@ public final class NodeDirectory {
             new NodeFile(old.address(), old.peerPort(), false, List.of(), old.zone());
         prepared =
             data.layout().shards().isEmpty()
-                ? found(data.store(), settings, ClusterKey.generate())
+                ? found(data.store(), settings, ClusterKey.generate(), 1)
                 : new Merger(disk, this, raft)
-                    .merge(data, merged -> found(merged, settings, ClusterKey.generate()));
+                    .merge(data, merged -> found(merged, settings, ClusterKey.generate(), 1));
       }
     }
     Path kept = setAside(root);
@@ -193,12 +226,14 @@ public final class NodeDirectory {
     return next;
   }
 
-  private Path found(Store source, NodeFile settings, ClusterKey key) {
+  private Path found(Store source, NodeFile settings, ClusterKey key, int nodes) {
     NodeDirectory next = prepare(settings, key);
+    Charter charter = Charter.create(nodes);
+    next.saveClusterId(charter.id());
     Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), keys);
     try (RaftStore raft = new RaftStore(disk, next.raft(), _ -> {})) {
       new Snapshots(disk, next.shard(FIRST_SHARD))
-          .found(source, settings.member(raft.assignNodeId()));
+          .found(source, settings.member(raft.assignNodeId()), charter);
     }
     return next.root;
   }

@@ -1,10 +1,14 @@
 package dev.varve.cluster;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.varve.cluster.group.FreeSpace;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.Identity;
+import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
 import java.time.Duration;
@@ -28,9 +32,9 @@ final class Peers {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// A report, and the applied indexes of this node's replicas when it arrived.
-  record Heard(Report report, long at, Map<Integer, Long> appliedHere) {
+  record Heard(Report report, long expiresAt, Map<Integer, Long> appliedHere) {
     boolean isRecent() {
-      return System.nanoTime() - at < TIMEOUT.toNanos();
+      return System.nanoTime() - expiresAt < 0;
     }
   }
 
@@ -45,14 +49,17 @@ final class Peers {
   private final Member self;
   private final Network network;
   private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
-  private final Set<Address> unreachable = ConcurrentHashMap.newKeySet();
+
+  /// The peers that were logged as unreachable, each with the reason if it was refused.
+  private final Map<Address, String> unreachable = new ConcurrentHashMap<>();
+
   private volatile boolean removed;
 
   Peers(Replicas replicas, Network network) {
     this.replicas = replicas;
     this.self = replicas.first().self();
     this.network = network;
-    note(new Report(self, "", List.of()));
+    note(new Report(self, "", List.of(), Identity.SUPPORTED, false));
   }
 
   /// Reports to `known` and to every node heard of, which leads a joining node to the leader.
@@ -70,17 +77,23 @@ final class Peers {
     for (Address target : targets) {
       var _ =
           network
-              .call(target, REPORT, request, TIMEOUT)
+              .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
               .thenAccept(answer -> answered(target, answer))
               .exceptionally(
                   error -> {
-                    if (unreachable.add(target)) {
-                      LOG.log(
-                          System.Logger.Level.WARNING,
-                          "Cannot reach " + target + ": " + explain(error));
-                    }
+                    failed(target, error);
                     return null;
                   });
+    }
+  }
+
+  private void failed(Address peer, Throwable error) {
+    String refusal = requireNonNullElse(network.refusal(peer), "");
+    String logged = unreachable.put(peer, refusal);
+    if (!refusal.isEmpty() && !refusal.equals(logged)) {
+      LOG.log(System.Logger.Level.WARNING, "Refusing the node at " + peer + ", which " + refusal);
+    } else if (logged == null) {
+      LOG.log(System.Logger.Level.WARNING, "Cannot reach " + peer + ": " + explain(error));
     }
   }
 
@@ -94,7 +107,7 @@ final class Peers {
   }
 
   private void answered(Address peer, byte[] answer) {
-    if (unreachable.remove(peer)) {
+    if (unreachable.remove(peer) != null) {
       LOG.log(System.Logger.Level.INFO, "Reached " + peer);
     }
     if (answer.length == 0) {
@@ -122,7 +135,10 @@ final class Peers {
   private void note(Report report) {
     Map<Integer, Long> applied = new HashMap<>();
     replicas.all().forEach(replica -> applied.put(replica.shard(), replica.data().applied()));
-    heard.put(report.member().id(), new Heard(report, System.nanoTime(), applied));
+    heard.put(
+        report.member().id(),
+        new Heard(
+            report, System.nanoTime() + network.limits().stretch(TIMEOUT).toNanos(), applied));
   }
 
   /// Returns whether the cluster has removed this node.
@@ -147,6 +163,35 @@ final class Peers {
     Heard last = heard.get(node.id());
     return node.id() == self.id()
         || (last != null && last.isRecent() && network.reaches(node.peerAddress()));
+  }
+
+  /// Returns whether a node is reachable, and its software supports a cluster version.
+  boolean supports(Member node, int version) {
+    return current(node).filter(report -> report.supported() >= version).isPresent();
+  }
+
+  private Optional<Report> current(Member node) {
+    return lastHeard(node).filter(_ -> isReachable(node)).map(Heard::report);
+  }
+
+  /// Returns whether the node of a member, in any shard, is low on disk space.
+  boolean isDiskLow(Member member) {
+    return heard.values().stream()
+        .map(Heard::report)
+        .anyMatch(
+            report ->
+                report.diskLow()
+                    && report.member().peerAddress().equals(member.peerAddress())
+                    && isReachable(report.member()));
+  }
+
+  /// Returns what an operator should know about a node, or empty text.
+  String problem(Member node) {
+    String refusal = network.refusal(node.peerAddress());
+    if (refusal != null) {
+      return "the node at this address " + refusal;
+    }
+    return current(node).filter(Report::diskLow).isPresent() ? "the node " + FreeSpace.PROBLEM : "";
   }
 
   /// Returns the report of a shard's member, if its node is reachable and runs it.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.varve.cluster.group.FreeSpace;
 import dev.varve.cluster.group.Gate;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.ShardListener;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one changes them; reads are safe
 final class Replicas implements AutoCloseable {
+  final FreeSpace space = new FreeSpace();
   private final NodeDirectory directory;
   private final Disk disk;
   private final RaftStore raft;
@@ -55,7 +57,7 @@ final class Replicas implements AutoCloseable {
     this.network = network;
     this.tuning = tuning;
     this.listeners = listeners;
-    first = new Replica(0, self, tuning, disk, directory.shard(0), raft, listeners.apply(0));
+    first = new Replica(0, self, tuning, disk, space, directory.shard(0), raft, listeners.apply(0));
   }
 
   void start(Gate restriction) {
@@ -90,12 +92,14 @@ final class Replicas implements AutoCloseable {
     return configuration.getPeers().stream().map(PeerId::getIdx).toList();
   }
 
-  /// Returns the voters of a local replica as of the last [#refreshVoters].
+  /// Returns the voters of a local replica as of the last [#refresh].
   List<Integer> voters(int shard) {
     return get(shard) == null ? List.of() : voters.getOrDefault(shard, List.of());
   }
 
-  void refreshVoters() {
+  /// Updates the voters and the free space.
+  void refresh() {
+    space.measure(disk, directory.state());
     all().forEach(replica -> voters.put(replica.shard(), ids(replica.configuration())));
   }
 
@@ -150,6 +154,7 @@ final class Replicas implements AutoCloseable {
             first.self().seated(seat),
             tuning,
             disk,
+            space,
             directory.shard(shard),
             raft,
             listeners.apply(shard));

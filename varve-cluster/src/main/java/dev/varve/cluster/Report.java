@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// What a node tells its peers.
 ///
 /// @param leader the peer address of the node that it follows in shard 0, or empty
-record Report(Member member, String leader, List<Group> groups) {
+/// @param supported the highest cluster version that it supports
+record Report(Member member, String leader, List<Group> groups, int supported, boolean diskLow) {
   /// The state of one of the node's replicas.
   ///
   /// @param id the replica's id in its Raft group
@@ -44,9 +45,9 @@ record Report(Member member, String leader, List<Group> groups) {
 
   static Report parse(byte[] bytes) {
     Packet.Reader in = new Packet.Reader(bytes);
-    return new Report(
-        Member.parse(in.text()),
-        in.text(),
+    Member member = Member.parse(in.text());
+    String leader = in.text();
+    List<Group> groups =
         in.list(
             () ->
                 new Group(
@@ -57,7 +58,11 @@ record Report(Member member, String leader, List<Group> groups) {
                     in.number(),
                     in.number(),
                     in.number(),
-                    in.flag() ? readLead(in) : null)));
+                    in.flag() ? readLead(in) : null));
+    // A node of cluster version 1 neither writes nor reads the rest.
+    return in.hasMore()
+        ? new Report(member, leader, groups, in.integer(), in.flag())
+        : new Report(member, leader, groups, 1, false);
   }
 
   private static Lead readLead(Packet.Reader in) {
@@ -76,7 +81,7 @@ record Report(Member member, String leader, List<Group> groups) {
 
   byte[] toBytes() {
     Packet out = new Packet().text(member.toText()).text(leader);
-    return out.list(groups, group -> write(out, group)).toBytes();
+    return out.list(groups, group -> write(out, group)).integer(supported).flag(diskLow).toBytes();
   }
 
   private static void write(Packet out, Group group) {

@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.site.Site;
 import dev.varve.cluster.storage.Disk;
@@ -13,13 +14,13 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.transaction.WholeShards;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -137,21 +138,29 @@ final class ShardService implements Sharding {
   public CompletableFuture<byte[]> send(int shard, byte[] request) {
     Replica local = replicas.get(shard);
     if (local != null && local.leads()) {
-      return handle(request).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return network.limit(handle(request), TIMEOUT);
     }
     return status
         .peers()
         .remoteLeader(shard)
-        .map(leader -> network.call(leader.peerAddress(), REQUEST, request, TIMEOUT))
+        .map(leader -> network.call(leader.peerAddress(), lane(request), REQUEST, request, TIMEOUT))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
                     new NotCommittedException("shard " + shard + " has no leader")));
   }
 
+  /// A participant gives a transaction up if its heartbeats wait behind its data.
+  private static Lane lane(byte[] request) {
+    return Request.read(new Packet.Reader(request)) == Request.HEARTBEAT
+        ? Lane.CONTROL
+        : Lane.CALLS;
+  }
+
   @Override
   public @Nullable String writeRefusal() {
-    return site.writeRefusal();
+    String forming = status.formation().refusal();
+    return forming == null ? site.writeRefusal() : forming;
   }
 
   @Override

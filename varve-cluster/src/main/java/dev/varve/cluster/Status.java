@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 /// Describes the cluster from this node's copy of the metadata and its peers' reports.
 ///
 /// @threads safe
-record Status(Replicas replicas, Peers peers) {
+record Status(Replicas replicas, Peers peers, Formation formation) {
   private Layout layout() {
     return replicas.first().data().layout();
   }
@@ -69,12 +70,17 @@ record Status(Replicas replicas, Peers peers) {
         node.peerPort(),
         node.id() == replicas.first().self().id(),
         leads ? "leader" : voters(shard).contains(id) ? "follower" : "learner",
-        !reachable ? "unreachable" : report.fresh() ? "online" : "syncing",
+        !reachable ? "unreachable" : report.fresh() ? current() : "syncing",
         report.term(),
         report.applied(),
         leads ? 0 : Math.max(0, committed - report.applied()),
         Math.min(report.snapshotReceived(), snapshotBytes),
-        snapshotBytes);
+        snapshotBytes,
+        peers.problem(node));
+  }
+
+  private String current() {
+    return formation.problem() == null ? "online" : "forming";
   }
 
   private List<Integer> voters(int shard) {
@@ -114,8 +120,13 @@ record Status(Replicas replicas, Peers peers) {
             .allMatch(seat -> !seat.leaving() && voters(shard.id()).contains(seat.id()))
         && peers
             .leader(shard.id())
-            .filter(leader -> shard.leader() == 0 || leader.node().id() == shard.leader())
+            .filter(leader -> leader.node().id() == shard.leader() || !canLead(shard.leader()))
             .isPresent();
+  }
+
+  private boolean canLead(int node) {
+    return node != 0
+        && peers.members().stream().noneMatch(each -> each.id() == node && peers.isDiskLow(each));
   }
 
   /// @param copying the bytes of the first migration's current chunk
@@ -154,6 +165,7 @@ record Status(Replicas replicas, Peers peers) {
             .toList(),
         !layout.migrations().isEmpty()
             || !layout.leaving().isEmpty()
-            || !layout.shards().stream().allMatch(this::isSettled));
+            || !layout.shards().stream().allMatch(this::isSettled),
+        new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()));
   }
 }

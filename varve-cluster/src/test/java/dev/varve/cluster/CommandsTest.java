@@ -210,9 +210,8 @@ final class CommandsTest {
   @Test
   void peers_need_the_cluster_key() {
     Address peer = cluster.directory(0).settings().peerAddress();
-    try (Network member =
-            new Network(ClusterKey.read(cluster.directory(0).keyFile()), same -> same);
-        Network stranger = new Network(ClusterKey.generate(), same -> same)) {
+    try (Network member = Nodes.joiningNetwork(ClusterKey.read(cluster.directory(0).keyFile()));
+        Network stranger = Nodes.joiningNetwork(ClusterKey.generate())) {
       assertEquals("", member.ask(peer, "hello", Nodes.PATIENCE).join());
       assertThrows(CompletionException.class, stranger.ask(peer, "hello", Nodes.PATIENCE)::join);
     }

@@ -1,8 +1,11 @@
 package dev.varve.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.varve.cluster.storage.Disk;
 import dev.varve.server.client.RespClient;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -23,9 +26,12 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
     HANDOVER(2),
     MEMBERSHIP(2),
     LOSE_DISK(1),
-    POWER_LOSS(1);
+    POWER_LOSS(1),
+    CROSSED_ADDRESS(1),
+    SHORT_DISK(2),
+    SLOW_LINKS(2);
 
-    /// How often it occurs in 20 faults of a long run.
+    /// How often it occurs in 25 faults of a long run.
     final int weight;
 
     Kind(int weight) {
@@ -46,6 +52,9 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
       case HANDOVER -> handOver(leader, pick(others(leader)));
       case MEMBERSHIP -> changeMembers(leader, victim);
       case LOSE_DISK -> restartAfter(victim, () -> loseDisk(victim));
+      case CROSSED_ADDRESS -> restartAfter(victim, () -> crossAddress(victim));
+      case SHORT_DISK -> shortenDisk(victim);
+      case SLOW_LINKS -> slowLinks();
       case POWER_LOSS -> {
         linger(500);
         cluster.kill(cluster.members);
@@ -65,6 +74,68 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
     cluster.kill(List.of(victim));
     NodeDirectory directory = new NodeDirectory(cluster.path(victim));
     Disk.delete(random.nextBoolean() ? directory.state() : directory.raft());
+  }
+
+  /// Gives a node's peer address to another cluster with the same key. Both must stay as they are.
+  private void crossAddress(int victim) {
+    cluster.kill(List.of(victim));
+    int foreign = cluster.startForeign(victim);
+    assertEquals("OK", Nodes.call(foreign, "SET", "foreign", "1"));
+    others(victim).forEach(node -> awaitProblem(node, victim, "another cluster"));
+    workload.writeThrough(others(victim), 0);
+    assertEquals("1", Nodes.call(foreign, "DBSIZE"));
+    assertEquals("nil", Nodes.call(cluster.port(pick(others(victim))), "GET", "foreign"));
+    cluster.kill(List.of(victim));
+  }
+
+  private void awaitProblem(int observer, int node, String text) {
+    Nodes.await(
+        () -> "'" + text + "' is not reported: " + cluster.view(observer),
+        () ->
+            cluster.view(observer).stream()
+                .anyMatch(
+                    each -> each.port() == cluster.port(node) && each.problem().contains(text)));
+  }
+
+  /// Leaves a node little space, so that it stops leading. Half of the disks then fill completely.
+  private void shortenDisk(int victim) {
+    int observer = pick(others(victim));
+    ShortDisk.leave(cluster.path(victim), 200 << 20);
+    awaitProblem(observer, victim, "disk space");
+    Nodes.await(
+        () -> "a node that is low on disk space leads: " + cluster.view(observer),
+        () ->
+            cluster.view(observer).stream()
+                .noneMatch(each -> each.port() == cluster.port(victim) && each.isLeader()));
+    workload.writeThrough(others(victim), 0);
+    if (random.nextBoolean()) {
+      ShortDisk.leave(cluster.path(victim), 0);
+      writeLargeValue(observer);
+      linger(2000);
+      cluster.kill(List.of(victim)); // It may have stopped by itself.
+      ShortDisk.free(cluster.path(victim));
+      cluster.start(victim);
+    } else {
+      ShortDisk.free(cluster.path(victim));
+    }
+  }
+
+  /// Replicates a value that takes several election timeouts to cross any link.
+  private void slowLinks() {
+    int rate = random.nextInt(200_000, 400_000);
+    for (int from : cluster.members) {
+      others(from).forEach(to -> cluster.link(from, to).bytesPerSecond = rate);
+    }
+    writeLargeValue(pick(cluster.members));
+  }
+
+  private void writeLargeValue(int node) {
+    byte[] noise = new byte[600_000];
+    random.nextBytes(noise);
+    String value = Base64.getEncoder().encodeToString(noise);
+    assertEquals("OK", Nodes.call(cluster.port(node), "SET", "large", value));
+    assertEquals("" + value.length(), Nodes.call(cluster.port(node), "STRLEN", "large"));
+    Nodes.call(cluster.port(node), "DEL", "large");
   }
 
   /// Replaces a paused node as leader, and has a read waiting for it when it wakes up cut off.

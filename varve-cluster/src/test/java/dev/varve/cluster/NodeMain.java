@@ -50,7 +50,7 @@ final class NodeMain {
                 new Tuning(
                     Duration.ofMillis(600), Duration.ofSeconds(2), ByteSize.ofBytes(32 << 10)),
                 new Environment(
-                    new VolatileLogs(),
+                    new ShortDisk(new VolatileLogs(), Path.of(arguments[0])),
                     peer -> new Address(peer.host(), Integer.getInteger("route." + peer.port())),
                     Bug.valueOf(arguments[1])::inject,
                     step -> crashAt(Path.of(arguments[0]).resolveSibling("crash-" + step))));

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.net.Identity;
+import dev.varve.cluster.net.Network;
+import dev.varve.cluster.net.TimeLimits;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.reply.Reply;
@@ -65,6 +69,12 @@ final class Nodes {
           seed.keyFile());
     }
     return directory.settings();
+  }
+
+  /// Returns the network of a node that joins whichever cluster it calls first.
+  static Network joiningNetwork(ClusterKey key) {
+    return new Network(
+        key, new Identity(null, _ -> {}), new TimeLimits(Duration.ofSeconds(1)), same -> same);
   }
 
   static RespClient connect(int port) {

@@ -3,6 +3,8 @@ package dev.varve.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.kv.StoreIoException;
 import dev.varve.server.client.RemoteCluster;
@@ -76,11 +78,29 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   void start(int node) {
+    start(node, path(node), log(node));
+  }
+
+  private void start(int node, Path directory, Path log) {
     Map<Integer, Integer> routes = new HashMap<>();
     for (int peer = 0; bug != null && peer < CAPACITY; peer++) {
       routes.put(settings.get(peer).peerPort(), link(node, peer).port());
     }
-    processes.put(node, spawn(command(path(node), jvmFlags, routes, bug), log(node)));
+    processes.put(node, spawn(command(directory, jvmFlags, routes, bug), log));
+  }
+
+  /// Runs a new cluster with the same key at the peer address of a stopped node, until that node is
+  /// killed. Returns its client port.
+  int startForeign(int node) {
+    Path directory = root.resolve("foreign");
+    Disk.delete(directory);
+    Address clients = new Address(Nodes.HOST, Nodes.freePort());
+    new NodeDirectory(directory)
+        .init(
+            new NodeFile(clients, settings.get(node).peerPort(), false, List.of()),
+            ClusterKey.read(new NodeDirectory(path(node)).keyFile()));
+    start(node, directory, root.resolve("foreign.log"));
+    return clients.port();
   }
 
   /// Returns the command that runs a node. `routes` maps peer ports to their proxies.

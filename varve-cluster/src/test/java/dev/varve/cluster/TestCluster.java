@@ -3,6 +3,8 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Tuning;
+import dev.varve.cluster.net.Address;
+import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -18,6 +21,7 @@ final class TestCluster implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
 
   String memory = "16MiB";
+  UnaryOperator<Address> route = same -> same;
   private final Path root;
   private final Tuning tuning;
   private final Map<Integer, ClusterNode> running = new TreeMap<>();
@@ -73,7 +77,10 @@ final class TestCluster implements AutoCloseable {
             .with("store.memory", memory)
             .with("store.segment", "1MiB")
             .with("backup-dir", root.resolve("backups-" + node).toString());
-    running.put(node, ClusterNode.start(directory(node), config, tuning));
+    Environment environment =
+        new Environment(
+            new ShortDisk(OsFileSystem.INSTANCE, path(node)), route, same -> same, _ -> {});
+    running.put(node, ClusterNode.start(directory(node), config, tuning, environment));
   }
 
   void stop(int node) {

@@ -99,7 +99,7 @@ final class Workload implements AutoCloseable {
       case "OK" -> history.add(new Operation(start, System.nanoTime(), reply, value));
       case "UNCERTAIN", "NOREPLY" ->
           history.add(new Operation(start, Linearizability.UNKNOWN, null, value));
-      case "MOVED", "TRYAGAIN", "CLUSTERDOWN" -> {}
+      case "MOVED", "TRYAGAIN", "CLUSTERDOWN", "NOSPACE" -> {}
       default -> surprises.add(reply);
     }
     return reply;

@@ -1,6 +1,7 @@
 package dev.varve.cluster.group;
 
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
@@ -15,17 +16,20 @@ import java.io.IOException;
 final class Admission {
 
   private static final long BATCH_BYTES_MAX = 32 << 20;
-  private static final long FREE_BYTES_MIN = 256 << 20;
+
+  /// A deletion also updates a few counters.
+  private static final long DELETION_PUT_BYTES_MAX = 256;
 
   private final long memoryBytes;
-  private volatile boolean diskLow;
+  private final FreeSpace space;
 
   Admission(long memoryBytes) {
-    this.memoryBytes = memoryBytes;
+    this(memoryBytes, new FreeSpace());
   }
 
-  void recordFreeSpace(long bytes) {
-    diskLow = bytes < FREE_BYTES_MIN;
+  Admission(long memoryBytes, FreeSpace space) {
+    this.memoryBytes = memoryBytes;
+    this.space = space;
   }
 
   /// Returns the share of a replica's memory that the batch can hold until a flush, at most.
@@ -36,7 +40,9 @@ final class Admission {
           "in this cluster, one command or transaction may write at most "
               + ByteSize.ofBytes(limit).rounded());
     }
-    requireDiskSpace();
+    if (space.isLow() && (space.isExhausted() || !isDeletion(batch))) {
+      requireDiskSpace();
+    }
     boolean changesTrees = batch.keyspaces().stream().anyMatch(TreeMemory::isTree);
     if (changesTrees) {
       checkTrees(batch, store);
@@ -52,10 +58,23 @@ final class Admission {
   }
 
   void requireDiskSpace() {
-    if (diskLow) {
+    if (space.isLow()) {
       throw new DiskFullException(
-          "the leader has less than 256 MiB of free disk space", new IOException("low disk space"));
+          "the leader " + FreeSpace.PROBLEM, new IOException("low disk space"));
     }
+  }
+
+  private static boolean isDeletion(WriteBatch batch) {
+    boolean deletes = false;
+    long putBytes = 0;
+    for (Change change : batch.changes()) {
+      if (change instanceof Change.Put put) {
+        putBytes += (long) put.key().length + put.value().length;
+      } else {
+        deletes = true;
+      }
+    }
+    return deletes && putBytes <= DELETION_PUT_BYTES_MAX;
   }
 
   private void checkTrees(WriteBatch batch, Store store) {

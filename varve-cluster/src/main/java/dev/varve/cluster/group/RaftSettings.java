@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import dev.varve.cluster.net.TimeLimits;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.cluster.storage.Votes;
@@ -31,6 +32,7 @@ record RaftSettings(RaftLog log, Votes votes, Snapshots snapshots) implements JR
     options.setSnapshotUri(snapshots.directory().toString());
     options.setSnapshotIntervalSecs(0); // The size of the log triggers snapshots.
     options.setElectionTimeoutMs(timeout);
+    options.setRpcDefaultTimeout((int) new TimeLimits(tuning.electionTimeout()).stall().toMillis());
     options.setRpcInstallSnapshotTimeout((int) TimeUnit.DAYS.toMillis(1));
     options.setRpcProcessorThreadPoolSize(3);
     options.setAppendEntriesExecutors(APPEND_THREADS);

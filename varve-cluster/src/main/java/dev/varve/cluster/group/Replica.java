@@ -44,7 +44,6 @@ public final class Replica implements AutoCloseable {
   private final int shard;
   private final Member self;
   private final Tuning tuning;
-  private final Disk disk;
   private final ShardListener listener;
   private final RaftLog log;
   private final Votes votes;
@@ -65,18 +64,18 @@ public final class Replica implements AutoCloseable {
       Member self,
       Tuning tuning,
       Disk disk,
+      FreeSpace space,
       Path directory,
       RaftStore raft,
       ShardListener listener) {
     this.shard = shard;
     this.self = self;
     this.tuning = tuning;
-    this.disk = disk;
     this.listener = listener;
     log = new RaftLog(raft, shard);
     votes = new Votes(raft, shard);
     snapshots = new Snapshots(disk, directory);
-    admission = new Admission(disk.resources().memory().bytes());
+    admission = new Admission(disk.resources().memory().bytes(), space);
     proposer = new Proposer(new Raft(), batch -> admission.check(batch, data().store()));
     node = new NodeImpl("shard-" + shard, self.peerId());
     machine =
@@ -95,6 +94,7 @@ public final class Replica implements AutoCloseable {
     NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet);
     options.setFsm(machine);
     new RaftSettings(log, votes, snapshots).configure(options, tuning);
+    RaftPools.register(node.getGroupId());
     NodeManager.getInstance().addAddress(self.peerId().getEndpoint());
     if (!node.init(options)) {
       throw new CorruptionException(
@@ -149,9 +149,6 @@ public final class Replica implements AutoCloseable {
   public void tick(boolean peerIsCatchingUp) {
     proposer.advance();
     probeFreshness();
-    Disk.access(
-        snapshots.directory(),
-        () -> admission.recordFreeSpace(disk.fileSystem().usableSpace(snapshots.directory())));
     long limit = Math.max(tuning.snapshotAfter().bytes(), machine.snapshotCost);
     if (machine.bytesSinceSnapshot.get() / (peerIsCatchingUp ? CATCH_UP_FACTOR : 1) > limit) {
       node.snapshot(_ -> {});

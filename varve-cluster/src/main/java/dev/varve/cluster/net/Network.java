@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.varve.kv.UsageException;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -13,26 +12,28 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/// A node's connections to its peers, shared by all Raft groups.
+/// A node's connections to its peers, shared by all Raft groups. Outside [Lane#CONTROL], a
+/// request's time limit counts only the time without progress.
 ///
 /// One thread completes all responses. JRaft needs that: its read quorum stores the responses of
 /// all peers in one field, so concurrent callbacks could count an acknowledgment twice.
@@ -41,38 +42,91 @@ import java.util.function.UnaryOperator;
 public final class Network implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Network.class.getName());
   private static final int SWEEP_MILLIS = 50;
-  private static final int CONNECTIONS_MAX = 512;
+  private static final int CONNECTIONS_MAX = 2048;
+  private static final int WORKERS_MAX = 64;
+  private static final int REFUSALS_LOGGED_MAX = 100;
+
+  /// Answers the calls of one name. It runs on the network's thread and must not block.
+  @FunctionalInterface
+  public interface Service {
+    CompletableFuture<byte[]> answer(byte[] request);
+  }
+
+  private record Target(Address peer, Lane lane) {}
 
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("varve-peers", true), NioIoHandler.newFactory());
   private final EventLoop loop = loops.next();
-  private final ExecutorService workers =
-      Executors.newCachedThreadPool(
-          Thread.ofPlatform().daemon().name("varve-peer-worker-", 0).factory());
-  private final ChannelGroup accepted = new DefaultChannelGroup(loop);
-  private final Map<Address, Link> links = new ConcurrentHashMap<>();
-  private final Map<String, Function<byte[], CompletableFuture<byte[]>>> services =
-      new ConcurrentHashMap<>();
+  private final ExecutorService workers = BoundedPool.create("varve-peer-worker-", WORKERS_MAX);
+  private final Set<Caller> callers = new HashSet<>();
+  private final Set<String> loggedRefusals = new HashSet<>();
+  private final Map<Target, Link> links = new ConcurrentHashMap<>();
+  private final Map<String, Service> services = new ConcurrentHashMap<>();
+  private final Map<String, Service> openServices = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
   private final SslContext clientTls;
   private final SslContext serverTls;
+  private final Identity identity;
+  private final TimeLimits limits;
   private final UnaryOperator<Address> route;
   private volatile boolean muted;
 
+  /// When a slow transfer to or from this node last advanced.
+  private volatile long slowTransferAt = System.nanoTime();
+
   /// Creates a network that reaches each peer at the address that `route` returns for it.
-  public Network(ClusterKey key, UnaryOperator<Address> route) {
+  public Network(
+      ClusterKey key, Identity identity, TimeLimits limits, UnaryOperator<Address> route) {
     this.clientTls = key.context(false);
     this.serverTls = key.context(true);
+    this.identity = identity;
+    this.limits = limits;
     this.route = route;
-    var _ =
-        loop.scheduleWithFixedDelay(
-            () -> links.values().removeIf(Link::expire), 0, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = loop.scheduleWithFixedDelay(this::sweep, 0, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  public TimeLimits limits() {
+    return limits;
+  }
+
+  private void sweep() {
+    long now = System.nanoTime();
+    boolean slow = false;
+    for (Link link : links.values()) {
+      slow |= link.sweep(now);
+    }
+    for (Caller caller : List.copyOf(callers)) {
+      slow |= caller.sweep(now);
+    }
+    if (slow) {
+      slowTransferAt = now;
+      List.copyOf(callers).forEach(Caller::askToWait);
+    }
+    links.forEach(
+        (target, link) -> {
+          if (link.isSpent(now)) {
+            discard(target, now);
+          }
+        });
+  }
+
+  /// Only the control lane is never idle, so it also reveals that the others are dead.
+  private void discard(Target target, long now) {
+    links.remove(target);
+    for (Lane lane : target.lane == Lane.CONTROL ? List.of(Lane.values()) : List.<Lane>of()) {
+      Link other = links.get(new Target(target.peer, lane));
+      if (other != null) {
+        other.failIfSilent(now);
+      }
+    }
   }
 
   /// Starts serving Raft requests, and the questions of [#ask] through `answers`.
   public void listen(InetSocketAddress address, UnaryOperator<String> answers) {
-    Requests requests = new Requests(workers, answers, services);
+    Requests requests = new Requests(workers, answers, services, openServices);
+    Caller.Host host =
+        new Caller.Host(identity, limits, serverTls, requests, () -> muted, this::logRefusal);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -82,7 +136,7 @@ public final class Network implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    accept(channel, requests);
+                    accept(channel, host);
                   }
                 })
             .bind(address)
@@ -96,45 +150,47 @@ public final class Network implements AutoCloseable {
     }
   }
 
-  private void accept(Channel channel, Requests requests) {
-    if (accepted.size() >= CONNECTIONS_MAX) {
+  private void accept(Channel channel, Caller.Host host) {
+    if (callers.size() >= CONNECTIONS_MAX) {
       var _ = channel.close();
       return;
     }
-    accepted.add(channel);
-    Frame.receive(
-        channel,
-        serverTls,
-        request ->
-            requests.handle(
-                request.message(), response -> respond(channel, new Frame(request.id(), response))),
-        error -> LOG.log(System.Logger.Level.DEBUG, "A peer's connection failed", error));
+    Caller caller = new Caller(host, channel);
+    callers.add(caller);
+    var _ = channel.closeFuture().addListener(_ -> callers.remove(caller));
   }
 
-  private void respond(Channel channel, Frame response) {
-    if (!muted && channel.isActive()) {
-      var _ = channel.writeAndFlush(response.encode());
+  private void logRefusal(String host, String reason) {
+    String message = "Refusing a node on " + host + ", which " + reason;
+    if (loggedRefusals.size() < REFUSALS_LOGGED_MAX && loggedRefusals.add(message)) {
+      LOG.log(System.Logger.Level.WARNING, message);
     }
   }
 
   /// Sends a text request to a peer.
-  public CompletableFuture<String> ask(Address peer, String question, Duration timeout) {
+  public CompletableFuture<String> ask(Address peer, String question, Duration limit) {
     CompletableFuture<Message> response = new CompletableFuture<>();
-    send(peer, StringValue.of(question), timeout.toMillis(), response);
+    send(peer, Lane.CONTROL, StringValue.of(question), limit, response);
     return response.thenApply(message -> ((StringValue) message).getValue());
   }
 
-  /// Serves the calls of a name. `service` runs on the network's thread and must not block.
-  public void handle(String name, Function<byte[], CompletableFuture<byte[]>> service) {
+  /// Serves the calls of a name that members make.
+  public void handle(String name, Service service) {
     services.put(name, service);
   }
 
-  /// Calls a service of a peer. The future completes on the network's thread.
+  /// Serves the calls of a name that nodes of other clusters make.
+  public void handleOthers(String name, Service service) {
+    openServices.put(name, service);
+  }
+
+  /// Calls a service of a peer. The limit is [stretched][TimeLimits#stretch], and the future
+  /// completes on the network's thread.
   public CompletableFuture<byte[]> call(
-      Address peer, String name, byte[] request, Duration timeout) {
+      Address peer, Lane lane, String name, byte[] request, Duration limit) {
     CompletableFuture<Message> response = new CompletableFuture<>();
     try {
-      send(peer, Requests.wrap(name, request), timeout.toMillis(), response);
+      send(peer, lane, Requests.wrap(name, request), limits.stretch(limit), response);
     } catch (RejectedExecutionException e) {
       response.completeExceptionally(e);
     }
@@ -147,32 +203,62 @@ public final class Network implements AutoCloseable {
         });
   }
 
+  /// Gives local work the time limit of a call: it times out unless it may be waiting for a slow
+  /// transfer. Returns `work`.
+  public <T> CompletableFuture<T> limit(CompletableFuture<T> work, Duration limit) {
+    long began = System.nanoTime();
+    var _ =
+        work.handle((_, _) -> true)
+            .completeOnTimeout(false, limits.stretch(limit).toNanos(), TimeUnit.NANOSECONDS)
+            .thenAccept(
+                done -> {
+                  if (!done && slowTransferAt - began > 0) {
+                    var _ = limit(work, limit);
+                  } else if (!done) {
+                    work.completeExceptionally(new TimeoutException());
+                  }
+                });
+    return work;
+  }
+
   /// Never blocks, and never completes `response` within the call, since JRaft holds locks.
   void send(
-      Address peer, Message request, long timeoutMillis, CompletableFuture<Message> response) {
+      Address peer,
+      Lane lane,
+      Message request,
+      Duration limit,
+      CompletableFuture<Message> response) {
     if (muted) {
       throw new RejectedExecutionException("the node has stopped");
     }
-    int id = ids.incrementAndGet();
-    ByteBuf frame = new Frame(id, request).encode();
-    loop.execute(
-        () -> links.computeIfAbsent(peer, this::open).send(id, frame, timeoutMillis, response));
+    int id = ids.updateAndGet(last -> last == -1 ? 1 : last + 1); // The hello has id 0.
+    byte[] frame = new Frame(id, request).encode();
+    Target target = new Target(peer, lane);
+    loop.execute(() -> links.computeIfAbsent(target, this::open).send(id, frame, limit, response));
   }
 
-  private Link open(Address peer) {
-    Link link = new Link();
-    Address target = route.apply(peer);
+  private Link open(Target target) {
+    Link link = new Link(target.lane, identity, limits);
+    Address routed = route.apply(target.peer);
     var _ =
         CompletableFuture.supplyAsync(
-                () -> new InetSocketAddress(target.host(), target.port()), workers)
+                () -> new InetSocketAddress(routed.host(), routed.port()), workers)
             .thenAcceptAsync(resolved -> link.connect(loop, clientTls, resolved), loop);
     return link;
   }
 
   /// Returns whether the peer answered the latest request.
   public boolean reaches(Address peer) {
-    Link link = links.get(peer);
+    Link link = links.get(new Target(peer, Lane.CONTROL));
     return link != null && link.isUp();
+  }
+
+  /// Returns why the node at an address is refused until an operator acts, or null. The text
+  /// completes a sentence that begins with that node.
+  public @Nullable String refusal(Address peer) {
+    Link link = links.get(new Target(peer, Lane.CONTROL));
+    Identity.Refusal refusal = link == null ? null : link.refusal();
+    return refusal != null && refusal.lasting() ? refusal.reason() : null;
   }
 
   /// Stops sending at once. After a storage error, no vote or acknowledgment may leave the node.

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import com.google.protobuf.Message;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +86,11 @@ public final class RaftRpc implements RaftRpcFactory {
           addresses.computeIfAbsent(
               endpoint, _ -> new Address(endpoint.getIp(), endpoint.getPort()));
       try {
-        requireNonNull(options).network.send(peer, (Message) request, timeoutMillis, response);
+        Network network = requireNonNull(options).network;
+        Lane lane = Lane.of((Message) request);
+        Duration limit =
+            lane == Lane.CONTROL ? Duration.ofMillis(timeoutMillis) : network.limits().stall();
+        network.send(peer, lane, (Message) request, limit, response);
       } catch (RejectedExecutionException e) {
         throw new RemotingException(e);
       }

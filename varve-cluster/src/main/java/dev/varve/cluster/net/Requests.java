@@ -2,6 +2,7 @@ package dev.varve.cluster.net;
 
 import static java.util.Objects.requireNonNull;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
@@ -15,11 +16,11 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.varve.cluster.net.Network.Service;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// Passes a peer's request to the Raft group that it names. JRaft's remote administration is not
@@ -29,29 +30,51 @@ final class Requests {
   private final Executor workers;
   private final UnaryOperator<String> answers;
 
-  private final Map<String, Function<byte[], CompletableFuture<byte[]>>> services;
+  private final Map<String, Service> services;
+  private final Map<String, Service> openServices;
 
   Requests(
       Executor workers,
       UnaryOperator<String> answers,
-      Map<String, Function<byte[], CompletableFuture<byte[]>>> services) {
+      Map<String, Service> services,
+      Map<String, Service> openServices) {
     this.services = services;
+    this.openServices = openServices;
     this.appends = new AppendEntriesRequestProcessor(workers);
     this.workers = workers;
     this.answers = answers;
   }
 
-  void handle(Message request, Consumer<Message> respond) {
+  /// Returns whether a node of another cluster may make this request. The call of a service that
+  /// has not started yet just fails.
+  boolean isOpenToOthers(Message request) {
+    return request instanceof Any call
+        && (openServices.containsKey(call.getTypeUrl())
+            || !services.containsKey(call.getTypeUrl()));
+  }
+
+  /// Returns the response that makes a request fail, in every cluster version.
+  static Message refuse(Message request, String reason) {
+    return switch (request) {
+      case Any _ -> StringValue.of(reason);
+      case StringValue _ -> StringValue.of("");
+      default ->
+          RpcRequests.ErrorResponse.newBuilder()
+              .setErrorCode(RaftError.EACCES.getNumber())
+              .setErrorMsg(reason)
+              .build();
+    };
+  }
+
+  void handle(Message request, boolean fromMember, Consumer<Message> respond) {
     Responder responder = new Responder(respond);
     if (request instanceof RpcRequests.AppendEntriesRequest append) {
       appends.handleRequest(responder, append); // Appends must stay in order.
     } else if (request instanceof Any call) {
+      Service service = (fromMember ? services : openServices).get(call.getTypeUrl());
       var _ =
           CompletableFuture.completedFuture(call.getValue().toByteArray())
-              .thenCompose(
-                  bytes ->
-                      requireNonNull(services.get(call.getTypeUrl()), "unknown service")
-                          .apply(bytes))
+              .thenCompose(bytes -> requireNonNull(service, "unknown service").answer(bytes))
               .whenComplete(
                   (result, error) ->
                       respond.accept(

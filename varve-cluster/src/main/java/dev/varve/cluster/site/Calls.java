@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.kv.UsageException;
 import java.time.Duration;
@@ -82,20 +83,24 @@ final class Calls implements AutoCloseable {
   }
 
   void listen() {
-    network.handle(NAME, this::answerLater);
+    network.handle(NAME, request -> answerLater(request, true));
+    network.handleOthers(NAME, request -> answerLater(request, false));
   }
 
-  private CompletableFuture<byte[]> answerLater(byte[] request) {
+  private CompletableFuture<byte[]> answerLater(byte[] request, boolean fromMember) {
     try {
-      return CompletableFuture.supplyAsync(() -> answer(request), workers);
+      return CompletableFuture.supplyAsync(() -> answer(request, fromMember), workers);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedFuture(failure(FAILED, "the node is stopping"));
     }
   }
 
-  private byte[] answer(byte[] request) {
+  private byte[] answer(byte[] request, boolean fromMember) {
     try {
       Header header = Wire.decode(Wire.first(request), Header.class);
+      if (header.forwarded && !fromMember) {
+        throw new IllegalStateException("the node at this address belongs to another cluster");
+      }
       if (header.site != 0 && header.site != siteId.getAsLong()) {
         throw new IllegalStateException("the other site was detached or replaced");
       }
@@ -130,6 +135,7 @@ final class Calls implements AutoCloseable {
         await(
             network.call(
                 node,
+                header.forwarded ? Lane.CALLS : Lane.SITE,
                 NAME,
                 Wire.join(Wire.encode(header), body),
                 Duration.ofMillis(header.timeoutMillis)));

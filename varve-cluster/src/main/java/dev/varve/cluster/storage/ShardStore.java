@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// One shard's data. Each commit includes the applied log index and needs no sync of its own: after
 /// a crash, the Raft log supplies the rest.
@@ -34,6 +35,8 @@ public final class ShardStore implements AutoCloseable {
   private static final String LAYER = "varve.cluster";
   private static final String MEMBERS = LAYER_PREFIX + LAYER + ":members";
   private static final String LAYOUT = LAYER_PREFIX + LAYER + ":layout";
+  private static final String CHARTER = LAYER_PREFIX + LAYER + ":charter";
+  private static final byte[] CHARTER_KEY = {'c'};
   private static final byte[] CURRENT = {'l'};
   private static final byte[] APPLIED = {'a'};
 
@@ -52,10 +55,12 @@ public final class ShardStore implements AutoCloseable {
   private final Keyspace position;
   private final Keyspace memberTable;
   private final Keyspace layoutTable;
+  private final Keyspace charterTable;
   private final Map<String, Keyspace> keyspaces = new HashMap<>();
   private volatile long applied;
   private volatile List<Member> members;
   private volatile Layout layout;
+  private volatile @Nullable Charter charter;
 
   /// Opens or creates the store in a shard's directory.
   public ShardStore(Disk disk, Path shard) {
@@ -63,7 +68,9 @@ public final class ShardStore implements AutoCloseable {
     position = store.layerKeyspace(LAYER, "position", KeyspaceOptions.of(EngineKind.ARRAY));
     memberTable = store.layerKeyspace(LAYER, "members", KeyspaceOptions.of(EngineKind.RBTREE));
     layoutTable = store.layerKeyspace(LAYER, "layout", KeyspaceOptions.of(EngineKind.RBTREE));
+    charterTable = store.layerKeyspace(LAYER, "charter", KeyspaceOptions.of(EngineKind.RBTREE));
     layout = readLayout();
+    charter = readCharter();
     applied = Disk.number(position.get(APPLIED), 0);
     members = readMembers();
   }
@@ -111,6 +118,26 @@ public final class ShardStore implements AutoCloseable {
     return new Change.Put(LAYOUT, CURRENT, changed.toBytes());
   }
 
+  /// Returns the cluster's charter, if this is shard 0 and the cluster has one.
+  public @Nullable Charter charter() {
+    return charter;
+  }
+
+  private @Nullable Charter readCharter() {
+    byte[] stored = charterTable.get(CHARTER_KEY);
+    return stored == null ? null : Charter.parse(stored);
+  }
+
+  /// Returns the change that replaces the charter.
+  public static Change save(Charter changed) {
+    return new Change.Put(CHARTER, CHARTER_KEY, changed.toBytes());
+  }
+
+  /// Returns whether a change concerns the cluster itself rather than its clients' data.
+  public static boolean isMetadata(Change change) {
+    return change.keyspace().startsWith(LAYER_PREFIX + LAYER + ":");
+  }
+
   /// Returns the size of the keys' files and memtables.
   public long keyBytes() {
     return store.layerKeyspaces("redis").values().stream()
@@ -124,8 +151,8 @@ public final class ShardStore implements AutoCloseable {
     return new Change.Put(MEMBERS, member.name().getBytes(UTF_8), member.toText().getBytes(UTF_8));
   }
 
-  /// Makes the data the initial state of a new cluster.
-  void found(Member founder) {
+  /// Makes the data the initial state of a new cluster, or without a charter of a new data shard.
+  void found(Member founder, @Nullable Charter created) {
     // The log starts again, so the new cluster has no second site.
     List.copyOf(store.layerKeyspaces(LAYER).keySet()).stream()
         .filter(name -> name.startsWith("site"))
@@ -135,6 +162,7 @@ public final class ShardStore implements AutoCloseable {
         List.of(
             new Change.DeleteRange(MEMBERS, KeyRange.all()),
             new Change.Delete(LAYOUT, CURRENT),
+            created == null ? new Change.Delete(CHARTER, CHARTER_KEY) : save(created),
             save(founder)));
   }
 
@@ -152,6 +180,9 @@ public final class ShardStore implements AutoCloseable {
     }
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == layoutTable.id())) {
       layout = readLayout();
+    }
+    if (batch.keyspaces().stream().anyMatch(each -> each.id() == charterTable.id())) {
+      charter = readCharter();
     }
     applied = index;
   }

@@ -14,6 +14,7 @@ import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// The Raft snapshots of a shard. Each is a checkpoint at or after the snapshot's log index.
 public final class Snapshots {
@@ -48,22 +49,26 @@ public final class Snapshots {
     return storage;
   }
 
-  /// Creates the shard from a copy of `source`, with `founder` as its only voter.
-  public void found(Store source, Member founder) {
+  /// Creates shard 0 from a copy of `source`, with `founder` as its only voter.
+  public void found(Store source, Member founder, Charter charter) {
     Disk.access(shard, () -> disk.fileSystem().createDirectories(directory()));
     source.checkpoint(ShardStore.directory(shard));
-    found(founder);
+    found(founder, charter);
   }
 
-  /// Creates the shard from the data in its directory, if any.
+  /// Creates an empty data shard.
   public void found(Member founder) {
+    found(founder, null);
+  }
+
+  private void found(Member founder, @Nullable Charter charter) {
     SnapshotStorage storage = offline();
     Disk.access(
         shard,
         () -> {
           try (ShardStore data = new ShardStore(disk, shard);
               SnapshotWriter writer = storage.create()) {
-            data.found(founder);
+            data.found(founder, charter);
             save(data, writer);
             writer.saveMeta(
                 RaftOutter.SnapshotMeta.newBuilder()

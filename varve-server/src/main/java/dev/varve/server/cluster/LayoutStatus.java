@@ -1,6 +1,7 @@
 package dev.varve.server.cluster;
 
 import java.util.List;
+import java.util.Objects;
 
 /// Where a cluster's slots and load are, and what is moving.
 ///
@@ -10,7 +11,22 @@ public record LayoutStatus(
     List<ShardLoad> shards,
     List<Node> nodes,
     List<Move> migrations,
-    boolean balancing) {
+    boolean balancing,
+    Identity cluster) {
+  public LayoutStatus {
+    cluster = Objects.requireNonNullElse(cluster, Identity.NONE); // Older servers send none.
+  }
+
+  /// Creates the status of a cluster without an id.
+  public LayoutStatus(
+      List<Range> slots,
+      List<ShardLoad> shards,
+      List<Node> nodes,
+      List<Move> migrations,
+      boolean balancing) {
+    this(slots, shards, nodes, migrations, balancing, Identity.NONE);
+  }
+
   /// Returns a copy that names no key.
   public LayoutStatus withoutHotKeys() {
     return new LayoutStatus(
@@ -28,7 +44,16 @@ public record LayoutStatus(
             .toList(),
         nodes,
         migrations,
-        balancing);
+        balancing,
+        cluster);
+  }
+
+  /// Names a cluster.
+  ///
+  /// @param id empty until every node of a cluster of version 1 is upgraded
+  /// @param version the cluster version, which all nodes support
+  public record Identity(String id, int version) {
+    static final Identity NONE = new Identity("", 1);
   }
 
   /// Consecutive slots of one shard.

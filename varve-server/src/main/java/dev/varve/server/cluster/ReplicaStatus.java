@@ -1,14 +1,18 @@
 package dev.varve.server.cluster;
 
+import java.util.Objects;
+
 /// The state of one shard's replica on one node.
 ///
 /// @param id the node's id, as eight hexadecimal digits
 /// @param role `leader`, `follower` or `learner`
-/// @param state `online`, `syncing` or `unreachable`
+/// @param state `online`, `syncing`, `unreachable`, or `forming` while a new cluster awaits its
+///   nodes
 /// @param applied the index of the last applied log entry
 /// @param lag committed log entries that were not applied when the replica last reported
 /// @param snapshotReceived bytes received of the snapshot being installed
 /// @param snapshotBytes the size of that snapshot, or 0
+/// @param problem what an operator should know about the node, or empty
 public record ReplicaStatus(
     int shard,
     String id,
@@ -22,7 +26,44 @@ public record ReplicaStatus(
     long applied,
     long lag,
     long snapshotReceived,
-    long snapshotBytes) {
+    long snapshotBytes,
+    String problem) {
+  public ReplicaStatus {
+    problem = Objects.requireNonNullElse(problem, ""); // Older servers send none.
+  }
+
+  /// Creates the status of a replica without a problem.
+  public ReplicaStatus(
+      int shard,
+      String id,
+      String host,
+      int port,
+      int peerPort,
+      boolean self,
+      String role,
+      String state,
+      long term,
+      long applied,
+      long lag,
+      long snapshotReceived,
+      long snapshotBytes) {
+    this(
+        shard,
+        id,
+        host,
+        port,
+        peerPort,
+        self,
+        role,
+        state,
+        term,
+        applied,
+        lag,
+        snapshotReceived,
+        snapshotBytes,
+        "");
+  }
+
   /// Returns the address for clients.
   public String address() {
     return host + ":" + port;

@@ -1,5 +1,6 @@
 package dev.varve.server.http;
 
+import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.session.Service;
@@ -53,10 +54,18 @@ final class Health {
   }
 
   List<String> notReadyReasons(Optional<Counts> counts) {
-    List<String> reasons = service.notReadyReasons();
+    List<String> reasons = clusterProblem().map(List::of).orElseGet(service::notReadyReasons);
     return reasons.isEmpty() && counts.isEmpty()
         ? List.of("commands fail or take more than " + SHARD_SECONDS + " seconds")
         : reasons;
+  }
+
+  private Optional<String> clusterProblem() {
+    return service.replicas().stream()
+        .filter(ReplicaStatus::self)
+        .findFirst()
+        .map(self -> self.state().equals("forming") ? "the cluster is forming" : self.problem())
+        .filter(problem -> !problem.isEmpty());
   }
 
   /// Returns the counts, unless the shard fails or does not respond in time.
