@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.base.BackgroundThreads;
 import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
+import dev.varve.format.FormatPage;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.Codecs;
@@ -16,7 +17,6 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ImportMode;
-import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
@@ -29,7 +29,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -215,12 +214,7 @@ class ExpiryTest {
     try (Store store = open(Durability.NONE)) {
       assertThrows(IllegalArgumentException.class, () -> cache(store).put("a", "b", Duration.ZERO));
       cache(store).put("a", "b", SECOND);
-      HexFormat hex = HexFormat.of();
-      assertEquals(
-          List.of("0100000000000f462861=", "0261=0100000000000f462862"),
-          stored(store).stream(KeyRange.all())
-              .map(entry -> hex.formatHex(entry.key()) + "=" + hex.formatHex(entry.value()))
-              .toList());
+      FormatPage.read("expiry").requireEntries("entries", stored(store));
     }
   }
 }

@@ -1,5 +1,9 @@
 package dev.varve.format;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyspaceView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,12 +13,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A page of `docs/format`: its tables and its worked examples.
 ///
 /// A line of an example is an offset, at most 16 bytes in hex, and what they are.
-final class FormatPage {
-  static final Path DIRECTORY = Path.of("..", "docs", "format");
+public final class FormatPage {
+  /// Tests run in their module's directory, which is one or two levels below the root.
+  static final Path DIRECTORY =
+      Path.of(Files.isDirectory(Path.of("..", "docs")) ? ".." : "../..", "docs", "format");
 
   /** Where the bytes begin and end in a line of an example. */
   static final int HEX_BEGIN = 6;
@@ -33,7 +40,7 @@ final class FormatPage {
   }
 
   /// Reads the page of this name.
-  static FormatPage read(String name) {
+  public static FormatPage read(String name) {
     Path file = DIRECTORY.resolve(name + ".md");
     try {
       return new FormatPage(file, Files.readString(file));
@@ -63,15 +70,45 @@ final class FormatPage {
 
   /// The bytes of an example.
   byte[] bytes(String name) {
-    StringBuilder hex = new StringBuilder();
+    List<String> parts = parts(name);
+    assertEquals(1, parts.size(), file + ": byte strings in the example '" + name + "'");
+    return HexFormat.of().parseHex(parts.getFirst());
+  }
+
+  /// Requires an example to show exactly these byte strings, in this order.
+  public void require(String name, byte[]... written) {
+    assertEquals(
+        Stream.of(written).map(HexFormat.of()::formatHex).toList(),
+        parts(name),
+        file + ": " + name);
+  }
+
+  /// Requires an example to show every key of a keyspace, each followed by its value unless that is
+  /// empty.
+  public void requireEntries(String name, KeyspaceView keyspace) {
+    require(
+        name,
+        keyspace.entries(KeyRange.all(), Integer.MAX_VALUE).stream()
+            .flatMap(entry -> Stream.of(entry.key(), entry.value()))
+            .filter(bytes -> bytes.length > 0)
+            .toArray(byte[][]::new));
+  }
+
+  /// Returns the byte strings of an example in hex. Each starts at offset 0.
+  private List<String> parts(String name) {
+    List<StringBuilder> parts = new ArrayList<>();
     for (String line : example(name).lines().toList()) {
       int offset = Integer.parseInt(line.substring(0, HEX_BEGIN).strip());
+      if (offset == 0 || parts.isEmpty()) {
+        parts.add(new StringBuilder());
+      }
+      StringBuilder hex = parts.getLast();
       if (offset != hex.length() / 2) {
         throw new AssertionError(file + ": the line of offset " + offset + " is misplaced");
       }
       hex.append(line.substring(HEX_BEGIN, Math.min(HEX_END, line.length())).replace(" ", ""));
     }
-    return HexFormat.of().parseHex(hex);
+    return parts.stream().map(StringBuilder::toString).toList();
   }
 
   /// Puts another text in the place of an example.

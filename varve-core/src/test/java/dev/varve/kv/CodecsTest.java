@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.varve.format.FormatPage;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -104,10 +104,8 @@ class CodecsTest {
   @Test
   void stored_bytes_are_those_of_the_format_page() {
     var codec = Codecs.tuple(Codecs.STRING, Codecs.INTEGER, DECIMAL);
-    assertEquals(
-        "6100ff0001" + "80000001" + "03800000020d3300",
-        HexFormat.of()
-            .formatHex(codec.encode(new Codecs.Triple<>("a\0", 1, new BigDecimal("12.50")))));
+    FormatPage.read("codecs")
+        .require("tuple", codec.encode(new Codecs.Triple<>("a\0", 1, new BigDecimal("12.50"))));
   }
 
   @Test

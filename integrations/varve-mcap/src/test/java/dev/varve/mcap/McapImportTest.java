@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.format.FormatPage;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.sql.session.Database;
 import java.io.IOException;
@@ -73,6 +74,14 @@ class McapImportTest {
 
   private String query(String sql) {
     return Recordings.query(database, sql);
+  }
+
+  @Test
+  void stored_bytes_are_those_of_the_format_page() throws IOException {
+    byte[] message = "{\"ok\":true}".getBytes(UTF_8);
+    load(file(w -> w.message(w.channel(0, "/door", "json", Map.of()), 7, 5000, 4000, message)));
+    FormatPage.read("recordings")
+        .requireEntries("message", database.store().layerKeyspaces("sql").get("lsm"));
   }
 
   @Test

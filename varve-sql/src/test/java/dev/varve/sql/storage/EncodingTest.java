@@ -2,12 +2,11 @@ package dev.varve.sql.storage;
 
 import static dev.varve.sql.session.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.format.FormatPage;
 import dev.varve.kv.Isolation;
-import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
@@ -20,7 +19,6 @@ import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -175,12 +173,8 @@ class EncodingTest {
         Session session = database.session()) {
       run(session, "CREATE TABLE t (id INT PRIMARY KEY, n INT, s TEXT UNIQUE)");
       run(session, "INSERT INTO t VALUES (300, NULL, 'hi')");
-      HexFormat hex = HexFormat.of();
-      assertEquals(
-          List.of("01800000000000012c=01032c0100036869", "020168690001=01800000000000012c"),
-          database.store().layerKeyspaces("sql").get("btree").entries(KeyRange.all(), 9).stream()
-              .map(e -> hex.formatHex(e.key()) + "=" + hex.formatHex(e.value()))
-              .toList());
+      FormatPage.read("sql")
+          .requireEntries("entries", database.store().layerKeyspaces("sql").get("btree"));
     }
   }
 }
