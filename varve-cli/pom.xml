@@ -191,6 +191,23 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>../build/Notices.java</argument>
+                <argument>src/notices</argument>
+                <classpath/>
+                <argument>${project.build.directory}/notices/THIRD-PARTY-NOTICES.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
