@@ -48,12 +48,6 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
-      <version>3.54.1.0</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -73,6 +67,14 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The benchmarks under testing/ share helpers with these tests. -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -83,22 +85,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The peer of the vector benchmark. Its dependencies need not converge with Varve's. -->
-    <profile>
-      <id>arcadedb</id>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>com.arcadedb</groupId>
-          <artifactId>arcadedb-engine</artifactId>
-          <version>26.12.1</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

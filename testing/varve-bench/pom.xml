@@ -11,7 +11,7 @@
   </parent>
   <artifactId>varve-bench</artifactId>
   <name>Varve bench</name>
-  <description>The workload driver. Not published.</description>
+  <description>Benchmarks that need no other product; testing/bench runs them. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -37,6 +37,24 @@
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- The cluster benchmarks run nodes with the harness of that module's tests. -->
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -73,66 +91,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- What the script beside this file uses: runs the command with a JDK that fits. -->
-      <id>bench</id>
-      <properties>
-        <bench.args/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>bench</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <workingDirectory>${bench.directory}</workingDirectory>
-                  <commandlineArgs>-cp %classpath dev.varve.bench.Bench ${bench.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- As above, for the inner parts: JMH with its profiler of allocation. -->
-      <id>jmh</id>
-      <properties>
-        <bench.args/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>jmh</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <classpathScope>test</classpathScope>
-                  <workingDirectory>${bench.directory}</workingDirectory>
-                  <commandlineArgs>-cp %classpath org.openjdk.jmh.Main -prof gc ${bench.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

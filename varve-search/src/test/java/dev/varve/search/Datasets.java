@@ -21,6 +21,11 @@ import org.apache.lucene.util.VectorUtil;
 
 /// Readers for public data sets, and measures of result quality.
 final class Datasets {
+  /// Ranks the SciFact abstracts in table `t` for one query.
+  static final String SEARCH =
+      "SELECT id, MATCH(s) AGAINST(?1) AS score FROM t WHERE MATCH(s) AGAINST(?1) ORDER BY score"
+          + " DESC LIMIT 10";
+
   private Datasets() {}
 
   static Path shared(String name) {

@@ -71,7 +71,7 @@ class QualityTest {
       sql.run("CREATE TEXT INDEX ON t (s) WITH (analyzer = 'english')");
       Datasets.sciFact("corpus.jsonl.gz")
           .forEach((id, text) -> sql.run("INSERT INTO t VALUES (?, ?)", id, text));
-      atLeast(0.67, Datasets.ndcg(query -> sql.ids(TextBenchmark.SEARCH, query)), "nDCG@10");
+      atLeast(0.67, Datasets.ndcg(query -> sql.ids(Datasets.SEARCH, query)), "nDCG@10");
     }
   }
 

@@ -20,10 +20,6 @@ import java.util.stream.Stream;
 
 /// How many entries of 16 + 100 bytes a second enter an LSM keyspace by a bulk load, in order and
 /// not, and by batches of 1,000: in turns in one process, each into a new store with 256 MiB.
-///
-/// ```
-/// java -Xmx2g -cp varve-core/target/classes:testing/varve-bench/target/classes dev.varve.bench.BulkLoads 1000000 3
-/// ```
 final class BulkLoads {
   private static final int BATCH = 1000;
 

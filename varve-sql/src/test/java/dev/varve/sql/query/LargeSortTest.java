@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Sorts, groups and joins ten million rows in a JVM with a 128 MB heap, on default options.
 public final class LargeSortTest {
-  private static final long ROWS = 10_000_000;
+  /// A power of ten, at least 10,000.
+  private static final long ROWS = Long.getLong("rows", 10_000_000);
 
   @Test
   @Tag("soak")

@@ -19,9 +19,6 @@ import java.util.SplittableRandom;
 ///
 /// Not a test: one thread; the time to open is the median of 41 in a warm JVM, files in the cache
 /// of the operating system.
-///
-/// `java -Xmx1g -cp target/classes:target/test-classes dev.varve.engine.btree.heap.HeapFigures
-/// DIRECTORY`, in `varve-core`
 final class HeapFigures {
   private static final int OPENINGS = 41;
   private static final int LEAF_BYTES_MIN = 2000;

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Server benchmarks; docs/benchmarks/server.md describes them.
-# Usage: run.sh speed|collections|capacity, with valkey-server, -cli and -benchmark on the PATH.
+# Usage: valkey.sh speed|collections|capacity, with valkey-server, -cli and -benchmark on the PATH.
 set -euo pipefail
 
-varve=${VARVE:-$(dirname "$0")/../../varve}
+varve=${VARVE:-$(dirname "$0")/../../../varve}
 port=${PORT:-16390}
 peer_port=$((port + 1))
 work=$(mktemp -d)

@@ -20,10 +20,6 @@ import org.apache.lucene.analysis.en.EnglishAnalyzer;
 
 /// SciFact's test queries on Varve and SQLite FTS5, both through JDBC.
 final class TextBenchmark {
-  static final String SEARCH =
-      "SELECT id, MATCH(s) AGAINST(?1) AS score FROM t WHERE MATCH(s) AGAINST(?1) ORDER BY score"
-          + " DESC LIMIT 10";
-
   private TextBenchmark() {}
 
   static void run(Path directory) throws Exception {
@@ -42,7 +38,7 @@ final class TextBenchmark {
             execute(sqlite, "INSERT INTO t (t) VALUES ('optimize')");
           });
       execute(sqlite, "PRAGMA cache_size = -65536");
-      PreparedStatement ours = varve.prepareStatement(SEARCH);
+      PreparedStatement ours = varve.prepareStatement(Datasets.SEARCH);
       PreparedStatement theirs =
           sqlite.prepareStatement(
               "SELECT rowid, bm25(t) AS score FROM t WHERE t MATCH ? ORDER BY score LIMIT 10");

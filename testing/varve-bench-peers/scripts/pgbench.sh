@@ -6,7 +6,7 @@
 # Variables: SCALE, SECONDS_EACH, ROUNDS, CASES, PG_BIN, VARVE, VARVE_OPTS, TMPDIR.
 set -euo pipefail
 
-root=$(cd "$(dirname "$0")/../.." && pwd)
+root=$(cd "$(dirname "$0")/../../.." && pwd)
 varve=${VARVE:-$root/varve}
 bin=${PG_BIN:-$(pg_config --bindir)}
 scale=${SCALE:-10} seconds=${SECONDS_EACH:-10} rounds=${ROUNDS:-3}

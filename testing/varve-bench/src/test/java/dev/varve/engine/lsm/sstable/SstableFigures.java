@@ -17,9 +17,6 @@ import java.util.SplittableRandom;
 /// binary search in a sorted array of the same keys, which costs what the machine has memory cost.
 ///
 /// Not a test: one thread, each time is the median of several rounds.
-///
-/// `java -Xmx1g -cp target/classes:target/test-classes dev.varve.engine.lsm.sstable.SstableFigures
-/// DIRECTORY [VALUE_BYTES]`, in `varve-core`
 final class SstableFigures {
   private static final int ENTRIES = 1_000_000;
   private static final int KEY_BYTES = 16;

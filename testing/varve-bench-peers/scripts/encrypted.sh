@@ -5,7 +5,7 @@
 # Needs python3, pgbench and redis-benchmark. Variables: SECONDS_EACH, REQUESTS, ROUNDS, VARVE.
 set -euo pipefail
 
-varve=${VARVE:-$(cd "$(dirname "$0")/../.." && pwd)/varve}
+varve=${VARVE:-$(cd "$(dirname "$0")/../../.." && pwd)/varve}
 seconds=${SECONDS_EACH:-3} requests=${REQUESTS:-100000} rounds=${ROUNDS:-3}
 work=$(mktemp -d)
 cd "$work"
