@@ -9,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the manual's links resolve and that its Java snippets are tested.
+/// Checks that the manual's index is complete, its links resolve and its Java snippets are tested.
 final class ManualTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern SNIPPET = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
@@ -53,11 +54,44 @@ final class ManualTest {
   }
 
   @Test
+  void the_index_lists_every_page() throws IOException {
+    Path index = ROOT.resolve("docs/README.md");
+    List<Path> missing = new ArrayList<>(files("glob:../docs/**.md"));
+    assertTrue(missing.remove(index));
+    missing.removeAll(links(index));
+    assertEquals(List.of(), missing, "pages that need a line in docs/README.md");
+  }
+
+  @Test
+  void pages_in_the_archive_link_only_to_files_in_the_archive() throws IOException {
+    // The descriptor's last list of includes is relative to the repository's root.
+    String descriptor = Files.readString(ROOT.resolve("varve-cli/src/dist/assembly.xml"));
+    List<Path> included =
+        Pattern.compile("<include>(.*?)(/\\*\\*)?</include>")
+            .matcher(descriptor.substring(descriptor.lastIndexOf("<includes>")))
+            .results()
+            .map(include -> ROOT.resolve(include.group(1)))
+            .toList();
+    assertTrue(included.contains(ROOT.resolve("docs")), included.toString());
+    Predicate<Path> archived = file -> included.stream().anyMatch(file::startsWith);
+    for (Path page : files("glob:**.md").stream().filter(archived).toList()) {
+      assertEquals(List.of(), links(page).stream().filter(archived.negate()).toList(), "" + page);
+    }
+  }
+
+  @Test
   void every_store_option_is_documented() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/embedding/options.md"));
     for (String name : StoreOptions.names()) {
       assertTrue(page.contains("`" + name + "`"), name);
     }
+  }
+
+  private static List<Path> links(Path page) throws IOException {
+    return LINK.matcher(Files.readString(page))
+        .results()
+        .map(link -> page.resolveSibling(link.group(1)).normalize())
+        .toList();
   }
 
   private static List<Path> files(String pattern) throws IOException {
