@@ -34,6 +34,7 @@
     <module>integrations/varve-spring</module>
     <module>integrations/varve-langchain4j</module>
     <module>testing/varve-rigs</module>
+    <module>testing/varve-compatibility</module>
     <module>testing/varve-bench</module>
   </modules>
 

@@ -1,6 +1,6 @@
-package dev.varve.release;
+package dev.varve.compatibility;
 
-import static dev.varve.release.FreezeRelease.bytes;
+import static dev.varve.compatibility.KeyValueStores.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,46 +25,32 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks the current code against the API and the files of release 0.1.0.
-final class ReleaseTest {
-  private static final Path RELEASE = Path.of("src/test/resources/releases/0.1.0");
+/// Opens the key-value stores of each release.
+@ParameterizedClass
+@MethodSource("releases")
+final class KeyValueStoresTest {
   private static final List<String> ENGINES = List.of("ARRAY", "RBTREE", "HASH", "BTREE", "LSM");
 
   @TempDir Path directory;
 
+  @Parameter Release release;
+
+  static List<Release> releases() throws IOException {
+    return Release.with(KeyValueStores.FILE);
+  }
+
   @BeforeEach
   void unpack() throws IOException {
-    try (var zip = new ZipInputStream(Files.newInputStream(RELEASE.resolve("stores.zip")))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = directory.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
-      }
-    }
-  }
-
-  @Test
-  void released_api_is_intact() throws Exception {
-    assertEquals(
-        List.of(),
-        PublicApi.breaks(Files.readAllLines(RELEASE.resolve("api.txt")), PublicApi.signatures()));
-  }
-
-  @Test
-  void api_check_reports_removals_and_new_abstract_methods_only() {
-    assertEquals(
-        List.of("removed: A void a()", "needs a default: A void c() [abstract]"),
-        PublicApi.breaks(
-            List.of("A void a()", "A void b() [abstract]"),
-            List.of("A void b()", "A void c() [abstract]", "A void d()", "B void e() [abstract]")));
+    release.unpack(KeyValueStores.FILE, directory);
   }
 
   @ParameterizedTest
@@ -86,7 +72,7 @@ final class ReleaseTest {
       assertLatest(store);
       assertArrayEquals(bytes("yes"), store.keyspace("extra").get(bytes("prepared")));
       for (String engine : ENGINES) {
-        assertEntries(FreezeRelease.SNAPSHOT_ROUNDS, store.keyspace(engine).at(halfway));
+        assertEntries(KeyValueStores.SNAPSHOT_ROUNDS, store.keyspace(engine).at(halfway));
       }
     }
   }
@@ -114,7 +100,7 @@ final class ReleaseTest {
   private static void assertLatest(Store store) {
     for (String engine : ENGINES) {
       assertEquals(engine, store.keyspace(engine).options().engine().name());
-      assertEntries(FreezeRelease.ROUNDS, store.keyspace(engine));
+      assertEntries(KeyValueStores.ROUNDS, store.keyspace(engine));
     }
     assertEquals(42, store.keyspace("extra").counter(bytes("counter")).get());
     assertArrayEquals(bytes("yes"), store.keyspace("extra").get(bytes("loaded")));
@@ -126,6 +112,6 @@ final class ReleaseTest {
     for (Entry entry : view.entries(KeyRange.all(), 1_000)) {
       found.put(new String(entry.key(), UTF_8), new String(entry.value(), UTF_8));
     }
-    assertEquals(FreezeRelease.expected(rounds), found);
+    assertEquals(KeyValueStores.expected(rounds), found);
   }
 }

@@ -1,4 +1,4 @@
-package dev.varve.release;
+package dev.varve.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,42 +20,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 
-/// Writes the fixtures of [ReleaseTest] with the core classes on the class path.
-///
-/// Usage: `FreezeRelease FIXTURE_DIRECTORY EMPTY_SCRATCH_DIRECTORY`. Existing fixtures are never
-/// regenerated, so the data of a round must not change.
-final class FreezeRelease {
+/// Writes stores with every engine and core feature. The fixtures of all releases are compared with
+/// [#expected], so the data of a round must not change.
+final class KeyValueStores {
+  static final String FILE = "stores.zip";
   static final int ROUNDS = 4;
   static final int SNAPSHOT_ROUNDS = 2;
 
-  private FreezeRelease() {}
+  private KeyValueStores() {}
 
-  public static void main(String[] arguments) throws Exception {
-    Path target = Path.of(arguments[0]);
-    Path scratch = Path.of(arguments[1]);
-    Files.write(target.resolve("api.txt"), PublicApi.signatures());
-    Path directory = scratch.resolve("store");
+  static void write(Release release, Path scratch) throws IOException {
+    Path closed = scratch.resolve("closed");
     Path backups = scratch.resolve("backups");
     StoreOptions options =
         StoreOptions.defaults().withSegment(ByteSize.ofKibibytes(32)).withLanes(2);
-    try (var zip = new ZipOutputStream(Files.newOutputStream(target.resolve("stores.zip")))) {
-      try (Store store = Varve.open(directory, options)) {
-        fill(store, backups);
-        try (OutputStream out = Files.newOutputStream(scratch.resolve("export"))) {
-          store.exportTo(out);
-        }
-        store.backup(backups);
-        // The files of an open, idle store are what a killed process leaves.
-        add(zip, directory, "killed");
+    try (Store store = Varve.open(closed, options)) {
+      fill(store, backups);
+      try (OutputStream out = Files.newOutputStream(scratch.resolve("export"))) {
+        store.exportTo(out);
       }
-      add(zip, directory, "closed");
-      add(zip, backups, "backups");
-      add(zip, scratch.resolve("export"), "export");
+      store.backup(backups);
+      // The files of an open, idle store are what a killed process leaves.
+      Release.copy(closed, scratch.resolve("killed"));
     }
+    release.pack(FILE, scratch);
   }
 
   /// Returns the entries of each keyspace after `rounds` rounds of writes.
@@ -124,14 +113,5 @@ final class FreezeRelease {
 
   private static String deletedKey(int round) {
     return "key20" + round;
-  }
-
-  private static void add(ZipOutputStream zip, Path source, String name) throws IOException {
-    try (Stream<Path> files = Files.walk(source)) {
-      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        zip.putNextEntry(new ZipEntry(Path.of(name).resolve(source.relativize(file)).toString()));
-        Files.copy(file, zip);
-      }
-    }
   }
 }

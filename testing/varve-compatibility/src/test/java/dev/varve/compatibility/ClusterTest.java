@@ -1,0 +1,103 @@
+package dev.varve.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.cluster.group.Tuning;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Starts each release's sharded cluster of three nodes and its standby site.
+@ParameterizedClass
+@MethodSource("releases")
+final class ClusterTest {
+  private static final String FILE = Writer.CLUSTER + Writer.ARCHIVE;
+  private static final ByteSize SNAPSHOT_AFTER = Tuning.DEFAULTS.snapshotAfter();
+
+  @TempDir Path directory;
+  @Parameter Release release;
+
+  static List<Release> releases() throws IOException {
+    return Release.with(FILE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"closed", "killed"})
+  void both_sites_are_whole_and_take_writes(String state) throws Exception {
+    release.unpack(FILE, directory);
+    Path root = directory.resolve(state);
+    List<String> topology = Files.readAllLines(directory.resolve(Writer.TOPOLOGY));
+    List<Script> scripts =
+        Script.readAll(release.file(Script.RECORDED)).stream()
+            .filter(script -> !script.isStandalone())
+            .toList();
+    try (Site primary = new Site(root.resolve("primary"), SNAPSHOT_AFTER);
+        Site standby = new Site(root.resolve("standby"), SNAPSHOT_AFTER)) {
+      primary.awaitHealthy(Writer.SHARDS);
+      assertEquals(topology, primary.topology());
+      try (Runner runner = new Runner(primary, release)) {
+        runner.check(scripts, Script.READ);
+        runner.check(scripts, Script.CHANGE);
+      }
+      assertReplicasAreEqual(primary);
+
+      standby.awaitHealthy(Writer.SHARDS);
+      standby.catchUp();
+      standby.admin(admin -> admin.sites().switchOver());
+      standby.awaitStatus(status -> status.role().equals("primary"));
+      try (Runner runner = new Runner(standby, release)) {
+        runner.check(scripts, Script.READ_AGAIN);
+      }
+    }
+    for (Path site : Release.list(root)) {
+      for (Path node : Release.list(site)) {
+        assertValid(node.resolve("cluster"));
+      }
+    }
+  }
+
+  private static void assertReplicasAreEqual(Site site) throws Exception {
+    site.admin(
+        admin -> {
+          for (int shard = 0; shard < Writer.SHARDS; shard++) {
+            Collection<String> checksums = admin.checksums(shard).byAddress().values();
+            if (checksums.contains("")) {
+              throw new UsageException("a replica of shard " + shard + " did not answer");
+            }
+            assertEquals(site.ports().size(), checksums.size());
+            assertEquals(1, Set.copyOf(checksums).size(), "replicas differ in shard " + shard);
+          }
+        });
+  }
+
+  private static void assertValid(Path node) throws IOException {
+    // A node that cannot read its files sets them aside and copies its peers, hiding the failure.
+    assertEquals(
+        List.of(),
+        Release.list(node).stream()
+            .filter(each -> each.getFileName().toString().contains(".old-"))
+            .toList());
+    try (Store store = Varve.builder(node.resolve("state/shard-0/data")).mustExist().open()) {
+      assertEquals(List.of(), Standalone.verify(store));
+    }
+    for (String name : List.of("raft", "shard-1/data", "shard-2/data")) {
+      try (Store store = Varve.builder(node.resolve("state").resolve(name)).mustExist().open()) {
+        assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
+      }
+    }
+  }
+}

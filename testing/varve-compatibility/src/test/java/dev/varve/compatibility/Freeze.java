@@ -1,0 +1,83 @@
+package dev.varve.compatibility;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.varve.compatibility.Script.Step;
+import dev.varve.kv.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/// Writes the fixtures of a release with the Varve classes on the class path. The script `freeze`
+/// runs it.
+public final class Freeze {
+  private Freeze() {}
+
+  /// Takes the new fixture directory and a scratch directory.
+  public static void main(String[] arguments) throws Exception {
+    Path target = Path.of(arguments[0]);
+    Path scratch = Path.of(arguments[1]);
+    if (Files.exists(target)) {
+      throw new IllegalArgumentException(target + " exists; a release is frozen only once");
+    }
+    Release release = new Release(Files.createDirectories(scratch.resolve("release")));
+    Files.write(release.file(PublicApi.FILE), PublicTypes.signatures());
+    Files.write(release.file(PublicNames.FILE), PublicNames.all());
+    KeyValueStores.write(release, scratch.resolve("key-value"));
+
+    long start = System.currentTimeMillis();
+    write(release, Writer.PLAIN, scratch, start);
+    record(release, scratch.resolve(Writer.PLAIN).resolve("closed"));
+    write(release, Writer.ENCRYPTED, scratch, start);
+    write(release, Writer.CLUSTER, scratch, start);
+    Release.copy(release.directory(), target);
+  }
+
+  private static void write(Release release, String kind, Path scratch, long start)
+      throws Exception {
+    Path directory = scratch.resolve(kind);
+    Writer.writeAndKill(kind, directory);
+    Release.copy(directory.resolve("killed"), directory.resolve("closed"));
+    Writer.recoverAndClose(kind, directory);
+    rejectMachinePaths(directory, scratch);
+    release.pack(kind + Writer.ARCHIVE, directory);
+    Files.write(release.file(Runner.PERIOD), List.of("" + start, "" + System.currentTimeMillis()));
+  }
+
+  /// Records what the release itself replies on the store that it wrote.
+  private static void record(Release release, Path store) throws Exception {
+    List<Script> scripts = Script.readAll(Writer.SCRIPTS);
+    List<Script> recorded = new ArrayList<>();
+    for (Script script : scripts) {
+      Path file = release.file(Script.RECORDED).resolve(script.file().getFileName());
+      recorded.add(new Script(file, new LinkedHashMap<>()));
+    }
+    for (String section : List.of(Script.READ, Script.CHANGE, Script.READ_AGAIN)) {
+      Store opened = Standalone.builder(store, null).open();
+      try (Standalone server = new Standalone(opened);
+          Runner runner = new Runner(server, release)) {
+        List<List<Step>> steps = runner.record(scripts, section);
+        for (int i = 0; i < scripts.size(); i++) {
+          recorded.get(i).sections().put(section, steps.get(i));
+        }
+      }
+    }
+    for (Script script : recorded) {
+      script.write();
+    }
+  }
+
+  private static void rejectMachinePaths(Path directory, Path scratch) throws IOException {
+    for (Path file : Release.filesBelow(directory)) {
+      String content = Files.readString(file, ISO_8859_1);
+      for (Path path : List.of(scratch, Path.of(""))) {
+        if (content.contains(path.toAbsolutePath().toString())) {
+          throw new IllegalStateException(file + " contains the path " + path.toAbsolutePath());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.varve.compatibility;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.tukaani.xz.LZMA2Options;
+import org.tukaani.xz.XZInputStream;
+import org.tukaani.xz.XZOutputStream;
+
+/// The fixtures of one release, which [Freeze] wrote with that release's code.
+record Release(Path directory) {
+  /// Returns the releases that have a fixture of this name.
+  static List<Release> with(String fixture) throws IOException {
+    return list(Path.of("releases")).stream()
+        .filter(directory -> Files.exists(directory.resolve(fixture)))
+        .map(Release::new)
+        .toList();
+  }
+
+  static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
+  static List<Path> filesBelow(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  static void copy(Path source, Path target) throws IOException {
+    for (Path file : filesBelow(source)) {
+      Path copy = target.resolve(source.relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.copy(file, copy);
+    }
+  }
+
+  Path file(String name) {
+    return directory.resolve(name);
+  }
+
+  /// Stores the files below `source` in a new zip archive. If its name ends in `.xz`, the archive
+  /// is compressed as a whole, which stores the similar files of replicas only once.
+  void pack(String archive, Path source) throws IOException {
+    boolean solid = archive.endsWith(".xz");
+    try (OutputStream file = Files.newOutputStream(file(archive));
+        var zip =
+            new ZipOutputStream(solid ? new XZOutputStream(file, new LZMA2Options()) : file)) {
+      zip.setLevel(solid ? Deflater.NO_COMPRESSION : Deflater.BEST_COMPRESSION);
+      for (Path each : filesBelow(source)) {
+        zip.putNextEntry(new ZipEntry(source.relativize(each).toString()));
+        Files.copy(each, zip);
+      }
+    }
+  }
+
+  /// Extracts an archive into `target`.
+  void unpack(String archive, Path target) throws IOException {
+    try (InputStream file = new BufferedInputStream(Files.newInputStream(file(archive)));
+        var zip = new ZipInputStream(archive.endsWith(".xz") ? new XZInputStream(file) : file)) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path path = target.resolve(entry.getName());
+        Files.createDirectories(path.getParent());
+        Files.copy(zip, path);
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return directory.getFileName().toString();
+  }
+}

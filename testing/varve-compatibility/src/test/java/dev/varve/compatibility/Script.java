@@ -1,0 +1,84 @@
+package dev.varve.compatibility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Named sections of steps, with their recorded replies. The module's README has the syntax.
+record Script(Path file, Map<String, List<Step>> sections) {
+  /// The fixture directory that holds the scripts with their replies.
+  static final String RECORDED = "replies";
+
+  static final String WRITE = "write";
+  static final String WRITE_AFTER_FLUSH = "write after flush";
+  static final String READ = "read";
+  static final String CHANGE = "change";
+  static final String READ_AGAIN = "read again";
+
+  record Step(String text, List<String> reply) {
+    String kind() {
+      return text.split("[! ]", 2)[0];
+    }
+
+    boolean mustFail() {
+      return text.startsWith(kind() + "!");
+    }
+
+    String argument() {
+      return text.substring(text.indexOf(' ') + 1);
+    }
+  }
+
+  static List<Script> readAll(Path directory) throws IOException {
+    List<Script> scripts = new ArrayList<>();
+    for (Path file : Release.list(directory)) {
+      scripts.add(read(file));
+    }
+    return scripts;
+  }
+
+  private static Script read(Path file) throws IOException {
+    Map<String, List<Step>> sections = new LinkedHashMap<>();
+    List<Step> steps = new ArrayList<>();
+    for (String line : Files.readAllLines(file)) {
+      if (line.startsWith("[")) {
+        steps = new ArrayList<>();
+        sections.put(line.substring(1, line.length() - 1), steps);
+      } else if (line.startsWith("= ")) {
+        steps.getLast().reply().add(line.substring(2));
+      } else if (line.startsWith(" ")) {
+        steps.add(new Step(steps.removeLast().text() + " " + line.strip(), new ArrayList<>()));
+      } else if (!line.isEmpty() && !line.startsWith("#")) {
+        steps.add(new Step(line, new ArrayList<>()));
+      }
+    }
+    return new Script(file, sections);
+  }
+
+  /// Returns whether the script needs the Java API, or commands that a sharded cluster lacks.
+  boolean isStandalone() {
+    return file.getFileName().toString().startsWith("standalone-");
+  }
+
+  List<Step> steps(String section) {
+    return sections.getOrDefault(section, List.of());
+  }
+
+  void write() throws IOException {
+    List<String> lines = new ArrayList<>();
+    sections.forEach(
+        (name, steps) -> {
+          lines.add("[" + name + "]");
+          for (Step step : steps) {
+            lines.add(step.text());
+            step.reply().forEach(line -> lines.add("= " + line));
+          }
+        });
+    Files.createDirectories(file.getParent());
+    Files.write(file, lines);
+  }
+}
