@@ -12,6 +12,15 @@ public interface MemoryReservation extends AutoCloseable {
   /// @return false if nothing was reserved; the caller should spill, wait or reject its request
   boolean tryReserve(long bytes);
 
+  /// Adds `bytes` if a sixteenth of the budget then stays free for writers, and waits for flushes
+  /// if they can free that much. Unlike [#tryReserve], it may go beyond half of the budget, so use
+  /// it only for work that cannot spill.
+  ///
+  /// @return false if nothing was reserved
+  default boolean awaitReserve(long bytes) {
+    return tryReserve(bytes);
+  }
+
   /// Adds `bytes` even if they exceed the budget. Use it for a small minimum without which the
   /// caller cannot make progress.
   void reserve(long bytes);

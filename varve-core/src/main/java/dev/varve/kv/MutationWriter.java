@@ -226,7 +226,9 @@ public final class MutationWriter {
       long length = array.length;
       boolean steep = length >= SMALL_BYTES && length < MEDIUM_BYTES;
       long more = steep ? 4 * length : 2 * length;
-      long grown = Math.max(needed, length < LARGE_BYTES ? more : length + (length >> 1));
+      // The slack keeps the small mutations after a large value from copying it again.
+      long grown =
+          Math.max(needed + (needed >> 8), length < LARGE_BYTES ? more : length + (length >> 1));
       array = Arrays.copyOf(array, (int) Math.min(grown, Integer.MAX_VALUE - 8));
     }
   }

@@ -69,6 +69,24 @@ final class LayerResources {
     }
 
     @Override
+    public boolean awaitReserve(long bytes) {
+      synchronized (LayerResources.this) {
+        requireReservable(bytes);
+      }
+      long max = store.budget().bytesMax();
+      long needed = Math.min(bytes, max) + max / 16;
+      store.pipeline().awaitMemory(needed);
+      synchronized (LayerResources.this) {
+        requireReservable(bytes);
+        boolean fits = store.budget().fitsSoon(needed);
+        if (fits) {
+          charge(bytes);
+        }
+        return fits;
+      }
+    }
+
+    @Override
     public void reserve(long bytes) {
       synchronized (LayerResources.this) {
         requireReservable(bytes);
