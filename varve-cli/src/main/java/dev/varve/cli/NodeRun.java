@@ -40,6 +40,7 @@ final class NodeRun {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
       if (node.failure().isPresent()) {
+        console.interruption().exitSoon(ExitCode.FAILED);
         console.error(
             "the node has stopped; fix the cause and start it again: " + node.failure().get());
         return ExitCode.FAILED;

@@ -45,7 +45,8 @@ final class ServeCommand implements Callable<Integer> {
       announce(directory, config, server);
       while (server.isRunning() && !root.console().interruption().isAsked()) {
         if (server.hasFailed()) {
-          root.console().error("the store has failed; check the disk and restart the server");
+          root.console().interruption().exitSoon(ExitCode.FAILED);
+          root.console().error(server.failure().orElseThrow() + " and restart the server");
           return ExitCode.FAILED;
         }
         LockSupport.parkNanos(POLL_NANOS);

@@ -383,7 +383,7 @@ public final class ClusterNode implements AutoCloseable {
     VarveServer current = holder.server();
     try {
       if (current != null && current.hasFailed()) {
-        halt(new IllegalStateException("the store has failed; check the disk"));
+        halt(new IllegalStateException(current.failure().orElse("the server has failed")));
       }
     } catch (StoreClosedException e) {
       return true; // A snapshot is replacing the store.

@@ -15,8 +15,10 @@ import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class VarveServer implements AutoCloseable {
   /// Two servers on one store would overwrite each other's changes.
   private static final Set<Store> SERVED = ConcurrentHashMap.newKeySet();
+
+  /// How long each step of closing may take once a vital thread is lost.
+  private static final Duration FAILED_STEP = Duration.ofSeconds(3);
 
   /// What to close, most recently opened first.
   private final Deque<Runnable> closers;
@@ -131,9 +136,16 @@ public final class VarveServer implements AutoCloseable {
   }
 
   /// Returns whether the server and its store must be closed and opened again, as after a failed
-  /// sync.
+  /// sync or the loss of a vital thread.
   public boolean hasFailed() {
     return service.hasFailed();
+  }
+
+  /// Returns what happened and what to check, if the server [has failed][#hasFailed].
+  public Optional<String> failure() {
+    String remedy =
+        service.vitals().loss() == null ? "; check the disk" : "; check the log and the heap size";
+    return Optional.ofNullable(service.failure()).map(cause -> cause + remedy);
   }
 
   /// Returns the shards of a cluster's node.
@@ -151,7 +163,21 @@ public final class VarveServer implements AutoCloseable {
   @Override
   public synchronized void close() {
     while (!closers.isEmpty()) {
-      closers.pop().run();
+      Runnable step = closers.pop();
+      if (service.vitals().loss() == null) {
+        step.run();
+      } else {
+        runBriefly(step);
+      }
+    }
+  }
+
+  /// Abandons a step that waits for a dead thread.
+  private static void runBriefly(Runnable step) {
+    try {
+      var _ = Thread.ofPlatform().daemon().name("varve-stop").start(step).join(FAILED_STEP);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

@@ -13,12 +13,14 @@ public final class Interruption {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean asked;
   private volatile boolean succeeded;
+  private volatile boolean ownsProcess;
 
   /// Nobody has asked.
   public Interruption() {}
 
   /// Has the end of the process (Ctrl-C, SIGTERM) ask for an end and wait for it.
   public void listenToProcess() {
+    ownsProcess = true;
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
@@ -38,7 +40,28 @@ public final class Interruption {
                 "varve-shutdown"));
   }
 
+  /// Ends the process with `code` unless the command returns in time. A failed server calls this
+  /// before it closes, because closing may wait for a thread that has died.
+  public void exitSoon(int code) {
+    if (ownsProcess) {
+      Thread.ofPlatform()
+          .daemon()
+          .name("varve-exit")
+          .start(
+              () -> {
+                try {
+                  if (!ended.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                    Runtime.getRuntime().halt(code);
+                  }
+                } catch (InterruptedException e) {
+                  Thread.currentThread().interrupt();
+                }
+              });
+    }
+  }
+
   /// Asks for an end.
+
   public void ask() {
     asked = true;
   }

@@ -44,9 +44,8 @@ final class Health {
 
   /// Returns the problems that only a restart solves.
   List<String> notLiveReasons() {
-    return service.store().stats().failed()
-        ? List.of("the store has failed; restart the server")
-        : List.of();
+    String failure = service.failure();
+    return failure == null ? List.of() : List.of(failure + "; restart the server");
   }
 
   List<String> notReadyReasons() {

@@ -40,6 +40,7 @@ public final class HttpListener implements AutoCloseable {
   private final EventLoopGroup loop;
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
   private final int port;
+  private volatile boolean stopping;
 
   /// The address of each open connection. Only the event loop uses it.
   private final List<InetAddress> peers = new ArrayList<>();
@@ -50,7 +51,9 @@ public final class HttpListener implements AutoCloseable {
     routes = new Routes(service);
     loop =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("varve-http"), NioIoHandler.newFactory());
+            1,
+            service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping),
+            NioIoHandler.newFactory());
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop)
@@ -116,7 +119,8 @@ public final class HttpListener implements AutoCloseable {
 
   @Override
   public void close() {
-    loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    stopping = true;
+    loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(20, TimeUnit.SECONDS);
     workers.close();
   }
 }

@@ -59,10 +59,14 @@ public final class PgListener implements AutoCloseable {
           "cannot listen on %s:%s: %s; set pg-port to another port or to 'off'"
               .formatted(config.text(Setting.BIND), config.text(Setting.PG_PORT), e.getMessage()));
     }
-    var _ =
-        timer.scheduleWithFixedDelay(
-            this::checkTimeouts, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    service
+        .vitals()
+        .watch(
+            "varve-pg-timer",
+            timer.scheduleWithFixedDelay(
+                this::checkTimeouts, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS));
     acceptor = Thread.ofPlatform().name("varve-pg").start(this::acceptAll);
+    service.vitals().watch("varve-pg", () -> !acceptor.isAlive() && !listener.isClosed());
   }
 
   public int port() {

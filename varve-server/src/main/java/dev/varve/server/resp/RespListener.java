@@ -36,6 +36,7 @@ public final class RespListener implements AutoCloseable {
   private final EventLoopGroup loops;
   private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
   private final Channel listener;
+  private volatile boolean stopping;
 
   /// Binds the configured address, or throws [UsageException].
   public RespListener(Service service) {
@@ -45,7 +46,9 @@ public final class RespListener implements AutoCloseable {
     int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
     loops =
         new MultiThreadIoEventLoopGroup(
-            threads, new DefaultThreadFactory("varve-resp"), NioIoHandler.newFactory());
+            threads,
+            service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping),
+            NioIoHandler.newFactory());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -95,16 +98,20 @@ public final class RespListener implements AutoCloseable {
   }
 
   /// Stops accepting, gives clients a few seconds to read their replies, and disconnects them.
+  /// Every wait has a limit, because a dead event loop completes nothing.
   @Override
   public void close() {
-    listener.close().awaitUninterruptibly();
+    listener.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
     service.drain();
     connections.newCloseFuture().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
-    connections.close().awaitUninterruptibly();
+    connections.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
     stopLoops();
   }
 
   private void stopLoops() {
-    loops.shutdownGracefully(0, DRAIN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    stopping = true;
+    loops
+        .shutdownGracefully(0, DRAIN_SECONDS, TimeUnit.SECONDS)
+        .awaitUninterruptibly(4 * DRAIN_SECONDS, TimeUnit.SECONDS);
   }
 }

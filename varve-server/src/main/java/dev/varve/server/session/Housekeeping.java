@@ -12,6 +12,7 @@ import dev.varve.server.shard.Table;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -39,19 +40,18 @@ final class Housekeeping implements AutoCloseable {
     this.reservation = reservation;
   }
 
-  /// Call before the shard starts.
-  void start() {
+  /// Returns the periodic task. Call before the shard starts.
+  Future<?> start() {
     probe = service.shard.view().table("probe", KeyspaceOptions.of(EngineKind.ARRAY));
     reservation.reserve(service.shard.view().cacheBytes());
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> {
-              service.shard.execute(this::tick);
-              chargeBuffers();
-            },
-            0,
-            1000 / TICKS_PER_SECOND,
-            TimeUnit.MILLISECONDS);
+    return timer.scheduleWithFixedDelay(
+        () -> {
+          service.shard.execute(this::tick);
+          chargeBuffers();
+        },
+        0,
+        1000 / TICKS_PER_SECOND,
+        TimeUnit.MILLISECONDS);
   }
 
   /// Lets the store shrink its caches by what the clients hold.

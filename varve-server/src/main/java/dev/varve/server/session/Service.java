@@ -19,6 +19,7 @@ import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.shard.Vitals;
 import dev.varve.server.sql.SqlService;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -62,6 +63,7 @@ public final class Service implements AutoCloseable {
   final ExecutorService readWorkers =
       Executors.newFixedThreadPool(4, Thread.ofPlatform().name("varve-reader-", 0).factory());
 
+  private final Vitals vitals = new Vitals();
   private final Store store;
   private final Maintenance maintenance;
   private final Housekeeping housekeeping;
@@ -147,12 +149,13 @@ public final class Service implements AutoCloseable {
 
   public void start() {
     if (partitions != null) {
-      partitions.coordinator.start();
+      vitals.watch("varve-heartbeat", partitions.coordinator.start());
     }
-    housekeeping.start();
+    vitals.watch("varve-timer", housekeeping.start());
+    vitals.watch("varve-shard", shard::hasCrashed);
     shard.start();
     maintenance.start();
-    sql.start();
+    sql.start(vitals);
   }
 
   /// Opens a session.
@@ -253,7 +256,18 @@ public final class Service implements AutoCloseable {
 
   /// Returns whether only a restart can make the server usable again.
   public boolean hasFailed() {
-    return shard.hasCrashed() || store.stats().failed();
+    return failure() != null;
+  }
+
+  /// Returns why the server needs a restart, or null.
+  public @Nullable String failure() {
+    String loss = vitals.loss();
+    return loss == null && store.stats().failed() ? "the store has failed" : loss;
+  }
+
+  /// Returns where listeners register their threads.
+  public Vitals vitals() {
+    return vitals;
   }
 
   /// Returns why the server cannot take writes; empty if it can. May wait for the store.
@@ -261,8 +275,9 @@ public final class Service implements AutoCloseable {
     if (stopRequest.isDone()) {
       return List.of("the server is stopping");
     }
-    if (hasFailed()) {
-      return List.of("the store has failed; restart the server");
+    String failure = failure();
+    if (failure != null) {
+      return List.of(failure + "; restart the server");
     }
     if (routing != null && !routing.cluster.isFresh()) {
       return List.of("the node has no leader or is catching up");

@@ -3,7 +3,11 @@ package dev.varve.server.shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
 /// The thread that runs the tasks of all shards of a server.
@@ -18,6 +22,10 @@ final class Evaluator {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Thread thread = new Thread(this::run, "varve-shard");
   private volatile boolean closing;
+  private volatile boolean crashed;
+
+  /// Fails each result that another thread waits for, if this thread dies.
+  private final Set<Runnable> abandoners = ConcurrentHashMap.newKeySet();
 
   void start() {
     thread.start();
@@ -28,7 +36,20 @@ final class Evaluator {
   }
 
   boolean hasCrashed() {
-    return !closing && thread.getState() == Thread.State.TERMINATED;
+    return crashed;
+  }
+
+  /// Returns a future for a task to complete.
+  <T> CompletableFuture<T> promise() {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Runnable abandon =
+        () -> result.completeExceptionally(new RejectedExecutionException("the server has failed"));
+    abandoners.add(abandon);
+    var _ = result.whenComplete((_, _) -> abandoners.remove(abandon));
+    if (crashed) {
+      abandon.run();
+    }
+    return result;
   }
 
   void execute(Runnable task) {
@@ -41,6 +62,16 @@ final class Evaluator {
   }
 
   private void run() {
+    try {
+      runTasks();
+    } catch (RuntimeException | Error e) {
+      crashed = true;
+      abandoners.forEach(Runnable::run);
+      throw e;
+    }
+  }
+
+  private void runTasks() {
     while (!closing || !tasks.isEmpty()) {
       Runnable task = tasks.poll();
       if (task != null) {

@@ -30,6 +30,9 @@ final class InFlight {
   private volatile long failedGeneration = -1;
   private @Nullable CommitFailure failure;
 
+  /// The error that kept an outcome from being reported.
+  private volatile @Nullable Throwable lost;
+
   InFlight(Runnable onProgress) {
     this.onProgress = onProgress;
   }
@@ -39,10 +42,23 @@ final class InFlight {
     synchronized (this) {
       batches.add(batch);
     }
-    var _ = batch.done.whenComplete((_, _) -> release());
+    var _ =
+        batch.done.whenComplete(
+            (_, _) -> {
+              try {
+                release();
+              } catch (RuntimeException | Error e) {
+                lost = e;
+              }
+              onProgress.run();
+            });
   }
 
+  /// Throws if an outcome was lost, since the count would then never fall.
   int size() {
+    if (lost != null) {
+      throw new IllegalStateException("the outcome of a commit was lost", lost);
+    }
     return size.get();
   }
 
@@ -57,13 +73,12 @@ final class InFlight {
       for (Shard.Completion completion : batch.completions) {
         try {
           completion.complete(outcome);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
           LOG.log(System.Logger.Level.ERROR, "A result could not be delivered", e);
         }
       }
       size.decrementAndGet();
     }
-    onProgress.run();
   }
 
   private @Nullable CommitFailure outcome(Batch batch) {

@@ -119,7 +119,7 @@ public final class Shard implements Executor, AutoCloseable {
       return CompletableFuture.failedFuture(
           new RejectedExecutionException("the server is stopping"));
     }
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result = evaluator.promise();
     execute(
         () -> {
           try {

@@ -6,6 +6,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.shard.Vitals;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
@@ -38,6 +39,7 @@ public final class SqlService implements AutoCloseable {
   private final Store store;
   private final @Nullable Cluster cluster;
   private final long clientsMax;
+  private final long rowBytesMax;
   private final AtomicInteger clients = new AtomicInteger();
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-sql-", 0).factory());
@@ -53,14 +55,17 @@ public final class SqlService implements AutoCloseable {
     this.store = store;
     this.cluster = cluster;
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
+    rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
   }
 
   /// Opens existing tables, so that time series expire even if no client connects.
-  public void start() {
+  public void start(Vitals vitals) {
     if (cluster == null) {
       refresh();
     } else {
-      var _ = timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      vitals.watch(
+          "varve-sql-leader",
+          timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
@@ -161,6 +166,11 @@ public final class SqlService implements AutoCloseable {
 
   void disconnected() {
     clients.decrementAndGet();
+  }
+
+  /// Returns the size of the largest row that a client can be sent.
+  public long rowBytesMax() {
+    return rowBytesMax;
   }
 
   /// Returns threads on which statements may block.

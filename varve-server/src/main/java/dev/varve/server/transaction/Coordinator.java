@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -81,10 +82,10 @@ public final class Coordinator implements AutoCloseable {
     this.scratch = scratch;
   }
 
-  /// Starts sending heartbeats.
-  public void start() {
-    var _ =
-        timer.scheduleWithFixedDelay(this::heartbeat, 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+  /// Starts sending heartbeats, and returns that task.
+  public Future<?> start() {
+    return timer.scheduleWithFixedDelay(
+        this::heartbeat, 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void heartbeat() {
