@@ -7,21 +7,24 @@ import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a client's messages after the login, with PostgreSQL's rules for transactions.
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Backend {
   private static final System.Logger LOG = System.getLogger(Backend.class.getName());
   private static final Object[] NO_VALUES = {};
+  private static final int SMALL_TEXT_BYTES = 16 << 10;
   private static final List<String> REPORTED =
       List.of(
           "application_name",
@@ -64,6 +68,9 @@ final class Backend {
 
   private int offset;
 
+  /// What the client's buffers are charged for `text`, until the SQL session has all of it.
+  private long textBytes;
+
   Backend(
       Service service,
       ExternalSession session,
@@ -86,7 +93,7 @@ final class Backend {
       }
       try {
         handle(type);
-      } catch (RuntimeException | StackOverflowError e) {
+      } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         fail(Failures.translate(e));
         skipping = type != 'Q' && type != 'S' && type != 'F';
         if (skipping) {
@@ -94,6 +101,7 @@ final class Backend {
         }
       }
       text = "";
+      releaseText();
       if (type == 'Q' || type == 'S' || type == 'F') {
         ready();
       } else {
@@ -186,38 +194,52 @@ final class Backend {
     }
   }
 
-  /// Skips the lexer for the usual single statement.
-  private static List<String> split(String sql) {
-    int semicolon = sql.indexOf(';');
-    return !sql.isEmpty()
-            && sql.charAt(0) < 128
-            && Character.isLetter(sql.charAt(0))
-            && (semicolon < 0 || sql.substring(semicolon + 1).isBlank())
-        ? List.of(sql)
-        : Parser.split(sql);
+  private void holdText() {
+    long bytes = Values.size(text);
+    if (bytes > SMALL_TEXT_BYTES) {
+      session.charge(bytes);
+      textBytes = bytes;
+    }
+  }
+
+  private void releaseText() {
+    if (textBytes > 0) {
+      session.charge(-textBytes);
+      textBytes = 0;
+    }
   }
 
   private void simpleQuery() throws IOException {
     text = in.string();
     in.finish();
+    in.release();
+    holdText();
     forget("");
-    List<String> parts = split(text);
-    if (parts.isEmpty()) {
+    offset = 0;
+    if (Splitter.isSingle(text)) {
+      recordedStatement(text, true);
+      return;
+    }
+    Splitter script = new Splitter(text);
+    if (!script.hasNext()) {
       requireSession();
       out.begin('I').end();
     }
-    for (int i = 0, end = 0; i < parts.size(); i++) {
-      String sql = parts.get(i);
-      offset = parts.size() == 1 && sql.length() == text.length() ? 0 : text.indexOf(sql, end);
-      end = offset + sql.length();
-      long began = System.nanoTime();
-      boolean succeeded = false;
-      try {
-        simpleStatement(sql, i == parts.size() - 1);
-        succeeded = true;
-      } finally {
-        session.record(sql, began, !succeeded);
-      }
+    while (script.hasNext()) {
+      String sql = script.next();
+      offset = script.offset();
+      recordedStatement(sql, !script.hasNext());
+    }
+  }
+
+  private void recordedStatement(String sql, boolean last) throws IOException {
+    long began = System.nanoTime();
+    boolean succeeded = false;
+    try {
+      simpleStatement(sql, last);
+      succeeded = true;
+    } finally {
+      session.record(sql, began, !succeeded);
     }
   }
 
@@ -238,14 +260,18 @@ final class Backend {
   }
 
   private void simpleStatement(Command command, Object[] values, boolean last) throws IOException {
+    if (command.sql().length() == text.length()) {
+      releaseText();
+    }
     requireUsable(command);
     client.start();
     String tag;
     if (command.returnsRows()) {
+      Statement statement = command.statement();
       try (SqlResult result = start(command, values, last)) {
         RowFormat format = RowFormat.of(result.columns(), false);
         format.describe(out);
-        tag = tag(command.statement(), sendRows(result, format, 0));
+        tag = tag(statement).apply(sendRows(result, format, 0));
       }
     } else {
       tag = runWithoutRows(command, values, last);
@@ -280,10 +306,13 @@ final class Backend {
   private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
     Statement statement = command.statement();
     boolean local = statement instanceof Statement.SetOption set && set.local();
-    if (!last
-        && (local
-            || statement instanceof Statement.SetTransaction
-            || !(statement instanceof Statement.Control))) {
+    // A change commits only after the rows that it returns have been sent.
+    boolean returning = statement instanceof Statement.Dml && command.returnsRows();
+    if (returning
+        || (!last
+            && (local
+                || statement instanceof Statement.SetTransaction
+                || !(statement instanceof Statement.Control)))) {
       beginImplicit();
     }
     return client.execute(command, values);
@@ -338,18 +367,20 @@ final class Backend {
         closePortals();
       }
     }
-    return tag(statement, count);
+    return tag(statement).apply(count);
   }
 
-  private static String tag(Statement statement, long count) {
+  /// Returns the tag for a number of rows. It does not keep the syntax tree.
+  private static LongFunction<String> tag(Statement statement) {
     if (statement instanceof Ddl.CreateTable create && create.asQuery() != null) {
-      return "SELECT " + count;
+      return count -> "SELECT " + count;
     }
     boolean counts =
         statement instanceof Query
             || statement instanceof Statement.Dml
             || statement instanceof Statement.Copy;
-    return counts ? Tags.of(statement) + " " + count : Tags.of(statement);
+    String name = Tags.of(statement);
+    return count -> counts ? name + " " + count : name;
   }
 
   /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
@@ -378,9 +409,13 @@ final class Backend {
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement " + Names.quote(name) + " already exists");
     }
-    Command command = split(text).isEmpty() ? null : client.prepare(text);
+    List<@Nullable PgType> given = PreparedQuery.readTypes(in);
+    holdText();
+    Command command =
+        Splitter.isSingle(text) || new Splitter(text).hasNext() ? client.prepare(text) : null;
     requireUsable(command);
-    PreparedQuery query = PreparedQuery.read(in, client, text, command);
+    PreparedQuery query = PreparedQuery.describe(client, text, command, given);
+    releaseText();
     session.charge(query.bytes() + name.length());
     statements.put(name, query);
     out.begin('1').end();
@@ -399,7 +434,7 @@ final class Backend {
     if (query.command() != null && query.command().returnsRows()) {
       portal.checkColumns(client.describe(query.command(), query.declared()));
     }
-    session.charge(portal.bytes + query.bytes() + name.length());
+    session.charge(bytes(name, portal));
     portals.put(name, portal);
     out.begin('2').end();
   }
@@ -463,6 +498,7 @@ final class Backend {
       return;
     }
     if (first) {
+      portal.tag = tag(command.statement());
       portal.result = start(command, portal.values, last);
     }
     long count = portal.result == null ? 0 : sendRows(portal.result, portal.format, limit);
@@ -470,7 +506,7 @@ final class Backend {
       out.begin('s').end();
     } else {
       portal.close();
-      out.begin('C').string(tag(command.statement(), count)).end();
+      out.begin('C').string(portal.tag.apply(count)).end();
     }
   }
 
@@ -522,8 +558,13 @@ final class Backend {
     Portal portal = portals.remove(name);
     if (portal != null) {
       portal.close();
-      session.charge(-portal.bytes - portal.query.bytes() - name.length());
+      session.charge(-bytes(name, portal));
     }
+  }
+
+  /// A portal can outlive its statement, and there can be many named ones.
+  private static long bytes(String name, Portal portal) {
+    return portal.bytes + (name.isEmpty() ? 0 : portal.query.bytes() + name.length());
   }
 
   private void closePortals() {

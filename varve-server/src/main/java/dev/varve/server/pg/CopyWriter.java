@@ -48,6 +48,7 @@ record CopyWriter(MessageWriter out, CopyOptions options) {
     out.begin('d');
     for (int i = 0; i < row.length; i++) {
       Object value = row[i];
+      TextFormat.reserve(out, value);
       if (value == null) {
         out.bytes(options.nullText());
       } else if (options.format() == CopyOptions.Format.CSV) {
@@ -61,7 +62,7 @@ record CopyWriter(MessageWriter out, CopyOptions options) {
   }
 
   private void escaped(byte[] text) {
-    ByteBuffer buffer = out.reserve(2 * text.length);
+    ByteBuffer buffer = out.reserve(2L * text.length);
     for (byte next : text) {
       int control = next >= ' ' ? -1 : "\b\f\n\r\t\013".indexOf(next);
       if (control >= 0 || next == '\\' || next == options.delimiter()) {
@@ -81,7 +82,7 @@ record CopyWriter(MessageWriter out, CopyOptions options) {
       out.bytes(text);
       return;
     }
-    ByteBuffer buffer = out.reserve(2 * text.length + 2).put(options.quote());
+    ByteBuffer buffer = out.reserve(2L * text.length + 2).put(options.quote());
     for (byte next : text) {
       if (next == options.quote() || next == options.escape()) {
         buffer.put(options.escape());

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Splits a stream into messages and reads their fields. A field that does not fit its message
 /// causes a [SqlException], and a bad length a [FatalException].
 ///
-/// The buffer grows only as bytes arrive, whatever length a message claims.
+/// The buffer grows only as bytes arrive, whatever length a message claims. After the login, a
+/// message that exceeds a limit is skipped, and reading any of its fields throws the reason.
 final class MessageReader {
   /// The limit on a message before the login.
   static final int LOGIN_BYTES_MAX = 10_000;
@@ -33,6 +35,9 @@ final class MessageReader {
   private int end;
   private int filled;
 
+  private boolean loggedIn;
+  private @Nullable SqlException refusal;
+
   MessageReader(InputStream input) {
     this.input = input;
   }
@@ -41,6 +46,7 @@ final class MessageReader {
   void allow(long bytesMax, LongConsumer memory) {
     messageBytesMax = Math.min(bytesMax, BYTES_MAX);
     this.memory = memory;
+    loggedIn = true;
   }
 
   /// Reads a message that has no type, as a connection's first do.
@@ -59,12 +65,18 @@ final class MessageReader {
 
   /// Leaves the current message, and waits for the type of the next.
   char peek() throws IOException {
+    release();
+    require(1);
+    return (char) (buffer.get(at) & 0xff);
+  }
+
+  /// Leaves the current message, and frees the buffer of a large one.
+  void release() {
     at = end;
+    refusal = null;
     if (buffer.capacity() > 16 * BUFFER_BYTES && filled - at <= BUFFER_BYTES) {
       move(BUFFER_BYTES);
     }
-    require(1);
-    return (char) (buffer.get(at) & 0xff);
   }
 
   /// Returns whether input follows the current message in the buffer.
@@ -79,17 +91,40 @@ final class MessageReader {
       throw new FatalException(SqlState.PROTOCOL_VIOLATION, "invalid message length " + length);
     }
     if (length > messageBytesMax) {
-      throw new FatalException(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
+      String reason =
           "a message of "
               + length
               + " bytes exceeds the limit of "
               + messageBytesMax
-              + " (max-request after the login)");
+              + " (max-request after the login)";
+      if (!loggedIn || length > BYTES_MAX) {
+        throw new FatalException(SqlState.PROGRAM_LIMIT_EXCEEDED, reason);
+      }
+      skip(length, new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, reason));
+      return;
     }
-    require(length);
+    try {
+      require(length);
+    } catch (SqlException noMemory) {
+      skip(length, noMemory);
+      return;
+    }
     end = at + length;
     at += Integer.BYTES;
+  }
+
+  private void skip(int length, SqlException reason) throws IOException {
+    int buffered = Math.min(length, filled - at);
+    end = at + buffered;
+    release();
+    for (int left = length - buffered; left > 0; ) {
+      require(1);
+      int count = Math.min(left, filled - at);
+      left -= count;
+      at += count;
+      end = at;
+    }
+    refusal = reason;
   }
 
   private void require(int bytes) throws IOException {
@@ -122,6 +157,9 @@ final class MessageReader {
 
   /// Returns the number of unread bytes in the message.
   int remaining() {
+    if (refusal != null) {
+      throw refusal;
+    }
     return end - at;
   }
 

@@ -2,8 +2,8 @@ package dev.varve.server.pg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.server.sql.TextSize;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -24,6 +24,7 @@ final class MessageWriter {
   private final OutputStream output;
   private Barrier barrier = () -> {};
   private LongConsumer memory = _ -> {};
+  private LongConsumer essential = _ -> {};
   private long messageBytesMax = FLUSH_BYTES;
   private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
@@ -34,7 +35,10 @@ final class MessageWriter {
     this.output = output;
   }
 
-  void guard(Barrier barrier, long messageBytesMax, LongConsumer memory) {
+  /// @param memory receives changes of the buffer for a large message, and may refuse them
+  /// @param essential receives the other changes
+  void guard(Barrier barrier, long messageBytesMax, LongConsumer memory, LongConsumer essential) {
+    this.essential = essential;
     this.messageBytesMax = Math.clamp(messageBytesMax, FLUSH_BYTES, 1 << 30);
     this.barrier = barrier;
     this.memory = memory;
@@ -53,17 +57,19 @@ final class MessageWriter {
   }
 
   /// Returns the buffer, with space for this many more bytes.
-  ByteBuffer reserve(int bytes) {
+  ByteBuffer reserve(long bytes) {
     if (buffer.remaining() < bytes) {
-      long capacity = (long) buffer.position() + bytes + Math.min(buffer.capacity(), 1 << 20);
-      if (buffer.position() - complete + (long) bytes > messageBytesMax) {
-        throw new SqlException(
-            SqlState.PROGRAM_LIMIT_EXCEEDED,
-            "a result row exceeds "
-                + messageBytesMax
-                + " bytes; select less, or raise max-client-buffer");
+      long message = buffer.position() - complete + bytes;
+      if (message > messageBytesMax) {
+        throw TextSize.rowTooLarge(messageBytesMax);
       }
-      memory.accept(capacity - buffer.capacity());
+      // The slack after a large row holds the messages that end the reply.
+      long slack =
+          message > FLUSH_BYTES
+              ? Math.clamp(buffer.position() / 8, FLUSH_BYTES / 2, 1 << 20)
+              : Math.min(buffer.capacity(), FLUSH_BYTES);
+      long capacity = buffer.position() + bytes + slack;
+      (message > FLUSH_BYTES ? memory : essential).accept(capacity - buffer.capacity());
       buffer = ByteBuffer.allocate((int) capacity).put(buffer.flip());
     }
     return buffer;

@@ -187,8 +187,9 @@ final class PgConnection {
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
         out.guard(
             () -> confirm(opened),
-            service.config().number(Setting.MAX_CLIENT_BUFFER) / 4 * 3,
-            session::charge);
+            service.sql().rowBytesMax(),
+            session::charge,
+            session::chargeEssential);
         out.begin('K').int32((int) (key >>> 32)).int32((int) key).end();
         new Backend(service, session, opened, in, out).run();
       }

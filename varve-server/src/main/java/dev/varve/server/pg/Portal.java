@@ -7,8 +7,10 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A statement with its parameter values, and its open result.
@@ -24,12 +26,13 @@ final class Portal implements AutoCloseable {
 
   @Nullable SqlResult result;
   @Nullable Cancellation cancellation;
+  LongFunction<String> tag = _ -> "";
   boolean started;
 
   /// Reads the rest of a Bind message.
   Portal(PreparedQuery query, MessageReader in) {
     this.query = query;
-    bytes = 16_384 + 2L * in.remaining();
+    int received = in.remaining();
     boolean[] binary = formats(in, query.parameters().size());
     int count = in.unsignedShort();
     if (count != binary.length) {
@@ -52,6 +55,8 @@ final class Portal implements AutoCloseable {
     List<ResultColumn> columns = query.description().columns();
     format = new RowFormat(columns, formats(in, columns.size()));
     in.finish();
+    in.release();
+    bytes = 16_384 + 64L * values.length + Math.max(received, Values.sizeOfAll(values));
   }
 
   /// Reads no format code, one for all values, or one for each.

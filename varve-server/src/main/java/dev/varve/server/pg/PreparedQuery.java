@@ -7,6 +7,7 @@ import dev.varve.sql.session.Description;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,8 +27,7 @@ record PreparedQuery(
   private static final int UNKNOWN_OID = 705;
 
   /// Reads the rest of a Parse message.
-  static PreparedQuery read(
-      MessageReader in, SqlClient client, String sql, @Nullable Command command) {
+  static List<@Nullable PgType> readTypes(MessageReader in) {
     List<@Nullable PgType> given = new ArrayList<>();
     for (int left = in.unsignedShort(); left > 0; left--) {
       int oid = in.integer();
@@ -44,6 +44,13 @@ record PreparedQuery(
       given.add(type);
     }
     in.finish();
+    in.release();
+    return given;
+  }
+
+  /// Infers the types that the client did not give.
+  static PreparedQuery describe(
+      SqlClient client, String sql, @Nullable Command command, List<@Nullable PgType> given) {
     int used = command == null ? 0 : command.parameterCount();
     given.addAll(Collections.nCopies(Math.max(0, used - given.size()), null));
     List<SqlType> declared =
@@ -64,8 +71,8 @@ record PreparedQuery(
     return new PreparedQuery(sql, command, declared, parameters, description);
   }
 
-  /// Estimates the memory of the statement and its plan.
+  /// Estimates the memory of the text and the description. The SQL session accounts for the plan.
   long bytes() {
-    return 4096 + 8L * sql.length() + 64L * (parameters.size() + description.columns().size());
+    return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());
   }
 }

@@ -52,6 +52,9 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
           actual.get(i).type().kind() == type.kind()
               ? row[i]
               : Casts.assign(row[i], SqlType.of(type.kind()));
+      if (!binary[i] || !(value instanceof byte[])) {
+        TextFormat.reserve(out, value);
+      }
       out.field(
           value == null
               ? null

@@ -2,10 +2,12 @@ package dev.varve.server.pg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.server.sql.TextSize;
 import dev.varve.server.sql.Utf8;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +19,36 @@ final class TextFormat {
       Pattern.compile("(.*(?::\\d\\d|\\.\\d+|-\\d\\d )) ?(?:Z|[+-]\\d\\d(?::?\\d\\d){0,2})");
 
   private static final int DATE_CHARS_MAX = 64;
+  private static final int LARGE_BYTES = 32 << 10;
 
   private TextFormat() {}
 
+  /// Makes space for a large value's text, or throws, before that text is built.
+  static void reserve(MessageWriter out, @Nullable Object value) {
+    if (Values.size(value) > LARGE_BYTES) {
+      var _ = out.reserve(Integer.BYTES + TextSize.of(value));
+    }
+  }
+
   static byte[] encode(Object value, SqlType type) {
+    if (value instanceof byte[] bytes) {
+      return hex(bytes);
+    }
     return (value instanceof Boolean flag
             ? (flag ? "t" : "f")
             : value instanceof Long number ? number.toString() : Values.toText(value, type))
         .getBytes(UTF_8);
+  }
+
+  private static byte[] hex(byte[] bytes) {
+    byte[] text = new byte[2 + 2 * bytes.length];
+    text[0] = '\\';
+    text[1] = 'x';
+    for (int i = 0; i < bytes.length; i++) {
+      text[2 + 2 * i] = (byte) HexFormat.of().toHighHexDigit(bytes[i]);
+      text[3 + 2 * i] = (byte) HexFormat.of().toLowHexDigit(bytes[i]);
+    }
+    return text;
   }
 
   static Object decode(byte[] bytes, int offset, int length, SqlType type) {

@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 ///
 /// @threads safe
 final class Buffers {
+  private static final int LARGE_BYTES = 256 << 10;
+
   private final long clientMax;
   private final long totalMax;
   private final AtomicLong total = new AtomicLong();
@@ -63,6 +65,29 @@ final class Buffers {
         evict(Setting.MAX_CLIENT_BUFFER);
       } else if (all > totalMax) {
         evictLargest();
+      }
+    }
+
+    /// Returns whether this much more leaves every client connected. A large account must also
+    /// leave an eighth of the total to the small requests of others.
+    boolean fits(long more) {
+      return more <= clientMax - bytes()
+          && (bytes() + more < LARGE_BYTES
+              || more <= totalMax - Math.min(totalMax / 8, totalMax - clientMax) - total.get());
+    }
+
+    /// Adds bytes if they [fit][#fits].
+    boolean tryAdd(long more) {
+      if (bytes() + more < Math.min(LARGE_BYTES, clientMax)) {
+        add(more);
+        return true;
+      }
+      synchronized (Buffers.this) {
+        boolean fits = fits(more);
+        if (fits) {
+          add(more);
+        }
+        return fits;
       }
     }
 

@@ -9,6 +9,7 @@ import dev.varve.server.command.Flag;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.util.Map;
 import java.util.Set;
@@ -227,6 +228,12 @@ final class Dispatcher {
           call.route instanceof Route.Spread && service.spreading != null
               ? service.spreading.start(call)
               : call.entry.action().run(call, call.args);
+      if (call.entry.command().has(Flag.WRITE)
+          && !call.inTransaction
+          && !call.session.canReply(ReplyEncoder.size(reply))) {
+        throw new CommandException(
+            "OOM the reply exceeds max-client-buffer or max-total-buffer; nothing was changed");
+      }
     } catch (CommandException e) {
       call.shard().view().rollback(savepoint);
       reply = e.reply();

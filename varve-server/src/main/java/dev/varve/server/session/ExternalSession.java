@@ -7,6 +7,7 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
+import dev.varve.sql.type.SqlException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -104,8 +105,17 @@ public final class ExternalSession implements AutoCloseable {
     return new SqlPrincipal(session, session.user);
   }
 
-  /// Counts memory toward `max-client-buffer` and `max-total-buffer`.
+  /// Counts memory toward `max-client-buffer` and `max-total-buffer`, or releases it if the number
+  /// is negative.
+  ///
+  /// @throws SqlException with SQLSTATE 53200 if it does not fit
   public void charge(long bytes) {
+    SqlPrincipal.charge(session, bytes);
+  }
+
+  /// Counts a small buffer without which the client could not be told of an error. Past a limit, a
+  /// client is disconnected.
+  public void chargeEssential(long bytes) {
     session.account.add(bytes);
   }
 

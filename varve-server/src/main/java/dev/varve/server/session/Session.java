@@ -34,6 +34,9 @@ public final class Session {
   /// Output is added to the shared counters in steps of this size, and at the end of a turn.
   private static final int UNCOUNTED_BYTES_MAX = 16 << 10;
 
+  /// A reply of this size is never refused, since the error would be no smaller.
+  private static final int SMALL_REPLY_BYTES = 256;
+
   /// Requests that arrived together.
   private record Pipeline(Queue<Args> requests, long bytes, long receivedAt) {}
 
@@ -286,6 +289,16 @@ public final class Session {
     if (quitting) {
       end();
     }
+  }
+
+  /// Returns whether the current request may have a reply of this size without a disconnect.
+  boolean canReply(long bytes) {
+    long released =
+        (current != null && current.requests.isEmpty() ? current.bytes : 0)
+            + (multi == null ? 0 : multi.bytes);
+    return bytes <= SMALL_REPLY_BYTES
+        || repliesToSkip > 0
+        || account.fits(bytes + uncountedBytes - released);
   }
 
   /// Completes a request that was blocked or offloaded. Its wait does not count as latency.

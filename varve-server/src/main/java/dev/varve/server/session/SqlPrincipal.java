@@ -7,6 +7,8 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.sql.Principal;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
@@ -69,5 +71,21 @@ final class SqlPrincipal implements Principal {
         Texts.address(session.remote),
         Texts.wire(Texts.truncate(detail, 512)),
         outcome);
+  }
+
+  @Override
+  public void charge(long bytes) {
+    charge(session, bytes);
+  }
+
+  static void charge(Session session, long bytes) {
+    if (bytes <= 0) {
+      session.account.add(bytes);
+    } else if (!session.account.tryAdd(bytes)) {
+      throw new SqlException(
+          SqlState.OUT_OF_MEMORY,
+          "the clients' requests, prepared statements and replies would exceed max-client-buffer or"
+              + " max-total-buffer; try again, or raise them");
+    }
   }
 }

@@ -171,14 +171,14 @@ final class Transactions {
   private static Reply runAll(Call exec, List<Call> calls, long now) {
     Service service = exec.service;
     List<Reply> replies = new ArrayList<>(calls.size());
-    long bytes = 0;
+    long bytes = ReplyEncoder.size(Reply.NULL_ARRAY);
     try {
       for (Call call : calls) {
         call.route = exec.route;
         replies.add(service.dispatcher.run(call, now));
         bytes += ReplyEncoder.size(replies.getLast());
-        if (bytes > service.config().number(Setting.MAX_CLIENT_BUFFER)) {
-          throw new LimitException("its replies exceed max-client-buffer");
+        if (!exec.session.canReply(bytes)) {
+          throw new LimitException("its replies exceed max-client-buffer or max-total-buffer");
         }
       }
     } catch (RuntimeException | Error e) {

@@ -20,4 +20,8 @@ public interface Principal {
 
   /// Records an event in the audit log.
   void audit(String event, String detail, String outcome);
+
+  /// Counts a reply toward the client's buffers, or releases it if the number is negative. Throws
+  /// SQLSTATE 53200 if it does not fit.
+  default void charge(long bytes) {}
 }

@@ -8,7 +8,8 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Splitter;
+import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -29,12 +30,21 @@ public final class ScriptSession implements AutoCloseable {
   private static final int PAGE_ROWS = 1000;
   private static final int PAGE_BYTES = 128 << 10;
 
+  /// The framing of a value, and the text of one that [TextSize] does not measure.
+  private static final int CELL_BYTES = 96;
+
   private final SqlService service;
   private final Principal principal;
   private volatile @Nullable SqlClient client;
   private volatile boolean closed;
   private @Nullable SqlResult result;
   private int offset;
+
+  /// Whether the result belongs to a change, whose rows were checked before it took effect.
+  private boolean checked;
+
+  /// What the client's buffers are charged for the largest row of the coming reply.
+  private long charged;
 
   public ScriptSession(SqlService service, Principal principal) {
     this.service = service;
@@ -51,17 +61,42 @@ public final class ScriptSession implements AutoCloseable {
         open -> {
           closeResult();
           String text = Utf8.decode(script, 0, script.length);
-          int end = 0;
-          for (String statement : Parser.split(text)) {
-            offset = text.indexOf(statement, end);
-            end = offset + statement.length();
-            closeResult();
-            Command command = open.prepare(statement);
-            open.start();
-            result = open.execute(command, new Object[0]);
+          offset = 0;
+          if (Splitter.isSingle(text)) {
+            execute(open, text, true);
+          } else {
+            for (Splitter statements = new Splitter(text); statements.hasNext(); ) {
+              String statement = statements.next();
+              offset = statements.offset();
+              execute(open, statement, !statements.hasNext());
+            }
           }
           return page(open);
         });
+  }
+
+  private void execute(SqlClient open, String sql, boolean last) {
+    closeResult();
+    Command command = open.prepare(sql);
+    checked = command.statement() instanceof Statement.Dml;
+    open.checkReturnedRows(last ? this::admit : _ -> {});
+    open.start();
+    result = open.execute(command, new Object[0]);
+  }
+
+  /// Throws unless a row can be sent.
+  private void admit(@Nullable Object[] row) {
+    long bytes = 0;
+    for (Object value : row) {
+      bytes += CELL_BYTES + TextSize.of(value);
+    }
+    if (bytes > service.rowBytesMax()) {
+      throw TextSize.rowTooLarge(service.rowBytesMax());
+    }
+    if (bytes > charged) {
+      principal.charge(bytes - charged);
+      charged = bytes;
+    }
   }
 
   /// Returns the next page.
@@ -82,9 +117,14 @@ public final class ScriptSession implements AutoCloseable {
       try {
         return action.apply(open);
       } finally {
-        open.confirm();
+        try {
+          open.confirm();
+        } finally {
+          principal.charge(-charged);
+          charged = 0;
+        }
       }
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       closeResult();
       SqlException error = Failures.translate(e);
       // A broken session stays, so that the rest of its transaction fails too.
@@ -105,10 +145,14 @@ public final class ScriptSession implements AutoCloseable {
     List<ResultColumn> columns = current.columns();
     List<Reply> rows = new ArrayList<>();
     boolean more = true;
-    for (long bytes = 0; more && rows.size() < PAGE_ROWS && bytes < PAGE_BYTES; ) {
+    long pageBytes = Math.min(PAGE_BYTES, service.rowBytesMax() / 8);
+    for (long bytes = 0; more && rows.size() < PAGE_ROWS && bytes < pageBytes; ) {
       Object[] row = current.next();
       more = row != null;
       if (row != null) {
+        if (!checked) {
+          admit(row);
+        }
         List<Reply> cells = new ArrayList<>();
         for (int i = 0; i < row.length; i++) {
           byte[] text =

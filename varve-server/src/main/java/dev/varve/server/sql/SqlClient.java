@@ -18,10 +18,10 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +32,15 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time, except for [#cancel] and [#abort]
 public final class SqlClient implements Caller, AutoCloseable {
   private static final Object[] NO_VALUES = {};
-  private static final int CACHED_COMMANDS = 32;
-  private static final int CACHED_LENGTH = 2048;
+
+  /// The longest statement that a node parses without a session, and so outside the budget.
+  private static final int UNCHARGED_LENGTH = 2048;
 
   private final SqlService service;
   private final Principal principal;
   private final Settings settings = new Settings(this::apply);
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final LinkedHashMap<String, Command> commands = new LinkedHashMap<>(16, 0.75f, true);
+  private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 
   /// Both are null until the first statement that needs tables, so a follower accepts connections.
   private SqlService.@Nullable Tables tables;
@@ -70,6 +71,16 @@ public final class SqlClient implements Caller, AutoCloseable {
   @Override
   public Map<String, String> settings() {
     return settings.values();
+  }
+
+  @Override
+  public void checkReturned(@Nullable Object[] row) {
+    returnedRowCheck.accept(row);
+  }
+
+  /// Sets what [#checkReturned] does.
+  void checkReturnedRows(Consumer<@Nullable Object[]> check) {
+    returnedRowCheck = check;
   }
 
   /// Returns the settings, for changing and reporting them.
@@ -130,21 +141,20 @@ public final class SqlClient implements Caller, AutoCloseable {
   /// Parses one statement, or finds it among those used recently.
   public Command prepare(String sql) {
     try {
-      Command command =
-          sql.length() > CACHED_LENGTH
-              ? Command.parse(sql)
-              : commands.computeIfAbsent(sql, Command::parse);
-      if (commands.size() > CACHED_COMMANDS) {
-        commands.pollFirstEntry();
-      }
-      return command;
+      return parse(sql);
     } catch (SqlException e) {
       String rewritten = ToolQueries.rewrite(sql);
       if (rewritten.equals(sql)) {
         throw e;
       }
-      return Command.parse(rewritten);
+      return parse(rewritten);
     }
+  }
+
+  private Command parse(String sql) {
+    return session == null && sql.length() <= UNCHARGED_LENGTH && !isLeader()
+        ? Command.parse(sql)
+        : session().prepare(sql);
   }
 
   /// Returns the types of a statement's parameters and result.

@@ -3,7 +3,6 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +16,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -154,7 +152,9 @@ final class ProtocolTest {
     assertEquals("28000", exchange(untyped(3 << 16, "user", "nobody", "")));
     assertEquals("08P01", exchange(STARTUP, message('?')));
     assertEquals("T 54000 ZI", exchange(STARTUP, message('Q', "SELECT repeat('x', 2000000)")));
-    assertEquals("54000", exchange(STARTUP, message('Q', "x".repeat(70_000))));
+    assertEquals(
+        "54000 ZI T D C ZI",
+        exchange(STARTUP, message('Q', "x".repeat(70_000)), message('Q', "SELECT 1")));
     assertEquals(
         "22021 ZI 08P01 ZI",
         exchange(STARTUP, message('Q', new byte[] {'S', -1, 0}), message('Q', new byte[] {'S'})));
@@ -168,22 +168,17 @@ final class ProtocolTest {
   }
 
   @Test
-  void a_client_that_hoards_statements_is_disconnected() throws IOException {
-    try {
-      exchange(
-          STARTUP,
-          join(
-              IntStream.range(0, 1000)
-                  .mapToObj(i -> message('P', "s" + i, "SELECT 1", NONE))
-                  .toArray(byte[][]::new)),
-          SYNC);
-    } catch (SocketException e) {
-      assertNotNull(e.getMessage());
-    }
-    TestServer.await(
-        () ->
-            server.service().stats().evictedClients.sum() == 1
-                && server.service().bufferBytes() == 0);
+  void a_client_that_hoards_statements_gets_an_error() throws IOException {
+    String replies =
+        exchange(
+            STARTUP,
+            join(
+                IntStream.range(0, 1500)
+                    .mapToObj(i -> message('P', "s" + i, "SELECT 1", NONE))
+                    .toArray(byte[][]::new)),
+            SYNC);
+    assertEquals("53200 ZI", replies.replace("1 ", ""));
+    TestServer.await(() -> server.service().bufferBytes() == 0);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.varve.sql.catalog;
 
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The user on whose behalf a session runs statements.
 public interface Caller {
@@ -31,4 +32,8 @@ public interface Caller {
 
   /// Returns the connection's settings, for `current_setting` and `pg_settings`.
   Map<String, String> settings();
+
+  /// Throws if the caller could not deliver a row of `RETURNING`. The statement then fails before
+  /// its changes commit.
+  default void checkReturned(@Nullable Object[] row) {}
 }

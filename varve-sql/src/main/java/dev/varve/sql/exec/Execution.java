@@ -108,10 +108,16 @@ final class Execution {
       Evaluator[] outputs = builder.constants(command.outputs());
       return () ->
           action.getAsBoolean()
-              ? finished(outputs.length == 0 ? null : Evaluator.values(outputs), 1)
+              ? finished(outputs.length == 0 ? null : returnedRow(outputs), 1)
               : finished(null, 0);
     }
     return null;
+  }
+
+  private @Nullable Object[] returnedRow(Evaluator[] outputs) {
+    @Nullable Object[] row = Evaluator.values(outputs);
+    environment.functions().caller().checkReturned(row);
+    return row;
   }
 
   private Supplier<Result> query(Command command) {
@@ -146,7 +152,7 @@ final class Execution {
           }
           count++;
           if (returned != null) {
-            returned.add(output.clear().appendValues(Evaluator.values(outputs)), 0);
+            returned.add(output.clear().appendValues(returnedRow(outputs)), 0);
           }
         }
       }

@@ -39,8 +39,11 @@ public final class Prepared {
   /// A plan is replaced when a table has grown or shrunk by this factor.
   private static final int DRIFT = 3;
 
+  private static final int BASE_BYTES = 2048;
+
   private record Size(Table table, long rows) {}
 
+  private final long bytes;
   private final Schema schema;
   private final @Nullable String reader;
   private final Command command;
@@ -57,7 +60,10 @@ public final class Prepared {
     reader = reader(context);
     explain = statement instanceof Statement.Explain e ? e : null;
     Optimizer optimizer = new Optimizer(context);
-    command = optimizer.optimize(binder.bind(explain == null ? statement : explain.statement()));
+    command =
+        optimizer.optimize(
+            binder.bind(explain == null ? statement : explain.statement(), context::charge));
+    bytes = BASE_BYTES + binder.bytes();
     dependencies = binder.dependencies();
     uses = binder.uses();
     parameterTypes = binder.parameterTypes();
@@ -93,6 +99,11 @@ public final class Prepared {
   /// The reader decides which views are barriers.
   private static @Nullable String reader(StatementContext context) {
     return context.caller().isAdministrator() ? null : context.caller().user();
+  }
+
+  /// Returns the estimated size of the plan.
+  public long bytes() {
+    return bytes;
   }
 
   /// Returns the columns of the result.

@@ -84,13 +84,14 @@ final class Builtins {
     return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
   }
 
-  /// Rejects a result that would exceed the size limit, before it is built.
-  static void checkSize(long size) {
+  /// Rejects a result that would exceed the size limit or the memory, before it is built.
+  static void checkSize(Arguments a, long size) {
     if (size > SqlType.VALUE_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "the result would exceed the limit of 64 MiB for one value");
     }
+    a.context().chargeScratch(size);
   }
 
   private static @Nullable Object nullIf(Arguments a) {

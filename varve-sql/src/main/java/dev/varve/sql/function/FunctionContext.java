@@ -15,6 +15,13 @@ public interface FunctionContext {
   /// Throws if the statement was cancelled or has timed out. Slow functions should call this.
   void checkCancelled();
 
+  /// Charges memory that the statement holds until it ends. May wait, or throw SQLSTATE 53200.
+  default void charge(long bytes) {}
+
+  /// Charges memory that is needed briefly, as for building a large value. Only the statement's
+  /// largest such request counts. May wait, or throw SQLSTATE 53200.
+  default void chargeScratch(long bytes) {}
+
   /// Returns the schema that the statement sees.
   Schema schema();
 

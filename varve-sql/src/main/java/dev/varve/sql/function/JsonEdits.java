@@ -32,13 +32,13 @@ final class JsonEdits {
         a ->
             json(a, 0).member(a.text(1)) != null
                 || asList(json(a, 0)).contains(Json.of(a.text(1))));
-    f.add("jsonb_concat(json, json) json", a -> concat(json(a, 0), json(a, 1)));
+    f.add("jsonb_concat(json, json) json", a -> concat(a, json(a, 0), json(a, 1)));
     f.add("jsonb_delete(json, any) json", a -> delete(json(a, 0), a.get(1)));
     f.add(
         "jsonb_set(json, text, json, bool?) json",
         a -> {
           boolean create = a.count() < 4 || (Boolean) a.get(3);
-          return checked(set(container(json(a, 0)), steps(a.text(1)), json(a, 2), create));
+          return checked(a, set(container(json(a, 0)), steps(a.text(1)), json(a, 2), create));
         });
   }
 
@@ -77,8 +77,8 @@ final class JsonEdits {
   }
 
   /// Applies the limits of size and nesting to a result that can exceed its arguments.
-  private static Json checked(Json json) {
-    Builtins.checkSize(json.text().length());
+  private static Json checked(Arguments a, Json json) {
+    Builtins.checkSize(a, json.text().length());
     return Json.parse(json.text());
   }
 
@@ -154,15 +154,15 @@ final class JsonEdits {
     }
   }
 
-  private static Json concat(Json left, Json right) {
+  private static Json concat(Arguments a, Json left, Json right) {
     if (isObject(left) && isObject(right)) {
       Map<String, Json> members = left.members();
       members.putAll(right.members());
-      return checked(object(members));
+      return checked(a, object(members));
     }
     List<Json> elements = asList(left);
     elements.addAll(asList(right));
-    return checked(array(elements));
+    return checked(a, array(elements));
   }
 
   private static Json delete(Json json, Object key) {

@@ -78,7 +78,7 @@ final class JsonFunctions {
         throw Builtins.invalid("expected pairs of a key that is not null and a value");
       }
       String key = object ? Json.of(Values.toText(a.get(i++))) + ":" : "";
-      Builtins.checkSize(text.add(key + Json.of(a.values()[i])).length());
+      Builtins.checkSize(a, text.add(key + Json.of(a.values()[i])).length());
     }
     return Json.parse(text.toString());
   }

@@ -37,6 +37,7 @@ final class RegexFunctions {
     int slot = source.hashCode() & (RECENT.length - 1);
     Pattern pattern = RECENT[slot];
     if (pattern == null || !pattern.pattern().equals(source)) {
+      a.context().chargeScratch(32L * source.length());
       try {
         pattern = Pattern.compile(source);
       } catch (PatternSyntaxException e) {
@@ -55,12 +56,12 @@ final class RegexFunctions {
     StringBuilder result = new StringBuilder();
     for (boolean more = true; more && matcher.find(); more = a.text(3, "").contains("g")) {
       matcher.appendReplacement(result, "");
-      expand(a.text(2), matcher, result);
+      expand(a, a.text(2), matcher, result);
     }
     return matcher.appendTail(result).toString();
   }
 
-  private static void expand(String template, Matcher match, StringBuilder out) {
+  private static void expand(Arguments a, String template, Matcher match, StringBuilder out) {
     for (int i = 0; i < template.length(); i++) {
       boolean escaped = template.charAt(i) == '\\' && i + 1 < template.length();
       char c = template.charAt(escaped ? ++i : i);
@@ -70,7 +71,8 @@ final class RegexFunctions {
       } else if (group <= match.groupCount() && match.start(group) >= 0) {
         out.append(match.group(group));
       }
-      Builtins.checkSize(out.length());
+      Builtins.checkSize(a, out.length());
+      a.context().chargeScratch(3L * out.length());
     }
   }
 

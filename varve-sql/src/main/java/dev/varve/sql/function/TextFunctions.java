@@ -17,7 +17,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Functions on text and bytes. Positions count code points from 1.
 final class TextFunctions {
@@ -39,13 +39,13 @@ final class TextFunctions {
     f.add("trim btrim(text, text?) text", a -> trim(a, true, true));
     f.add("ltrim(text, text?) text", a -> trim(a, true, false));
     f.add("rtrim(text, text?) text", a -> trim(a, false, true));
-    f.add("replace(text, text, text) text", a -> replace(a.text(0), a.text(1), a.text(2)));
+    f.add("replace(text, text, text) text", a -> replace(a, a.text(0), a.text(1), a.text(2)));
     f.add("reverse(text) text", a -> new StringBuilder(a.text(0)).reverse().toString());
     f.add("left leftstr str_left(text, int) text", a -> slice(a.text(0), 0, kept(a)));
     f.add(
         "right rightstr str_right(text, int) text",
         a -> slice(a.text(0), length(a.text(0)) - kept(a), Long.MAX_VALUE));
-    f.add("repeat(text, int) text", a -> repeat(a.text(0), a.integer(1)));
+    f.add("repeat(text, int) text", a -> repeat(a, a.text(0), a.integer(1)));
     f.add("lpad(text, int, text?) text", a -> padding(a) + slice(a.text(0), 0, a.integer(1)));
     f.add("rpad(text, int, text?) text", a -> slice(a.text(0), 0, a.integer(1)) + padding(a));
     f.add(
@@ -57,14 +57,14 @@ final class TextFunctions {
                     : a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)) + 1)));
     f.add("starts_with(text, text) bool", a -> a.text(0).startsWith(a.text(1)));
     f.add("split_part(text, text, int) text", TextFunctions::splitPart);
-    f.add("initcap(text) text", a -> capitalize(a.text(0)));
+    f.add("initcap(text) text", a -> capitalize(a));
     f.add("translate(text, text, text) text", TextFunctions::translate);
     f.add("ascii(text) int", a -> a.text(0).isEmpty() ? 0L : a.text(0).codePointAt(0));
     f.add("chr(int) text", a -> character((int) a.integer(0)));
     f.add("md5(text) text", a -> HexFormat.of().formatHex(digest("MD5", a)));
     RegexFunctions.addTo(f);
     f.add("length len octet_length(bytea) int", a -> (long) ((byte[]) a.get(0)).length);
-    f.add("||(bytea, bytea) bytea", a -> concat((byte[]) a.get(0), (byte[]) a.get(1)));
+    f.add("||(bytea, bytea) bytea", a -> concat(a, (byte[]) a.get(0), (byte[]) a.get(1)));
     f.add("sha256(bytea) bytea", a -> digest("SHA-256", a));
     f.add(
         "encode(bytea, text) text",
@@ -79,8 +79,8 @@ final class TextFunctions {
     return text.codePointCount(0, text.length());
   }
 
-  private static String capitalize(String text) {
-    int[] points = text.codePoints().toArray();
+  private static String capitalize(Arguments a) {
+    int[] points = codePoints(a, 0).toArray();
     for (int i = 0; i < points.length; i++) {
       boolean inWord = i > 0 && Character.isLetterOrDigit(points[i - 1]);
       points[i] = inWord ? Character.toLowerCase(points[i]) : Character.toUpperCase(points[i]);
@@ -88,19 +88,21 @@ final class TextFunctions {
     return new String(points, 0, points.length);
   }
 
+  /// Charges the arrays into which the code points of an argument are collected.
+  private static IntStream codePoints(Arguments a, int index) {
+    a.context().chargeScratch(10L * a.text(index).length());
+    return a.text(index).codePoints();
+  }
+
   private static String translate(Arguments a) {
-    int[] from = a.text(1).codePoints().toArray();
-    int[] to = a.text(2).codePoints().toArray();
+    int[] from = codePoints(a, 1).toArray();
+    int[] to = codePoints(a, 2).toArray();
     Map<Integer, Integer> replacements = new HashMap<>();
     for (int i = 0; i < from.length; i++) {
       replacements.putIfAbsent(from[i], i < to.length ? to[i] : -1);
     }
     int[] points =
-        a.text(0)
-            .codePoints()
-            .map(c -> replacements.getOrDefault(c, c))
-            .filter(c -> c >= 0)
-            .toArray();
+        codePoints(a, 0).map(c -> replacements.getOrDefault(c, c)).filter(c -> c >= 0).toArray();
     return new String(points, 0, points.length);
   }
 
@@ -129,7 +131,7 @@ final class TextFunctions {
     StringJoiner result = new StringJoiner(separator);
     for (int i = first; i < a.count(); i++) {
       if (a.values()[i] != null) {
-        Builtins.checkSize(result.add(Values.toText(a.get(i))).length());
+        Builtins.checkSize(a, result.add(Values.toText(a.get(i))).length());
       }
     }
     return result.toString();
@@ -149,41 +151,66 @@ final class TextFunctions {
     return text.substring(start, end);
   }
 
-  private static String replace(String text, String from, String to) {
+  private static String replace(Arguments a, String text, String from, String to) {
     if (from.isEmpty()) {
       return text;
     }
-    long size = text.length();
-    for (int at = text.indexOf(from); at >= 0; at = text.indexOf(from, at + from.length())) {
-      size += to.length() - from.length();
-    }
-    Builtins.checkSize(size);
+    long count = occurrences(text, from);
+    long size = text.length() + count * (to.length() - from.length());
+    Builtins.checkSize(a, size);
+    a.context().chargeScratch(2 * size + 10 * count); // The JDK lists the matches first.
     return text.replace(from, to);
   }
 
-  private static String repeat(String text, long count) {
-    Builtins.checkSize(text.length() * count);
+  private static String repeat(Arguments a, String text, long count) {
+    Builtins.checkSize(a, text.length() * count);
+    if (text.chars().anyMatch(c -> c > 0xff)) {
+      a.context().chargeScratch(2L * text.length() * count);
+    }
     return text.repeat((int) Math.max(0, count));
   }
 
   private static String padding(Arguments a) {
     String fill = a.text(2, " ");
     long missing = a.integer(1) - length(a.text(0));
+    if (!fill.isEmpty()) {
+      Builtins.checkSize(a, missing);
+      a.context().chargeScratch(3 * missing);
+    }
     return fill.isEmpty()
         ? ""
-        : slice(repeat(fill, Math.ceilDiv(missing, length(fill))), 0, missing);
+        : slice(repeat(a, fill, Math.ceilDiv(missing, length(fill))), 0, missing);
   }
 
   private static String splitPart(Arguments a) {
     if (a.integer(2) == 0) {
       throw Builtins.invalid("the field position must not be zero");
     }
-    String[] parts =
-        a.text(1).isEmpty()
-            ? new String[] {a.text(0)}
-            : a.text(0).split(Pattern.quote(a.text(1)), -1);
-    long index = a.integer(2) + (a.integer(2) > 0 ? -1 : parts.length);
-    return index >= 0 && index < parts.length ? parts[(int) index] : "";
+    String text = a.text(0);
+    String separator = a.text(1);
+    if (separator.isEmpty()) {
+      return Math.abs(a.integer(2)) == 1 ? text : "";
+    }
+    long index =
+        a.integer(2) > 0 ? a.integer(2) - 1 : a.integer(2) + 1 + occurrences(text, separator);
+    int start = 0;
+    for (; index > 0 && start >= 0; index--) {
+      int at = text.indexOf(separator, start);
+      start = at < 0 ? -1 : at + separator.length();
+    }
+    if (index < 0 || start < 0) {
+      return "";
+    }
+    int end = text.indexOf(separator, start);
+    return text.substring(start, end < 0 ? text.length() : end);
+  }
+
+  private static long occurrences(String text, String part) {
+    long count = 0;
+    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
+      count++;
+    }
+    return count;
   }
 
   private static String character(int code) {
@@ -193,9 +220,9 @@ final class TextFunctions {
     return Character.toString(code);
   }
 
-  private static byte[] concat(byte[] a, byte[] b) {
-    Builtins.checkSize((long) a.length + b.length);
-    return ByteBuffer.allocate(a.length + b.length).put(a).put(b).array();
+  private static byte[] concat(Arguments a, byte[] left, byte[] right) {
+    Builtins.checkSize(a, (long) left.length + right.length);
+    return ByteBuffer.allocate(left.length + right.length).put(left).put(right).array();
   }
 
   private static byte[] digest(String algorithm, Arguments a) {

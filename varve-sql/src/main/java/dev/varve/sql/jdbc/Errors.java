@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class Errors {
   private Errors() {}
 
-  static SQLException of(RuntimeException failure) {
+  static SQLException of(Throwable failure) {
     SqlException e = Failures.translate(failure);
     String code = e.state().code();
     String message = e.getMessage();
@@ -52,7 +52,7 @@ final class Errors {
   static <T> T call(Supplier<T> action) throws SQLException {
     try {
       return action.get();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       throw of(e);
     }
   }
@@ -60,7 +60,7 @@ final class Errors {
   static void run(Runnable action) throws SQLException {
     try {
       action.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       throw of(e);
     }
   }

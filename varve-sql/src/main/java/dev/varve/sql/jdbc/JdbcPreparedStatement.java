@@ -7,6 +7,7 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.io.InputStream;
 import java.io.Reader;
 import java.math.BigDecimal;
@@ -38,10 +39,14 @@ import org.jspecify.annotations.Nullable;
 final class JdbcPreparedStatement extends JdbcStatement implements PreparedStatement {
   private static final Object UNSET = new Object();
 
+  /// Larger rows of a batch are charged to the store's budget while they wait.
+  private static final int SMALL_ROW_BYTES = 1024;
+
   private final Command command;
   private final @Nullable GeneratedKeys keys;
   private final @Nullable Object[] values;
   private final List<Object[]> rows = new ArrayList<>();
+  private long held;
   private @Nullable Schema describedSchema;
   private List<SqlType> parameterTypes = List.of();
 
@@ -126,12 +131,28 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void addBatch() throws SQLException {
-    rows.add(bound());
+    Object[] row = bound();
+    long bytes = Values.sizeOfAll(row);
+    if (bytes > SMALL_ROW_BYTES) {
+      Errors.run(() -> session.hold(bytes));
+      held += bytes;
+    }
+    rows.add(row);
   }
 
   @Override
   public void clearBatch() {
     rows.clear();
+    if (held > 0) {
+      session.hold(-held);
+      held = 0;
+    }
+  }
+
+  @Override
+  public void close() throws SQLException {
+    clearBatch();
+    super.close();
   }
 
   @Override

@@ -7,7 +7,7 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement.Dml;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -176,20 +176,32 @@ class JdbcStatement extends Unwrappable implements Statement {
     requireOpen();
   }
 
-  private List<Command> parse(String sql) {
-    List<String> parts = sql.indexOf(';') < 0 ? List.of(sql) : Parser.split(sql);
-    return parts.size() == 1
-        ? List.of(session.prepare(sql))
-        : parts.stream().map(session::prepare).toList();
-  }
-
   private void runText(String sql, @Nullable GeneratedKeys keys, UnaryOperator<Command> check)
       throws SQLException {
     requireText();
     start();
-    for (Command command : Errors.call(() -> parse(sql).stream().map(check).toList())) {
-      run(command, NO_VALUES, keys);
+    if (sql.indexOf(';') < 0
+        || Splitter.isSingle(sql)
+        || Errors.call(() -> checkAll(sql, check)) == 1) {
+      run(Errors.call(() -> check.apply(session.prepare(sql))), NO_VALUES, keys);
+      return;
     }
+    for (Splitter script = new Splitter(sql); script.hasNext(); ) {
+      run(Errors.call(() -> session.prepare(script.next())), NO_VALUES, keys);
+    }
+  }
+
+  /// Finds syntax errors before any statement runs, and returns the number of statements. Their
+  /// trees are not kept, since a script may be long.
+  private int checkAll(String sql, UnaryOperator<Command> check) {
+    int count = 0;
+    for (Splitter script = new Splitter(sql); script.hasNext(); count++) {
+      String statement = script.next();
+      if (count > 0 || script.hasNext()) {
+        var _ = check.apply(session.prepare(statement));
+      }
+    }
+    return count;
   }
 
   private boolean any(String sql, @Nullable GeneratedKeys keys) throws SQLException {

@@ -73,7 +73,7 @@ final class JdbcValues {
         case Clob clob -> text(clob.getCharacterStream(), Long.MAX_VALUE);
         case null, default -> Values.of(value);
       };
-    } catch (SqlException e) {
+    } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
   }
@@ -125,6 +125,8 @@ final class JdbcValues {
       return bytes;
     } catch (IOException e) {
       throw Errors.of(new UncheckedIOException(e));
+    } catch (OutOfMemoryError e) {
+      throw Errors.of(e);
     }
   }
 
@@ -142,9 +144,11 @@ final class JdbcValues {
       }
     } catch (IOException e) {
       throw Errors.of(new UncheckedIOException(e));
+    } catch (OutOfMemoryError e) {
+      throw Errors.of(e);
     }
     checkRead(text.length(), length);
-    return text.toString();
+    return Errors.call(text::toString);
   }
 
   private static int limit(long length) {
@@ -167,7 +171,7 @@ final class JdbcValues {
     try {
       SqlType direct = DIRECT.get(target);
       return direct != null ? Casts.convert(value, direct) : adapt(value, type, target, zone);
-    } catch (SqlException e) {
+    } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
   }

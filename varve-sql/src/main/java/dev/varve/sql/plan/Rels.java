@@ -44,6 +44,7 @@ public final class Rels {
       case Rel.Filter r -> r.conditions();
       case Rel.Barrier r -> r.gate();
       case Rel.Compute r -> r.values();
+      case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
       case Rel.Rows r -> r.rows().stream().flatMap(List::stream).toList();
       case Rel.Series r -> List.of(r.start(), r.stop(), r.step());
       case Rel.CommonScan r -> List.of(r.table().query());

@@ -1,5 +1,7 @@
 package dev.varve.sql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
@@ -17,7 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /// A parsed statement with its cached plan. It belongs to the session that prepared it.
 public final class Command {
-  private final Parsed parsed;
+  /// The memory of a command that holds no tree.
+  private static final int BASE_BYTES = 256;
+
+  /// The session's commands, which may take the tree and the plan away. Null until one has it.
+  @Nullable Commands owner;
+
+  @Nullable Statement tree;
+  long cachedBytes;
+  boolean hasRun;
+
+  private final String sql;
+  private final long treeBytes;
+  private final boolean planned;
+  private final boolean returnsRows;
   private final Class<?>[] plannedClasses;
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
@@ -26,9 +41,17 @@ public final class Command {
 
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
-  Command(String sql) {
-    parsed = Parser.parse(sql);
-    if (parsed.parameterCount() > 0 && !isPlanned()) {
+  Command(Parsed parsed, long treeBytes) {
+    Statement statement = parsed.statement();
+    this.treeBytes = treeBytes;
+    tree = statement;
+    sql = parsed.sql();
+    planned = !(statement instanceof Ddl || statement instanceof Statement.Control);
+    returnsRows =
+        statement instanceof Statement.Dml dml
+            ? !dml.returning().isEmpty()
+            : planned || statement instanceof Statement.Show;
+    if (parsed.parameterCount() > 0 && !planned) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "only queries, INSERT, UPDATE and DELETE can have parameters");
@@ -37,11 +60,25 @@ public final class Command {
     plannedTypes = new SqlType[parsed.parameterCount()];
   }
 
-  /// Parses one statement for the session that will run it.
+  /// Parses one statement for the session that will run it. No budget is at hand, so the syntax
+  /// tree may take a quarter of the heap; prefer [Session#prepare].
   public static Command parse(String sql) {
     try {
-      return new Command(sql);
-    } catch (RuntimeException | StackOverflowError e) {
+      long[] bytes = {Values.size(sql)};
+      Parsed parsed =
+          Parser.parse(
+              sql,
+              more -> {
+                bytes[0] += more;
+                if (bytes[0] > Runtime.getRuntime().maxMemory() / 4) {
+                  throw new SqlException(
+                      SqlState.OUT_OF_MEMORY,
+                      "the statement needs more than a quarter of the heap; split it, or raise the"
+                          + " heap size");
+                }
+              });
+      return new Command(parsed, bytes[0]);
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       throw Failures.translate(e).in(sql);
     }
   }
@@ -56,12 +93,13 @@ public final class Command {
 
   /// Returns the text.
   public String sql() {
-    return parsed.sql();
+    return sql;
   }
 
-  /// Returns the syntax tree.
+  /// Returns the syntax tree. A large command that has run is parsed again for this.
   public Statement statement() {
-    return parsed.statement();
+    Statement known = tree;
+    return known != null ? known : requireNonNull(owner).restore(this);
   }
 
   /// Returns the number of parameters.
@@ -71,13 +109,22 @@ public final class Command {
 
   /// Returns whether the result has rows.
   public boolean returnsRows() {
-    return statement() instanceof Statement.Dml dml
-        ? !dml.returning().isEmpty()
-        : isPlanned() || statement() instanceof Statement.Show;
+    return returnsRows;
   }
 
   boolean isPlanned() {
-    return !(statement() instanceof Ddl || statement() instanceof Statement.Control);
+    return planned;
+  }
+
+  /// Returns the estimated size of the text, the tree and the plan.
+  long bytes() {
+    return BASE_BYTES + treeBytes + (plan == null ? 0 : plan.bytes());
+  }
+
+  /// Drops the tree and the plan.
+  void shed() {
+    tree = null;
+    plan = null;
   }
 
   /// Returns a plan for these parameters. A null fits the type that its parameter had before, so
@@ -85,6 +132,7 @@ public final class Command {
   Prepared plan(
       StatementContext context, FunctionRegistry functions, @Nullable Object[] parameters) {
     if (plan != null && fits(parameters) && plan.isCurrent(context)) {
+      context.charge(plan.bytes()); // An open result keeps the plan, even if the cache does not.
       return plan;
     }
     for (int i = 0; i < parameters.length; i++) {

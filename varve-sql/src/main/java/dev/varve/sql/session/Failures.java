@@ -24,6 +24,12 @@ public final class Failures {
           new SqlException(
               SqlState.STATEMENT_TOO_COMPLEX,
               "the statement is too complex for this thread's stack");
+      case OutOfMemoryError _ ->
+          new SqlException(
+              SqlState.OUT_OF_MEMORY,
+              "the Java heap is too small for this statement; use smaller statements or values, or"
+                  + " raise the heap size",
+              failure);
       case UncheckedIOException e ->
           new SqlException(SqlState.IO_ERROR, String.valueOf(e.getMessage()), e);
       default -> new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + failure, failure);

@@ -11,6 +11,7 @@ import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; calls other than [#cancel] wait for each other
 /// @lifetime until [#close]
 public final class Session implements AutoCloseable {
-  private static final int CACHED_COMMANDS = 128;
-  private static final int CACHED_LENGTH = 4096;
+  /// The cursors and buffers of an open result, beyond those that its operators charge.
+  private static final int RESULT_BYTES = 4096;
 
   private record Savepoint(String name, SqlTransaction.Mark mark) {}
 
@@ -53,36 +53,29 @@ public final class Session implements AutoCloseable {
   private final SqlStore store;
   private final FunctionRegistry functions;
   private final Consumer<Session> onClose;
-  private final LinkedHashMap<String, Command> commands = new LinkedHashMap<>(16, 0.75f, true);
+  private final Commands commands;
+  private final SqlMemory.Account memory;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable SqlTransaction transaction;
   private Isolation isolation = Isolation.READ_COMMITTED;
   private boolean readOnly;
   private boolean autoCommit = true;
   private long lastInsertId;
+  private long held;
   private volatile boolean closed;
 
   Session(SqlStore store, FunctionRegistry functions, Consumer<Session> onClose) {
     this.store = store;
     this.functions = functions;
     this.onClose = onClose;
+    memory = store.memory().of(interrupts);
+    commands = new Commands(this, interrupts, memory);
   }
 
   /// Parses one statement, or finds it among those used recently.
   public synchronized Command prepare(String sql) {
     requireOpen();
-    try {
-      Command command =
-          sql.length() > CACHED_LENGTH
-              ? new Command(sql)
-              : commands.computeIfAbsent(sql, Command::new);
-      if (commands.size() > CACHED_COMMANDS) {
-        commands.pollFirstEntry();
-      }
-      return command;
-    } catch (RuntimeException | StackOverflowError e) {
-      throw Failures.translate(e).in(sql);
-    }
+    return commands.prepare(sql);
   }
 
   /// Plans a query or DML to learn its column and parameter types. Returns null for other commands.
@@ -99,7 +92,7 @@ public final class Session implements AutoCloseable {
   ///
   /// @param declared a type for each parameter; [SqlType#NULL] lets its context decide
   public synchronized Description describe(Command command, List<SqlType> declared) {
-    if (command.statement() instanceof Statement.Show) {
+    if (!command.isPlanned() && command.returnsRows()) {
       try (SqlResult result = execute(command, new Object[0], new Cancellation(0), null)) {
         return new Description(List.of(), result.columns());
       }
@@ -136,11 +129,14 @@ public final class Session implements AutoCloseable {
 
   /// Runs one statement with the application's objects as parameters.
   public SqlResult execute(String sql, @Nullable Object... parameters) {
-    return execute(
-        prepare(sql),
-        Arrays.stream(parameters).map(Values::of).toArray(),
-        new Cancellation(0),
-        null);
+    Command command = prepare(sql);
+    Object[] values;
+    try {
+      values = Arrays.stream(parameters).map(Values::of).toArray();
+    } catch (OutOfMemoryError e) {
+      throw Failures.translate(e);
+    }
+    return execute(command, values, new Cancellation(0), null);
   }
 
   /// Runs a prepared statement.
@@ -152,8 +148,29 @@ public final class Session implements AutoCloseable {
       @Nullable Object[] values,
       Cancellation cancellation,
       @Nullable List<Object[]> written) {
-    return guarded(
-        command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
+    try {
+      return guarded(
+          command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
+    } finally {
+      commands.releaseCurrent();
+    }
+  }
+
+  /// Charges values that the caller keeps for a later statement, or releases them if the number is
+  /// negative. Closing the session releases the rest.
+  public synchronized void hold(long bytes) {
+    if (bytes > 0) {
+      guarded(
+          "",
+          new Cancellation(0),
+          () -> {
+            memory.charge(bytes);
+            return held += bytes;
+          });
+    } else if (!closed) {
+      memory.charge(bytes);
+      held += bytes;
+    }
   }
 
   /// Runs a statement once for each row of values, and reports each update count. Outside a
@@ -175,6 +192,7 @@ public final class Session implements AutoCloseable {
                       counts.accept(result.updateCount());
                     }
                   }
+                  commands.releaseCurrent();
                   return rows.size();
                 }));
   }
@@ -199,7 +217,7 @@ public final class Session implements AutoCloseable {
     interrupts.enter(cancellation);
     try {
       return action.get();
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       store.observeAll(interrupts);
       throw Failures.translate(e).in(sql);
     } finally {
@@ -220,6 +238,7 @@ public final class Session implements AutoCloseable {
     if (!command.isPlanned()) {
       return runUnplanned(command.statement());
     }
+    Statement statement = command.statement();
     int before = written == null ? 0 : written.size();
     return run(
         context -> {
@@ -227,9 +246,15 @@ public final class Session implements AutoCloseable {
             written.subList(before, written.size()).clear();
             context.onRow((_, row) -> written.add(row.clone()));
           }
+          context.charge(Values.sizeOfAll(values));
           Prepared plan = command.plan(context, functions, values);
-          Privileges.check(context, command.statement(), plan);
-          SqlResult result = start(plan, context, values, cancellation);
+          commands.offer(command);
+          command.hasRun = true;
+          Privileges.check(context, statement, plan);
+          // Once the changes are made, nothing may keep the caller from reading what they return.
+          SqlResult result =
+              start(
+                  plan, context, values, statement instanceof Statement.Dml ? null : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -254,13 +279,14 @@ public final class Session implements AutoCloseable {
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values,
-      Cancellation cancellation) {
+      @Nullable Cancellation cancellation) {
     Result rows = plan.execute(context, values);
     if (!plan.returnsRows()) {
       try (rows) {
         return FixedResult.count(rows.updateCount());
       }
     }
+    context.charge(RESULT_BYTES);
     StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
     results.add(result);
     try {
@@ -336,7 +362,7 @@ public final class Session implements AutoCloseable {
   private void finish(SqlTransaction ending) {
     try {
       ending.commit();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       store.observeAll(interrupts);
       closeResults(ending, null);
       throw Failures.translate(e);
@@ -462,8 +488,10 @@ public final class Session implements AutoCloseable {
   /// Rolls back and closes all results.
   @Override
   public synchronized void close() {
+    hold(-held);
     closed = true;
     rollback();
+    commands.close();
     List.copyOf(results).reversed().forEach(SqlResult::close);
     onClose.accept(this);
   }

@@ -15,7 +15,10 @@ final class StreamingResult implements SqlResult {
   private final List<ResultColumn> columns;
   private final Result rows;
   private final StatementContext context;
-  private final Cancellation cancellation;
+
+  /// Null if nothing can interrupt the reading.
+  private final @Nullable Cancellation cancellation;
+
   private @Nullable Object @Nullable [] first;
   private boolean exhausted;
   private boolean closed;
@@ -25,7 +28,7 @@ final class StreamingResult implements SqlResult {
       List<ResultColumn> columns,
       Result rows,
       StatementContext context,
-      Cancellation cancellation) {
+      @Nullable Cancellation cancellation) {
     this.session = session;
     this.columns = columns;
     this.rows = rows;
@@ -64,14 +67,15 @@ final class StreamingResult implements SqlResult {
         throw new SqlException(
             SqlState.INVALID_CURSOR_STATE, "the result was closed or rolled back");
       }
-      session.interrupts.enter(cancellation);
+      session.interrupts.enter(
+          cancellation != null ? cancellation : new Cancellation(Long.MAX_VALUE));
       Object[] row = null;
       try {
         session.interrupts.check();
         row = exhausted ? null : rows.next();
         exhausted = row == null;
         return row;
-      } catch (RuntimeException | StackOverflowError e) {
+      } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         throw Failures.translate(e);
       } finally {
         session.interrupts.exit();

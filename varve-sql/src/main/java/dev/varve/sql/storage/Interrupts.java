@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One session's user, timeouts and search effort, and the execution to which they currently apply.
 ///
@@ -26,11 +27,21 @@ public final class Interrupts {
 
   long confirmed;
 
+  SqlMemory.@Nullable Account memory;
+
+  /// How long the current call has waited for memory.
+  long memoryWaitNanos;
+
+  /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
+  boolean working;
+
   /// Creates the state of an idle session.
   public Interrupts() {}
 
   /// Starts or resumes an execution's clock.
   public void enter(Cancellation execution) {
+    working = true;
+    memoryWaitNanos = 0;
     if (current != execution) {
       current = execution;
     }
@@ -41,8 +52,14 @@ public final class Interrupts {
     start = limit == 0 ? 0 : System.nanoTime() - execution.spentNanos;
   }
 
+  /// Returns whether an execution has been entered.
+  public boolean isWorking() {
+    return working;
+  }
+
   /// Stops the clock.
   public void exit() {
+    working = false;
     if (limit != 0) {
       current.spentNanos = System.nanoTime() - start;
       limit = 0;

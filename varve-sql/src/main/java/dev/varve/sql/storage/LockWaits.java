@@ -21,6 +21,8 @@ final class LockWaits {
       long start,
       Supplier<@Nullable SqlTransaction> holder) {
     long timeout = waiter.interrupts.lockTimeoutMillis();
+    boolean working = waiter.interrupts.working;
+    waiter.interrupts.working = false;
     try {
       for (SqlTransaction other = holder.get(); other != null; other = holder.get()) {
         waiter.interrupts.check();
@@ -40,6 +42,7 @@ final class LockWaits {
       Thread.currentThread().interrupt();
       throw new SqlException(SqlState.QUERY_CANCELED, "interrupted while waiting for a lock", e);
     } finally {
+      waiter.interrupts.working = working;
       remove(waiter);
     }
   }

@@ -11,8 +11,11 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The stored form of a row: a version byte, then a header and a payload for each slot.
@@ -28,6 +31,13 @@ final class RowCodec {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
+  /// A payload that is too large to copy twice, and its place in the buffer.
+  private record Large(int at, byte[] bytes, int from, int length) {}
+
+  private static final int LARGE_BYTES = 32 << 10;
+
+  private final List<Large> large = new ArrayList<>(0);
+  private int largeBytes;
   private byte[] buffer = new byte[128];
   private int size;
 
@@ -63,6 +73,7 @@ final class RowCodec {
   void start() {
     buffer[0] = VERSION;
     size = 1;
+    forgetLarge();
   }
 
   void appendNull() {
@@ -76,13 +87,35 @@ final class RowCodec {
   }
 
   void appendField(byte[] bytes, int from, int to) {
+    if (to - from >= LARGE_BYTES) {
+      large.add(new Large(size, bytes, from, to - from));
+      largeBytes += to - from;
+      return;
+    }
     reserve(to - from);
     System.arraycopy(bytes, from, buffer, size, to - from);
     size += to - from;
   }
 
   byte[] finish() {
-    return Arrays.copyOf(buffer, size);
+    if (largeBytes == 0) {
+      return Arrays.copyOf(buffer, size);
+    }
+    ByteBuffer row = ByteBuffer.allocate(size + largeBytes);
+    int copied = 0;
+    for (Large part : large) {
+      row.put(buffer, copied, part.at - copied).put(part.bytes, part.from, part.length);
+      copied = part.at;
+    }
+    forgetLarge();
+    return row.put(buffer, copied, size - copied).array();
+  }
+
+  private void forgetLarge() {
+    if (largeBytes > 0) {
+      large.clear();
+      largeBytes = 0;
+    }
   }
 
   private void putBits(long bits, int length) {
@@ -92,21 +125,21 @@ final class RowCodec {
   }
 
   private void putBytes(byte[] bytes, Column column) {
-    if (bytes.length > SqlType.VALUE_BYTES_MAX || size + bytes.length > ROW_BYTES_MAX) {
+    if (bytes.length > SqlType.VALUE_BYTES_MAX
+        || size + largeBytes + bytes.length > ROW_BYTES_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "column "
               + Names.quote(column.name())
               + " exceeds the limit of 64 MiB per value or 256 MiB per row");
     }
-    reserve(bytes.length + 5);
+    reserve(5);
     buffer[size++] = (byte) Math.min(bytes.length + 1, LONG_FIELD);
     if (bytes.length + 1 >= LONG_FIELD) {
       INT.set(buffer, size, bytes.length);
       size += 4;
     }
-    System.arraycopy(bytes, 0, buffer, size, bytes.length);
-    size += bytes.length;
+    appendField(bytes, 0, bytes.length);
   }
 
   private void reserve(int bytes) {

@@ -8,8 +8,9 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -22,6 +23,8 @@ final class SegmentWriter {
 
   /// Bounds what a field adds to its own size, including a discarded encoding.
   private static final int FIELD_OVERHEAD = 32;
+
+  private static final int SHORT_FIELD = 4096;
 
   private final byte[][] rows;
 
@@ -72,7 +75,7 @@ final class SegmentWriter {
     int needed = bytes + FIELD_OVERHEAD * (rows.length + 16);
     if (out.remaining() < needed) {
       out =
-          ByteBuffer.allocate(2 * out.position() + needed + 16_384)
+          ByteBuffer.allocate(out.position() + Math.min(out.position(), 1 << 20) + needed + 16_384)
               .order(ByteOrder.LITTLE_ENDIAN)
               .put(out.flip());
     }
@@ -153,34 +156,48 @@ final class SegmentWriter {
   }
 
   private void writeDictionary(int present, boolean deflate) {
-    // Latin-1 strings hold any bytes, and hash and compare faster than buffers.
-    Map<String, Integer> words = new LinkedHashMap<>();
+    Map<Object, Integer> known = new HashMap<>();
+    List<ByteBuffer> words = new ArrayList<>();
     long[] codes = new long[present];
+    int length = 0;
     for (int i = 0, at = 0; i < rows.length; i++) {
       if (!isNull(i)) {
-        String field =
-            new String(
-                rows[i], fields[i], RowCodec.skip(rows[i], fields[i]) - fields[i], ISO_8859_1);
-        codes[at++] = words.computeIfAbsent(field, _ -> words.size());
+        int size = RowCodec.skip(rows[i], fields[i]) - fields[i];
+        // Latin-1 strings hold any bytes, and hash and compare faster than buffers, but are copies.
+        Object field =
+            size <= SHORT_FIELD
+                ? new String(rows[i], fields[i], size, ISO_8859_1)
+                : ByteBuffer.wrap(rows[i], fields[i], size);
+        int code = known.computeIfAbsent(field, _ -> words.size());
+        if (code == words.size()) {
+          words.add(ByteBuffer.wrap(rows[i], fields[i], size));
+          length += size;
+        }
+        codes[at++] = code;
       }
     }
-    byte[] joined = String.join("", words.keySet()).getBytes(ISO_8859_1);
-    byte[] stored = deflate && joined.length > 256 ? deflated(joined) : joined;
-    reserve(stored.length);
+    reserve(length);
     out.put(Segment.DICTIONARY);
     writeNulls(present);
     PackedLongs.write(out, codes);
-    out.putInt(words.size()).putInt(joined.length).putInt(stored.length).put(stored);
+    out.putInt(words.size()).putInt(length).putInt(length);
+    int start = out.position();
+    words.forEach(out::put);
+    if (deflate && length > 256) {
+      deflate(start, length);
+    }
   }
 
-  /// Returns the input if it does not shrink.
-  private static byte[] deflated(byte[] bytes) {
+  /// Compresses the last bytes of the output, if they shrink.
+  private void deflate(int start, int length) {
     try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-      deflater.setInput(bytes);
+      deflater.setInput(out.array(), start, length);
       deflater.finish();
-      byte[] packed = new byte[bytes.length - 1];
+      byte[] packed = new byte[length - 1];
       int size = deflater.deflate(packed);
-      return deflater.finished() ? Arrays.copyOf(packed, size) : bytes;
+      if (deflater.finished()) {
+        out.position(start - Integer.BYTES).putInt(size).put(packed, 0, size);
+      }
     }
   }
 }

@@ -98,6 +98,7 @@ final class SpaceState {
 
   /// Takes a combination of the locks defined in [WriteSet].
   WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
+    own.owner.charge(0); // Pays for the previous node, outside the monitor.
     WriteSet.Node node;
     LockQueues.Ticket ticket;
     synchronized (this) {
@@ -157,7 +158,7 @@ final class SpaceState {
             | ((locks & WriteSet.REMOVE) != 0 ? WriteSet.REFERENCE : 0);
     for (WriteSet other : writers) {
       WriteSet.Node node = other == own ? null : other.find(key);
-      if (node != null && (node.locks & conflicting) != 0) {
+      if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
         return other.owner;
       }
     }
@@ -167,6 +168,11 @@ final class SpaceState {
   synchronized void unlock(WriteSet.Node node) {
     node.locks = 0;
     notifyAll();
+  }
+
+  /// Frees a write set whose commit is about to be applied.
+  synchronized void discard(WriteSet own) {
+    own.discard();
   }
 
   synchronized void leave(WriteSet own) {

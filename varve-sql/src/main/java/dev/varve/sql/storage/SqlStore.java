@@ -24,7 +24,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The committed SQL state of one store. A store must have only one instance at a time.
@@ -42,8 +41,7 @@ public final class SqlStore {
   /// The number of open transactions that hold a lock.
   final AtomicInteger writers = new AtomicInteger();
 
-  /// The memory reserved by all open transactions.
-  final AtomicLong uncommittedBytes = new AtomicLong();
+  private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
@@ -59,6 +57,7 @@ public final class SqlStore {
   public SqlStore(Storage storage, RowRules.Compiler compiler) {
     this.storage = storage;
     this.compiler = compiler;
+    memory = new SqlMemory(storage);
     for (SpatialKind kind : SpatialKind.values()) {
       register(kind.registration());
     }
@@ -75,6 +74,11 @@ public final class SqlStore {
     for (Table table : schema.tables()) {
       table.spaces().forEach(space -> catalog.readCounters(open(space)));
     }
+  }
+
+  /// Returns the memory of statements and transactions.
+  public SqlMemory memory() {
+    return memory;
   }
 
   /// Returns the committed schema.
@@ -266,6 +270,8 @@ public final class SqlStore {
       }
     }
     unsynced.starting(number, transaction.written(), changed != null);
+    lastWrites.clear();
+    transaction.submit();
     changingSchema = changed != null;
     try {
       CompletableFuture<Void> durable =

@@ -3,8 +3,6 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
-import dev.varve.kv.MemoryReservation;
-import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
@@ -58,21 +56,27 @@ public final class SqlTransaction implements AutoCloseable {
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
 
+  final SqlMemory.Account memory;
+
+  /// The number of open results that may still read this transaction's writes.
+  int readers;
+
   private final Isolation isolation;
   private final boolean readOnly;
   private final Map<Space, WriteSet> sets = new HashMap<>();
   private final Map<Integer, TableRows> tables = new HashMap<>();
   private final List<WriteSet> counted = new ArrayList<>();
-  private final List<WriteSet.Node> written = new ArrayList<>();
-  private final List<WriteSet.Node> locked = new ArrayList<>();
+  private final ArrayList<WriteSet.Node> written = new ArrayList<>();
+  private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
   private @Nullable ReadView view;
   private @Nullable Instant now;
-  private @Nullable MemoryReservation reservation;
+
   private long credit = RESERVATION_STEP;
   private long reserved;
   private int statement;
   private boolean holdsCatalog;
   private boolean ended;
+  private boolean submitted;
   private boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
@@ -80,6 +84,7 @@ public final class SqlTransaction implements AutoCloseable {
     this.isolation = isolation;
     this.readOnly = readOnly;
     this.interrupts = interrupts;
+    memory = store.memory().of(interrupts);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
   }
 
@@ -201,6 +206,12 @@ public final class SqlTransaction implements AutoCloseable {
       node.set.space.unlock(node);
     }
     store.lockWaits.released(this);
+    long spare = Math.min(reserved, credit - RESERVATION_STEP);
+    if (spare > 0) {
+      memory.charge(-spare);
+      reserved -= spare;
+      credit -= spare;
+    }
   }
 
   private void undo(Mark mark) {
@@ -209,7 +220,7 @@ public final class SqlTransaction implements AutoCloseable {
       WriteSet.Version version = requireNonNull(node.version);
       node.set.rowDelta -= version.rowDelta();
       node.version = version.older();
-      credit += cost(version.value());
+      credit += cost(node, version.value());
     }
     changedSchema = mark.schema();
   }
@@ -303,7 +314,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Sets the value of a key; null deletes it.
   void write(WriteSet.Node node, byte @Nullable [] value, int rowDelta) {
-    charge(cost(value));
+    charge(cost(node, value));
     WriteSet.Version version = new WriteSet.Version(value, statement, rowDelta, node.version);
     written.add(node);
     node.version = version;
@@ -343,36 +354,28 @@ public final class SqlTransaction implements AutoCloseable {
     return counted;
   }
 
-  /// A value counts twice, because the commit copies it into a batch.
-  private static long cost(byte @Nullable [] value) {
-    return VERSION_BYTES + (value == null ? 0 : 2L * value.length);
+  /// A value counts twice, because the commit copies it into a batch. A large row of a time series
+  /// is also copied into a segment of its own size.
+  private static long cost(WriteSet.Node node, byte @Nullable [] value) {
+    long length = value == null ? 0 : value.length;
+    return VERSION_BYTES
+        + length * (length > RESERVATION_STEP && node.set.space.space.columnar() ? 3 : 2);
   }
 
+  /// Charges memory. It may wait, so the caller must hold no monitor.
   void charge(long bytes) {
     if (bytes > credit) {
-      reserve(Math.max(bytes, RESERVATION_STEP));
+      long more = Math.max(bytes - credit, RESERVATION_STEP);
+      memory.charge(more);
+      reserved += more;
+      credit += more;
     }
     credit -= bytes;
   }
 
-  private void reserve(long bytes) {
-    Store local = store.storage.store();
-    long limit = local.options().memory().bytes() / 2;
-    if (store.uncommittedBytes.addAndGet(bytes) > limit) {
-      store.uncommittedBytes.addAndGet(-bytes);
-      throw new SqlException(
-          SqlState.OUT_OF_MEMORY,
-          "uncommitted changes exceed "
-              + (limit >> 20)
-              + " MiB, half of the store's memory; change fewer rows per transaction, or raise the"
-              + " heap size and the 'memory' option");
-    }
-    reserved += bytes;
-    credit += bytes;
-    if (reservation == null) {
-      reservation = local.memoryReservation();
-    }
-    reservation.reserve(bytes);
+  /// Notes memory that the next [#charge] pays for.
+  void owe(long bytes) {
+    credit -= bytes;
   }
 
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
@@ -390,13 +393,26 @@ public final class SqlTransaction implements AutoCloseable {
   public void commit() {
     requireOpen();
     CompletableFuture<Void> durable;
+    boolean working = interrupts.working;
+    interrupts.working = true;
     try {
       if (written.isEmpty() && changedSchema == null) {
         return;
       }
       durable = apply();
+    } catch (OutOfMemoryError e) {
+      if (!submitted) {
+        throw e;
+      }
+      durable = null;
     } finally {
       close();
+      interrupts.working = working;
+    }
+    if (durable == null) {
+      throw new SqlException(
+          SqlState.STATEMENT_COMPLETION_UNKNOWN,
+          "the heap ran out during the commit, which may or may not have taken effect");
     }
     try {
       durable.join();
@@ -416,35 +432,57 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   private CompletableFuture<Void> apply() {
+    if (readers > 0 && reserved > store.storage.store().options().memory().bytes() / 2) {
+      throw new SqlException(
+          SqlState.OUT_OF_MEMORY,
+          "uncommitted changes above half of the store's memory cannot commit while their"
+              + " transaction has an open result; the transaction was rolled back");
+    }
     WriteBatch batch = new WriteBatch();
     List<WriteSet.Node> lastWrites = new ArrayList<>();
     for (WriteSet writes : sets.values()) {
-      WriteSet.Node last = null;
-      for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
-        if (node.version != null && writes.space.space.columnar()) {
-          last = node;
-        } else if (node.version != null) {
-          byte[] value = node.version.value();
-          if (value == null) {
-            batch.delete(writes.space.keyspace, node.key);
-          } else {
-            batch.put(writes.space.keyspace, node.key, value);
-          }
-          last = node;
-        }
-      }
-      if (last != null) {
-        lastWrites.add(last);
-      }
+      addWrites(writes, batch, lastWrites);
     }
-    // The engines need the memory now, and need not keep old values for this snapshot.
-    if (reservation != null) {
-      reservation.close();
-    }
+    // The engines need not keep old values for this snapshot.
     if (reads == null) {
       releaseView();
     }
     return store.commit(this, batch, lastWrites, changedSchema);
+  }
+
+  private static void addWrites(WriteSet writes, WriteBatch batch, List<WriteSet.Node> lastWrites) {
+    WriteSet.Node last = null;
+    for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
+      if (node.version != null && writes.space.space.columnar()) {
+        last = node;
+      } else if (node.version != null) {
+        byte[] value = node.version.value();
+        if (value == null) {
+          batch.delete(writes.space.keyspace, node.key);
+        } else {
+          batch.put(writes.space.keyspace, node.key, value);
+        }
+        last = node;
+      }
+    }
+    if (last != null) {
+      lastWrites.add(last);
+    }
+  }
+
+  /// Hands the transaction's memory to the engines, which may need as much again for its batch.
+  void submit() {
+    if (readers == 0 && isLarge()) {
+      written.clear();
+      written.trimToSize();
+      locked.clear();
+      locked.trimToSize();
+      sets.values().forEach(writes -> writes.space.discard(writes));
+    }
+    if (reserved > 0) {
+      memory.lend(reserved);
+    }
+    submitted = true;
   }
 
   /// Adds the writes to time series. Their stored form depends on the latest committed segments.
@@ -479,9 +517,8 @@ public final class SqlTransaction implements AutoCloseable {
       sets.forEach((_, writes) -> writes.space.leave(writes));
       store.writers.decrementAndGet();
     }
-    if (reservation != null) {
-      reservation.close();
-      store.uncommittedBytes.addAndGet(-reserved);
+    if (reserved > 0) {
+      memory.charge(-reserved);
     }
     releaseView();
   }

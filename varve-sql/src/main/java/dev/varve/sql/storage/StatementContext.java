@@ -47,7 +47,10 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   private final List<TableWriter> writers = new ArrayList<>();
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
+  private long charged;
+  private long scratch;
   private boolean keepOpen;
+  private boolean reading;
   private boolean closed;
 
   StatementContext(SqlTransaction transaction, ReadView view, long lastInsertId) {
@@ -107,6 +110,20 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     transaction.interrupts.check();
   }
 
+  @Override
+  public void charge(long bytes) {
+    transaction.memory.charge(bytes);
+    charged += bytes;
+  }
+
+  @Override
+  public void chargeScratch(long bytes) {
+    if (bytes > scratch) {
+      charge(bytes - scratch);
+      scratch = bytes;
+    }
+  }
+
   /// Reports each row that the statement inserts or updates directly.
   public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
     rowListener = listener;
@@ -133,6 +150,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (stored == null) {
       return null;
     }
+    chargeScratch(2L * stored.length);
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
     return row;
@@ -327,6 +345,9 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   public void keepOpen() {
     settle();
     keepOpen = true;
+    // The rows that a change returns are complete by now.
+    reading = writers.isEmpty();
+    transaction.readers += reading ? 1 : 0;
   }
 
   /// Returns whether the statement ran in this transaction after the mark.
@@ -345,6 +366,8 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
+      transaction.memory.charge(-charged);
+      transaction.readers -= reading ? 1 : 0;
       while (!cursors.isEmpty()) {
         cursors.getLast().close();
       }

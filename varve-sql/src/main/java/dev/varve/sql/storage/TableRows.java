@@ -151,11 +151,7 @@ final class TableRows {
     for (Index index : current.indexes()) {
       WriteSet set = transaction.findWrites(index.space());
       if (set != null && derivedKind(index) != null) {
-        int changes = 0;
-        for (Node node = set.first(); node != null; node = node.next) {
-          changes += node.version == null ? 0 : 1;
-        }
-        transaction.store.derived(current, index).committed(changes);
+        transaction.store.derived(current, index).committed(set.changes());
       }
     }
   }

@@ -66,6 +66,9 @@ final class WriteSet {
   final SpaceState space;
   long rowDelta;
 
+  /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
+  private int discardedChanges = -1;
+
   private final Node head = new Node(this, new byte[0], LEVELS - 1);
   private final Node[] tails = new Node[LEVELS];
   private final Node[] path = new Node[LEVELS];
@@ -74,6 +77,29 @@ final class WriteSet {
     this.owner = owner;
     this.space = space;
     Arrays.fill(tails, head);
+  }
+
+  /// Frees the nodes of a committing transaction. Every key of the space then counts as locked.
+  void discard() {
+    discardedChanges = changes();
+    for (int level = 0; level < LEVELS; level++) {
+      head.link(level, null);
+    }
+    Arrays.fill(tails, head);
+    Arrays.fill(path, head);
+  }
+
+  boolean isDiscarded() {
+    return discardedChanges >= 0;
+  }
+
+  /// Returns the number of keys that were written.
+  int changes() {
+    int changes = Math.max(0, discardedChanges);
+    for (Node node = first(); node != null; node = node.next) {
+      changes += node.version == null ? 0 : 1;
+    }
+    return changes;
   }
 
   @Nullable Node first() {
@@ -123,7 +149,7 @@ final class WriteSet {
   }
 
   private Node insert(byte[] key, Node[] before) {
-    owner.charge(key.length + 72L);
+    owner.owe(key.length + 72L);
     int height =
         Math.min(
             LEVELS - 1, Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);

@@ -27,6 +27,10 @@ final class ExprParser {
   private static final int ZONE = 11;
   private static final int CAST = 12;
   private static final int MAX_NUMBER_LENGTH = 1000;
+
+  /// The most values of an `IN` list that are always kept as a tree.
+  private static final int SHORT_LIST = 10_000;
+
   private static final Map<String, String> NEGATED =
       Map.of("=", "<>", "<>", "=", "<", ">=", "<=", ">", ">", "<=", ">=", "<");
   private static final Set<String> LITERAL_TYPES =
@@ -188,7 +192,9 @@ final class ExprParser {
     List<Expr> operands = new ArrayList<>(List.of(left));
     if (operator.equals("in")) {
       if (!in.accept("(", ")")) {
-        operands.addAll(in.parenthesized(this::expression));
+        in.expect("(");
+        operands = in.longList(operands, SHORT_LIST, queries, parser -> parser.exprs.expression());
+        in.expect(")");
       }
     } else {
       operands.add(operand());
@@ -333,6 +339,7 @@ final class ExprParser {
   }
 
   private Expr column(int at) {
+    in.reference();
     String table = null;
     String name = in.name().text();
     for (int parts = 1; parts < 3 && in.accept("."); parts++) {

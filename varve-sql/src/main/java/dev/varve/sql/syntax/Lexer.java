@@ -19,7 +19,12 @@ final class Lexer {
   private int at;
 
   Lexer(String sql) {
+    this(sql, 0);
+  }
+
+  Lexer(String sql, int offset) {
     this.sql = sql;
+    at = offset;
   }
 
   Token next() {
@@ -126,6 +131,12 @@ final class Lexer {
 
   private Token quoted(Kind kind, int start, boolean escapes) {
     char quote = sql.charAt(at++);
+    int close = sql.indexOf(quote, at);
+    if (close >= 0 && !escapes && (close + 1 == sql.length() || sql.charAt(close + 1) != quote)) {
+      String plain = sql.substring(at, close);
+      at = close + 1;
+      return new Token(kind, plain, start, at);
+    }
     StringBuilder text = new StringBuilder();
     while (at < sql.length()) {
       char c = sql.charAt(at++);

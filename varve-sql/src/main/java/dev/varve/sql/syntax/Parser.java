@@ -3,6 +3,7 @@ package dev.varve.sql.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,36 +42,35 @@ public final class Parser {
   private final Tokens in;
   private final QueryParser queries;
 
-  private Parser(String sql) {
-    in = new Tokens(sql);
+  private Parser(String sql, LongConsumer memory) {
+    in = new Tokens(sql, 0, memory);
     queries = new QueryParser(in);
   }
 
   /// Parses one statement, which may end in a semicolon.
   public static Parsed parse(String sql) {
-    Parser parser = new Parser(sql);
-    return new Parsed(parser.finish(parser.statement()), sql, parser.in.parameterCount());
+    return parse(sql, _ -> {});
+  }
+
+  /// Parses one statement, and reports the changes in the estimated size of its tree as it goes.
+  public static Parsed parse(String sql, LongConsumer memory) {
+    Parser parser = new Parser(sql, memory);
+    Statement statement = parser.finish(parser.statement());
+    parser.in.report();
+    return new Parsed(statement, sql, parser.in.parameterCount());
   }
 
   /// Parses one expression.
   public static Expr parseExpression(String sql) {
-    Parser parser = new Parser(sql);
+    Parser parser = new Parser(sql, _ -> {});
     return parser.finish(parser.queries.exprs.expression());
   }
 
   /// Splits a script at its semicolons and omits empty statements.
   public static List<String> split(String script) {
     List<String> statements = new ArrayList<>();
-    Lexer lexer = new Lexer(script);
-    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      int start = token.start();
-      int end = start;
-      for (; !token.is(";") && token.kind() != Token.Kind.END; token = lexer.next()) {
-        end = token.end();
-      }
-      if (end > start) {
-        statements.add(script.substring(start, end));
-      }
+    for (Splitter splitter = new Splitter(script); splitter.hasNext(); ) {
+      statements.add(splitter.next());
     }
     return statements;
   }

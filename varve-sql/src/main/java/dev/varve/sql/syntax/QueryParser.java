@@ -16,6 +16,9 @@ final class QueryParser {
   private static final Set<String> CONTINUATIONS =
       Tokens.words("union intersect except order limit offset fetch");
 
+  /// The most rows of `VALUES` that are always kept as a tree.
+  private static final int SHORT_VALUES = 256;
+
   private final Tokens in;
   final ExprParser exprs;
 
@@ -83,6 +86,7 @@ final class QueryParser {
   }
 
   Query query(List<Query.CommonTable> with) {
+    in.reference();
     Query.Body body = intersection();
     while (in.at("union") || in.at("except")) {
       body = setOperation(body, this::intersection);
@@ -158,7 +162,7 @@ final class QueryParser {
       return new Query.Nested(parenthesized());
     }
     if (in.accept("values")) {
-      return new Query.ValueRows(in.list(() -> in.parenthesized(exprs::expression)), at);
+      return new Query.ValueRows(in.longList(List.of(), SHORT_VALUES, this, QueryParser::row), at);
     }
     in.expect("select");
     List<Expr> distinctOn =
@@ -174,6 +178,10 @@ final class QueryParser {
         clause("having"),
         windows(),
         by("latest", exprs::expression));
+  }
+
+  private List<Expr> row() {
+    return in.parenthesized(exprs::expression);
   }
 
   private <T> List<T> by(String keyword, Supplier<T> element) {

@@ -4,10 +4,15 @@ import dev.varve.sql.syntax.Token.Kind;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /// The parsers' shared position in a statement. It enforces the nesting limits.
@@ -23,7 +28,14 @@ final class Tokens {
           some table then trailing true union unique using when where window with\
           """);
 
+  /// What a token adds to the syntax tree besides its text, at most, and what punctuation adds.
+  private static final int TOKEN_BYTES = 88;
+
+  private static final int PUNCTUATION_BYTES = 24;
+  private static final int REPORTED_BYTES = 32 << 10;
+
   private final String sql;
+  private final LongConsumer memory;
   private final Lexer lexer;
   private final List<Token> ahead = new ArrayList<>();
 
@@ -37,7 +49,16 @@ final class Tokens {
   private int height;
   private int parameterCount;
 
-  Tokens(String sql) {
+  /// Counts the columns, parameters and queries so far.
+  private int references;
+
+  /// The estimated size of the tree so far, and the part that `memory` was told of.
+  private long bytes;
+
+  private long reported;
+
+  /// @param memory receives changes of the size of the tree, and may throw
+  Tokens(String sql, int offset, LongConsumer memory) {
     if (sql.length() > Parser.MAX_LENGTH) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -48,8 +69,74 @@ final class Tokens {
               + ". Pass large values as parameters");
     }
     this.sql = sql;
-    lexer = new Lexer(sql);
-    current = lexer.next();
+    this.memory = memory;
+    lexer = new Lexer(sql, offset);
+    current = lex();
+  }
+
+  private Token lex() {
+    Token token = lexer.next();
+    boolean punctuation = token.is(",") || token.is("(") || token.is(")");
+    int length = token.text().length();
+    grow(
+        punctuation && ahead.size() < 8
+            ? PUNCTUATION_BYTES
+            : TOKEN_BYTES + (length < 64 ? length : Values.size(token.text())));
+    return token;
+  }
+
+  private void grow(long more) {
+    bytes += more;
+    if (bytes - reported > REPORTED_BYTES) {
+      report();
+    }
+  }
+
+  void report() {
+    memory.accept(bytes - reported);
+    reported = bytes;
+  }
+
+  /// Notes a construct whose value depends on more than its own text.
+  void reference() {
+    references++;
+  }
+
+  /// Like [#list], with `head` before the elements. A list of more than `shortMax` elements without
+  /// [references][#reference] becomes [Reparsed].
+  <T> List<T> longList(
+      List<T> head, int shortMax, QueryParser queries, Function<QueryParser, T> element) {
+    List<T> list = new ArrayList<>(head);
+    int referencesBefore = references;
+    long bytesBefore = bytes;
+    int[] offsets = new int[4];
+    int count = 0;
+    long omitted = 0;
+    do {
+      if (count == offsets.length) {
+        grow(2L * count);
+        offsets = Arrays.copyOf(offsets, count + count / 2);
+      }
+      offsets[count++] = position();
+      T parsed = element.apply(queries);
+      if (count <= shortMax || (references != referencesBefore && omitted == 0)) {
+        list.add(parsed);
+      } else if (references == referencesBefore) {
+        long kept = bytesBefore + (long) Integer.BYTES * offsets.length;
+        omitted += Math.max(1, bytes - kept);
+        bytes = kept;
+      } else {
+        grow(omitted);
+        omitted = 0;
+        list = new ArrayList<>(new Reparsed<>(head, offsets, count - 1, parser(sql, element)));
+        list.add(parsed);
+      }
+    } while (accept(","));
+    return omitted == 0 ? list : new Reparsed<>(head, offsets, count, parser(sql, element));
+  }
+
+  private static <T> IntFunction<T> parser(String sql, Function<QueryParser, T> element) {
+    return offset -> element.apply(new QueryParser(new Tokens(sql, offset, _ -> {})));
   }
 
   static Set<String> words(String text) {
@@ -62,14 +149,14 @@ final class Tokens {
 
   Token peek(int distance) {
     while (ahead.size() < consumed + distance) {
-      ahead.add(lexer.next());
+      ahead.add(lex());
     }
     return distance == 0 ? current : ahead.get(consumed + distance - 1);
   }
 
   Token next() {
     previous = current;
-    current = ahead.isEmpty() ? lexer.next() : ahead.get(consumed++);
+    current = ahead.isEmpty() ? lex() : ahead.get(consumed++);
     if (consumed == ahead.size()) {
       ahead.clear();
       consumed = 0;
@@ -204,6 +291,7 @@ final class Tokens {
   }
 
   Expr parameter() {
+    reference();
     String digits = current.text();
     int number =
         digits.isEmpty() ? parameterCount + 1 : digits.length() > 6 ? 0 : Integer.parseInt(digits);

@@ -208,7 +208,13 @@ public final class Values {
 
   /// Returns a shortened form for error messages.
   public static String describe(@Nullable Object value) {
-    String text = value == null ? "NULL" : toText(value);
+    String text =
+        value == null
+            ? "NULL"
+            : toText(
+                value instanceof byte[] bytes && bytes.length > 40
+                    ? Arrays.copyOf(bytes, 40)
+                    : value);
     String shown = text.length() > 80 ? text.substring(0, 77) + "..." : text;
     return value instanceof String ? "'" + shown + "'" : shown;
   }
@@ -226,5 +232,35 @@ public final class Values {
       case LocalDateTime _ -> 72;
       default -> 40;
     };
+  }
+
+  /// Returns the heap that the contents of a text, JSON or binary value occupy, and 0 for others.
+  public static long size(@Nullable Object value) {
+    if (value instanceof String text) {
+      // Scanning is worthwhile only for long text, which has one byte per character if it is
+      // Latin-1.
+      return text.length() > 4096 && isLatin1(text) ? text.length() : 2L * text.length();
+    }
+    return value instanceof byte[] bytes
+        ? bytes.length
+        : value instanceof Json json ? size(json.text()) : 0;
+  }
+
+  /// Returns the sum of the [sizes][#size].
+  public static long sizeOfAll(@Nullable Object[] values) {
+    long size = 0;
+    for (Object value : values) {
+      size += size(value);
+    }
+    return size;
+  }
+
+  private static boolean isLatin1(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xff) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -129,6 +129,17 @@ public final class Batch {
     return bytes;
   }
 
+  /// Returns the size of a row's text, JSON and binary values.
+  public long valueBytes(int row) {
+    long bytes = 0;
+    for (ColumnVector column : columns) {
+      if (column.layout == SqlType.Layout.OBJECT && !column.nulls[row]) {
+        bytes += Values.size(column.objects[row]);
+      }
+    }
+    return bytes;
+  }
+
   /// Returns a stream of copies of the rows.
   public Source read() {
     Batch out = new Batch(Arrays.stream(columns).map(column -> column.type).toList());

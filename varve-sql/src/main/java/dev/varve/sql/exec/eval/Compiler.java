@@ -1,7 +1,5 @@
 package dev.varve.sql.exec.eval;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Op;
@@ -33,11 +31,20 @@ public final class Compiler {
   /// Counts the parts compiled so far that read an enclosing query.
   private int outerParts;
 
+  /// Whether the evaluators are used once, so that the environment must not keep them.
+  private boolean disposable;
+
   public Compiler(
       Environment environment, List<Var> layout, Function<Subquery, Evaluator> subqueries) {
     this.environment = environment;
     this.layout = layout;
     this.subqueries = subqueries;
+  }
+
+  /// Evaluates expressions that read no columns, and keeps nothing.
+  public @Nullable Object[] evaluate(List<Scalar> scalars) {
+    disposable = true;
+    return Evaluator.values(compileAll(scalars));
   }
 
   public Evaluator[] compileAll(List<? extends Scalar> scalars) {
@@ -64,7 +71,9 @@ public final class Compiler {
               };
           case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
           case Scalar.Apply s ->
-              s.op() == Op.IN ? in(s) : apply(s.op(), s.type(), compileAll(s.args()));
+              s.op() == Op.IN && !disposable
+                  ? in(s)
+                  : apply(s.op(), s.type(), compileAll(s.args()));
           case Scalar.Call s
               when s.name().equals("time_bucket")
                   && s.args().size() == 2
@@ -79,7 +88,11 @@ public final class Compiler {
             yield subqueries.apply(s);
           }
         };
-    if (varyingParts == varyingBefore && outerParts == outerBefore && !scalar.args().isEmpty()) {
+    evaluator.owner = environment;
+    if (varyingParts == varyingBefore
+        && outerParts == outerBefore
+        && !scalar.args().isEmpty()
+        && !disposable) {
       evaluator = once(evaluator);
     }
     evaluator.invariant = varyingParts == varyingBefore;
@@ -151,15 +164,36 @@ public final class Compiler {
 
   private Evaluator call(BoundFunction function, Evaluator[] args) {
     varyingParts += function.stable() ? 0 : 1;
-    return Evaluator.of(
-        function.type(),
+    boolean builds = ValueBuilder.applies(function.type(), args);
+    Evaluator.Body body =
         (batch, row) -> {
           @Nullable Object[] values = new Object[args.length];
           for (int i = 0; i < values.length; i++) {
             values[i] = args[i].value(batch, row);
           }
+          if (builds) {
+            ValueBuilder.prepare(environment, values);
+          }
           return function.call(environment.functions(), values);
-        });
+        };
+    return builds ? new ValueBuilder(function.type(), body) : Evaluator.of(function.type(), body);
+  }
+
+  private Evaluator cast(SqlType type, Evaluator operand) {
+    boolean builds = ValueBuilder.applies(type, operand);
+    Evaluator.Body body =
+        (batch, row) -> {
+          Object value = operand.value(batch, row);
+          if (value == null) {
+            return null;
+          }
+          if (builds) {
+            ValueBuilder.prepare(environment, new Object[] {value});
+          }
+          return Casts.cast(
+              type.kind() == SqlType.Kind.TEXT ? Values.toText(value, operand.type) : value, type);
+        };
+    return builds ? new ValueBuilder(type, body) : Evaluator.of(type, body);
   }
 
   private Evaluator apply(Op op, SqlType type, Evaluator[] args) {
@@ -171,17 +205,7 @@ public final class Compiler {
           DecimalCalculation.orGeneral(op, type, first, args[1]);
       case NOT -> strict(type, first, value -> !(Boolean) value);
       case NEGATE -> strict(type, first, value -> Arithmetic.negate(value, type));
-      case CAST ->
-          strict(
-              type,
-              first,
-              value ->
-                  requireNonNull(
-                      Casts.cast(
-                          type.kind() == SqlType.Kind.TEXT
-                              ? Values.toText(value, first.type)
-                              : value,
-                          type)));
+      case CAST -> cast(type, first);
       case IS_NULL -> Evaluator.of(type, (batch, row) -> first.value(batch, row) == null);
       case SAME ->
           Evaluator.of(

@@ -76,6 +76,12 @@ public final class Environment {
     return batch.size == 0 ? null : batch;
   }
 
+  /// Charges a buffer or value to the running statement.
+  void charge(long bytes) {
+    functions().charge(bytes);
+    bytesSeen += bytes / 2;
+  }
+
   /// Returns whether the run saw so little data that its buffers are worth keeping for the next.
   public boolean isSmall() {
     return bytesSeen < (32 << 10);

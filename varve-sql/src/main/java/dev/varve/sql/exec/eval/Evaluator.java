@@ -4,6 +4,7 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled expression. Every evaluator works on one row; the common ones also have loops over
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class Evaluator {
   /// The input of an expression that reads no columns.
   private static final Batch NO_INPUT = new Batch(0);
+
+  /// Values are charged in steps of this size.
+  static final int LARGE_BYTES = 64 << 10;
 
   /// The row-wise part of an evaluator.
   interface Body {
@@ -22,7 +26,11 @@ public abstract class Evaluator {
   /// Whether the value is the same for all rows of a batch.
   boolean invariant;
 
+  /// Where buffers and large values are charged.
+  @Nullable Environment owner;
+
   private @Nullable ColumnVector result;
+  private long held;
 
   protected Evaluator(SqlType type) {
     this.type = type;
@@ -58,14 +66,29 @@ public abstract class Evaluator {
   /// is valid until the next call.
   public ColumnVector vector(Batch batch, int[] rows, int count) {
     ColumnVector out = result(batch);
+    long bytes = 0;
     for (int i = 0; i < count; i++) {
       if (invariant && i > 0) {
         Vectors.copyValue(out, rows[0], out, rows[i]);
       } else {
-        out.set(rows[i], value(batch, rows[i]));
+        Object value = value(batch, rows[i]);
+        out.set(rows[i], value);
+        if (out.layout == SqlType.Layout.OBJECT) {
+          bytes += Values.size(value);
+          hold(bytes);
+        }
       }
     }
     return out;
+  }
+
+  /// Charges the most that this evaluator's results have taken at one time. An instance that has
+  /// charged any is not run again.
+  final void hold(long bytes) {
+    if (bytes >= held + LARGE_BYTES && owner != null) {
+      owner.charge(bytes - held);
+      held = bytes;
+    }
   }
 
   /// Stores the rows for which the value is true in `selected`, which may be `rows`, and counts
@@ -82,7 +105,11 @@ public abstract class Evaluator {
 
   final ColumnVector result(Batch batch) {
     if (result == null || result.capacity() < batch.size) {
-      result = new ColumnVector(type, Math.min(Batch.MAX_ROWS, 2 * batch.size));
+      int capacity = Math.min(Batch.MAX_ROWS, 2 * batch.size);
+      if (owner != null) {
+        owner.charge(9L * (capacity - (result == null ? 0 : result.capacity())));
+      }
+      result = new ColumnVector(type, capacity);
     }
     result.clearNulls();
     return result;

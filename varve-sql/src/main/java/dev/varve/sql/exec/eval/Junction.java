@@ -40,6 +40,9 @@ final class Junction extends Evaluator {
       }
       return left;
     }
+    if (owner != null && undecided.length < count) {
+      owner.charge(4L * Integer.BYTES * count);
+    }
     undecided = Batch.fit(undecided, count);
     hits = Batch.fit(hits, count);
     for (int i = 0; i < operands.length && left > 0; i++) {

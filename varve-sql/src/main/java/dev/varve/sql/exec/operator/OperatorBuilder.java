@@ -11,6 +11,7 @@ import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.LazyRows;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -127,10 +129,7 @@ public final class OperatorBuilder {
           case Rel.Compute r -> compute(r, needed);
           case Rel.Rows r ->
               new Node(
-                  Sources.rows(
-                      environment,
-                      types(r.columns()),
-                      r.rows().stream().map(this::constants).toList()),
+                  Sources.rows(environment, types(r.columns()), r.rows().size(), values(r.rows())),
                   r.columns());
           case Rel.Series r ->
               new Node(
@@ -160,6 +159,15 @@ public final class OperatorBuilder {
                   r.columns());
           case Rel.Join _ -> throw new IllegalArgumentException("not optimized");
         });
+  }
+
+  private IntFunction<@Nullable Object[]> values(List<List<Scalar>> rows) {
+    if (rows instanceof LazyRows) {
+      Compiler compiler = compiler(List.of());
+      return row -> compiler.evaluate(rows.get(row));
+    }
+    List<Evaluator[]> compiled = rows.stream().map(this::constants).toList();
+    return row -> Evaluator.values(compiled.get(row));
   }
 
   private Node measured(Rel rel, Node node) {

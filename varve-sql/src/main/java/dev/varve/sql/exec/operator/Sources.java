@@ -10,8 +10,8 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,20 +49,29 @@ final class Sources {
   }
 
   /// `VALUES`.
-  static Operator rows(Environment environment, List<SqlType> types, List<Evaluator[]> rows) {
+  static Operator rows(
+      Environment environment,
+      List<SqlType> types,
+      int count,
+      IntFunction<@Nullable Object[]> row) {
     Batch out = new Batch(types);
     return new Replay(
         environment,
         types,
-        () -> {
-          Iterator<Evaluator[]> remaining = rows.iterator();
-          return () -> {
-            for (out.clear(); remaining.hasNext() && out.size < Batch.MAX_ROWS; ) {
-              out.appendValues(Evaluator.values(remaining.next()));
-            }
-            return out.size == 0 ? null : out;
-          };
-        });
+        () ->
+            new Source() {
+              private int at;
+
+              @Override
+              public @Nullable Batch next() {
+                out.clear();
+                for (long bytes = 0;
+                    at < count && out.size < Batch.MAX_ROWS && bytes < Batch.TARGET_BYTES; ) {
+                  bytes += out.appendValues(row.apply(at++)).bytes(out.size - 1, out.size);
+                }
+                return out.size == 0 ? null : out;
+              }
+            });
   }
 
   /// `generate_series`, from evaluators for its start, end and step.

@@ -232,6 +232,10 @@ final class TableScan extends Operator {
       fill();
     }
     pending = false;
+    if (out.size > 0) {
+      // A large row ends its batch. It is held as stored and as decoded.
+      environment.functions().chargeScratch(2 * out.valueBytes(out.size - 1));
+    }
     return environment.produced(out);
   }
 

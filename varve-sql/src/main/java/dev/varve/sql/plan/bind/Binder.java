@@ -21,6 +21,8 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Binds one statement, and enforces the limits that apply once views are expanded.
@@ -36,6 +38,11 @@ public final class Binder {
 
   /// The most operators and operands.
   public static final int MAX_EXPRESSIONS = 1_000_000;
+
+  /// Estimates of what an expression, and a column of a `FROM` entry, add to a compiled plan.
+  private static final int EXPRESSION_BYTES = 128;
+
+  static final int COLUMN_BYTES = 256;
 
   final FunctionRegistry functions;
   final Coercion types;
@@ -53,6 +60,9 @@ public final class Binder {
   private final QueryBinder queries = new QueryBinder(this);
   private int expressions;
   private int tables;
+  private LongConsumer memory = _ -> {};
+  private boolean counting = true;
+  private long bytes;
 
   /// Creates a binder. Without a schema it accepts no queries.
   public Binder(@Nullable Schema schema, FunctionRegistry functions, List<SqlType> parameterTypes) {
@@ -82,6 +92,21 @@ public final class Binder {
     SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
     return new Command(
         rows.plan(), query.forUpdate() ? lock(rows.plan()) : null, list.values(), list.describe());
+  }
+
+  /// Like [#bind(Statement)], and reports the estimated size of the plan as it grows.
+  public Command bind(Statement statement, LongConsumer growth) {
+    memory = growth;
+    try {
+      return bind(statement);
+    } finally {
+      memory = _ -> {};
+    }
+  }
+
+  /// Returns the estimated size of the plan.
+  public long bytes() {
+    return bytes;
   }
 
   /// Binds an expression over the given columns, which are found by their names.
@@ -156,7 +181,32 @@ public final class Binder {
     }
   }
 
+  boolean allowsQueries() {
+    return schema != null;
+  }
+
+  void charge(long more) {
+    if (counting) {
+      memory.accept(more);
+      bytes += more;
+    }
+  }
+
+  /// Binds expressions that the plan does not keep.
+  <T> T uncounted(Supplier<T> binding) {
+    boolean outer = counting;
+    int before = expressions;
+    counting = false;
+    try {
+      return binding.get();
+    } finally {
+      counting = outer;
+      expressions = before;
+    }
+  }
+
   void countExpression() {
+    charge(EXPRESSION_BYTES);
     if (++expressions > MAX_EXPRESSIONS) {
       throw new SqlException(
           SqlState.STATEMENT_TOO_COMPLEX,

@@ -14,6 +14,7 @@ import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -164,15 +166,22 @@ final class DmlBinder {
 
   /// The columns are untyped because the table writer converts each value on its own.
   private Rel.Rows valueRows(Query.ValueRows values, List<Integer> ordinals) {
-    List<List<Scalar>> rows = new ArrayList<>();
-    for (List<Expr> row : values.rows()) {
-      checkWidth(
-          row.size(), ordinals, row.isEmpty() ? values.position() : row.getFirst().position());
-      rows.add(
-          IntStream.range(0, row.size())
-              .mapToObj(i -> value(row.get(i), ordinals.get(i), outer))
-              .toList());
-    }
+    IntFunction<List<Scalar>> bind =
+        index -> {
+          List<Expr> row = values.rows().get(index);
+          checkWidth(
+              row.size(), ordinals, row.isEmpty() ? values.position() : row.getFirst().position());
+          List<Scalar> bound = new ArrayList<>(row.size());
+          for (int i = 0; i < row.size(); i++) {
+            bound.add(value(row.get(i), ordinals.get(i), outer));
+          }
+          return bound;
+        };
+    int count = values.rows().size();
+    List<List<Scalar>> rows =
+        values.rows() instanceof Reparsed
+            ? new LongList(binder, count, bind).rows()
+            : IntStream.range(0, count).mapToObj(bind).toList();
     return new Rel.Rows(
         ordinals.stream().map(i -> new Var(targetFields.get(i).name(), SqlType.NULL)).toList(),
         rows);

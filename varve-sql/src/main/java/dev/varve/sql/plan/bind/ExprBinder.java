@@ -2,14 +2,17 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -210,10 +213,34 @@ final class ExprBinder {
           Op.OR,
           operands.stream().skip(1).map(row -> compare(Op.EQ, operands.getFirst(), row)).toList());
     }
+    Scalar lazy =
+        operands instanceof Reparsed && binder.allowsQueries() ? inLongList(operands) : null;
+    if (lazy != null) {
+      return lazy;
+    }
     List<Scalar> values = types.comparable(bindAll(operands), "IN");
     return values.size() == 1
         ? Scalars.FALSE
         : new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN);
+  }
+
+  /// Binds a long list as `IN (VALUES ...)`, which can spill. Returns null if that could compare
+  /// differently.
+  private @Nullable Scalar inLongList(List<Expr> operands) {
+    LongList list =
+        new LongList(binder, operands.size() - 1, index -> List.of(bind(operands.get(index + 1))));
+    List<Scalar> typed =
+        types.comparable(Rels.concat(List.of(bind(operands.getFirst())), list.examples(0)), "IN");
+    SqlType type = SqlType.of(Coercion.common(typed.subList(1, typed.size()), "IN").kind());
+    if (type.kind() == SqlType.Kind.NULL
+        || typed.stream().anyMatch(value -> value.type().kind() == SqlType.Kind.REAL)) {
+      return null;
+    }
+    List<Var> column = List.of(new Var("column1", type));
+    return any(
+        Op.EQ,
+        new ArrayList<>(typed.subList(0, 1)),
+        new Relation(new Rel.Rows(column, list.rows(List.of(type))), column, List.of("column1")));
   }
 
   private Scalar cast(Scalar value, TypeName name) {
@@ -266,15 +293,18 @@ final class ExprBinder {
           SqlState.FEATURE_NOT_SUPPORTED,
           "a row value and a subquery can be compared only with IN");
     }
-    Relation rows = subquery(expr.query(), operands.size());
+    return any(op, operands, subquery(expr.query(), operands.size()));
+  }
+
+  private Scalar any(Op op, List<Scalar> operands, Relation rows) {
     List<SqlType> keyTypes = new ArrayList<>();
     for (int i = 0; i < operands.size(); i++) {
       Scalar pair = types.compare(op, operands.get(i), rows.columns().get(i));
       operands.set(i, Scalars.hashable(pair.arg(0), pair.arg(1).type()));
       keyTypes.add(Scalars.hashable(pair.arg(1), pair.arg(0).type()).type());
     }
-    rows = rows.cast(keyTypes);
-    return new Subquery(Subquery.Kind.ANY, rows.plan(), rows.columns(), op, operands);
+    Relation keys = rows.cast(keyTypes);
+    return new Subquery(Subquery.Kind.ANY, keys.plan(), keys.columns(), op, operands);
   }
 
   private Scalar call(Expr.Call call) {

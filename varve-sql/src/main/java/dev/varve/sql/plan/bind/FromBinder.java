@@ -63,6 +63,7 @@ final class FromBinder {
 
   Source source(Name alias, Relation relation) {
     binder.countTable(alias.position());
+    binder.charge((long) Binder.COLUMN_BYTES * relation.columns().size());
     if (!alias.text().isEmpty() && !aliases.add(alias.text())) {
       throw new SqlException(
               SqlState.DUPLICATE_ALIAS,
@@ -112,7 +113,9 @@ final class FromBinder {
     try {
       binder.functions.requirePlugins(view.sql());
       Relation rows =
-          binder.queries().bind((Query) Parser.parse(view.sql()).statement(), Scope.empty());
+          binder
+              .queries()
+              .bind((Query) Parser.parse(view.sql(), binder::charge).statement(), Scope.empty());
       int width = view.columns().size();
       if (width > rows.columns().size()) {
         throw new SqlException(

@@ -13,12 +13,14 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -181,21 +183,32 @@ final class QueryBinder {
   private Relation values(Query.ValueRows values, Scope scope) {
     int width = values.rows().getFirst().size();
     Binder.checkWidth(width, values.position());
-    List<List<Scalar>> rows = new ArrayList<>();
-    for (List<Expr> row : values.rows()) {
-      if (row.size() != width) {
-        throw new SqlException(SqlState.SYNTAX_ERROR, "the rows of VALUES have different lengths")
-            .at(row.getFirst().position());
-      }
-      rows.add(new ExprBinder(binder, scope).bindAll(row));
-    }
+    IntFunction<List<Scalar>> bind =
+        index -> {
+          List<Expr> row = values.rows().get(index);
+          if (row.size() != width) {
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, "the rows of VALUES have different lengths")
+                .at(row.getFirst().position());
+          }
+          return new ExprBinder(binder, scope).bindAll(row);
+        };
+    int count = values.rows().size();
+    LongList lazy = values.rows() instanceof Reparsed ? new LongList(binder, count, bind) : null;
+    List<List<Scalar>> bound =
+        lazy == null ? IntStream.range(0, count).mapToObj(bind).toList() : List.of();
     List<Var> columns = new ArrayList<>();
     for (int i = 0; i < width; i++) {
       int column = i;
-      SqlType type = Coercion.common(rows.stream().map(row -> row.get(column)).toList(), "VALUES");
-      rows.forEach(row -> row.set(column, binder.types.cast(row.get(column), type)));
+      SqlType type =
+          Coercion.common(
+              lazy == null ? bound.stream().map(row -> row.get(column)).toList() : lazy.examples(i),
+              "VALUES");
+      bound.forEach(row -> row.set(column, binder.types.cast(row.get(column), type)));
       columns.add(new Var("column" + (i + 1), type));
     }
+    List<List<Scalar>> rows =
+        lazy == null ? bound : lazy.rows(columns.stream().map(Var::type).toList());
     return new Relation(
         new Rel.Rows(columns, rows), columns, columns.stream().map(Var::toString).toList());
   }

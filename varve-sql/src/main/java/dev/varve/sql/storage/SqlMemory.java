@@ -1,0 +1,233 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.MemoryReservation;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The memory that SQL cannot spill: syntax trees, plans, parameters, large values and uncommitted
+/// changes. Each session charges it to an [Account], which reserves it in the store's budget.
+///
+/// Half of the budget is always granted. More is granted up to [#limit] if the budget has it free,
+/// and to the largest running statement first: statements that grew side by side would all fail.
+///
+/// @threads safe; an account belongs to its session's thread
+public final class SqlMemory {
+  /// What a session may use without a reservation, so that short statements never wait or fail.
+  public static final long FREE_BYTES = 64 << 10;
+
+  private static final long STEP_BYTES = 64 << 10;
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long POLL_MILLIS = 10;
+
+  private final Storage storage;
+  private final long budget;
+  private final long limit;
+
+  // Guarded by this.
+  private final Set<Account> holders = new HashSet<>();
+  private long total;
+  private long cachedTotal;
+
+  SqlMemory(Storage storage) {
+    this.storage = storage;
+    budget = storage.store().options().memory().bytes();
+    // A commit briefly needs more than was charged, so the heap must be twice as large.
+    limit = Math.max(budget / 2, Math.min(budget, Runtime.getRuntime().maxMemory() / 2) / 16 * 13);
+  }
+
+  /// Returns the session's account.
+  public Account of(Interrupts session) {
+    if (session.memory == null) {
+      session.memory = new Account(session);
+    }
+    return session.memory;
+  }
+
+  /// Returns the memory that all sessions have reserved.
+  public synchronized long total() {
+    return total;
+  }
+
+  /// The memory of one session.
+  public final class Account {
+    private final Interrupts session;
+    private @Nullable MemoryReservation reservation;
+    private long used;
+
+    // Changed under the monitor, where other sessions read them.
+    private long reserved;
+    private long cached;
+    private boolean waiting;
+
+    private Account(Interrupts session) {
+      this.session = session;
+    }
+
+    /// Adds bytes, or releases them if the number is negative. May wait for other statements.
+    ///
+    /// @throws SqlException with SQLSTATE 53200, and nothing added, if they do not fit
+    public void charge(long bytes) {
+      long excess = used + bytes - FREE_BYTES - reserved;
+      if (bytes > 0 && excess > 0) {
+        grow(Math.max(excess, STEP_BYTES), used + bytes);
+      } else if (bytes < 0 && reserved > 0 && -excess >= Math.min(reserved, STEP_BYTES)) {
+        shrink(Math.min(reserved, -excess));
+      }
+      used += bytes;
+    }
+
+    private void grow(long bytes, long needed) {
+      MemoryReservation held = reservation();
+      boolean guaranteed = take(bytes, needed);
+      boolean granted = false;
+      try {
+        if (guaranteed) {
+          held.reserve(bytes);
+        } else if (!held.awaitReserve(bytes)) {
+          throw refusal(
+              needed,
+              "other sessions and the store's data leave too little of the "
+                  + size(budget)
+                  + " budget");
+        }
+        granted = true;
+      } finally {
+        if (!granted) {
+          shrink(bytes);
+        }
+      }
+    }
+
+    /// Takes bytes from the total, and returns whether that is within half of the budget.
+    private boolean take(long bytes, long needed) {
+      if (reserved + bytes > limit) {
+        throw refusal(needed, "the limit is " + size(limit));
+      }
+      synchronized (SqlMemory.this) {
+        try {
+          while (total + bytes > budget / 2
+              && session.memoryWaitNanos < WAIT_NANOS
+              && isRunningWithMoreThan(total + bytes > limit ? 0 : reserved)) {
+            waiting = true;
+            pause();
+          }
+        } finally {
+          waiting = false;
+        }
+        if (total + bytes > limit) {
+          throw refusal(
+              needed,
+              "other sessions and cached plans hold "
+                  + size(total - reserved)
+                  + " of the limit of "
+                  + size(limit));
+        }
+        holders.add(this);
+        reserved += bytes;
+        total += bytes;
+        return total <= budget / 2;
+      }
+    }
+
+    /// Returns whether another such session can be expected to release its memory soon.
+    private boolean isRunningWithMoreThan(long bytes) {
+      return holders.stream()
+          .anyMatch(
+              other ->
+                  other != this
+                      && other.reserved > bytes
+                      && !other.waiting
+                      && other.session.working);
+    }
+
+    private void pause() {
+      session.check();
+      long began = System.nanoTime();
+      try {
+        SqlMemory.this.wait(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new SqlException(SqlState.QUERY_CANCELED, "interrupted while waiting for memory", e);
+      }
+      session.memoryWaitNanos += System.nanoTime() - began;
+    }
+
+    private void shrink(long bytes) {
+      synchronized (SqlMemory.this) {
+        reserved -= bytes;
+        total -= bytes;
+        if (reserved == 0) {
+          holders.remove(this);
+        }
+      }
+      releaseSurplus();
+    }
+
+    private void releaseSurplus() {
+      if (reservation != null) {
+        reservation.release(Math.max(0, reservation.bytes() - reserved - cached));
+      }
+    }
+
+    /// Lets the engines use bytes that a commit is about to release. They still count here.
+    void lend(long bytes) {
+      if (reservation != null) {
+        reservation.release(Math.min(bytes, reservation.bytes()));
+      }
+    }
+
+    /// Sets the size of the session's cached statements, unless that exceeds a thirty-second of the
+    /// budget, or an eighth for all sessions. Never waits.
+    public boolean tryCache(long bytes) {
+      long wanted = Math.ceilDiv(Math.max(0, bytes - FREE_BYTES), STEP_BYTES) * STEP_BYTES;
+      long more = wanted - cached;
+      if (more == 0 || (more == -STEP_BYTES && bytes > 0)) {
+        return true;
+      }
+      synchronized (SqlMemory.this) {
+        if (more > 0
+            && (wanted > budget / 32 || cachedTotal + more > budget / 8 || total + more > limit)) {
+          return false;
+        }
+        cached = wanted;
+        cachedTotal += more;
+        total += more;
+      }
+      if (more > 0) {
+        reservation().reserve(more);
+      } else {
+        releaseSurplus();
+      }
+      return true;
+    }
+
+    private MemoryReservation reservation() {
+      if (reservation == null) {
+        reservation = storage.store().memoryReservation();
+      }
+      return reservation;
+    }
+  }
+
+  private static SqlException refusal(long needed, String reason) {
+    return new SqlException(
+        SqlState.OUT_OF_MEMORY,
+        "the statement and its transaction's uncommitted changes need at least "
+            + size(needed)
+            + " of memory, but "
+            + reason
+            + "; use smaller statements, values or transactions, or raise the heap size and the"
+            + " 'memory' option");
+  }
+
+  private static String size(long bytes) {
+    return bytes < 1 << 20
+        ? (bytes >> 10) + " KiB"
+        : String.format(Locale.ROOT, "%.1f MiB", bytes / 1048576.0);
+  }
+}
