@@ -3,11 +3,13 @@ package dev.varve.sql.load;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Inserts any number of rows into a new or an existing table, committing in chunks.
 ///
 /// A new table is filled under a temporary name, so an interrupted load can simply be repeated.
+/// [ResumableRows] make that true for an existing table too.
 public final class TableLoader {
   private static final int CHUNK_ROWS = 20_000;
 
@@ -98,6 +102,20 @@ public final class TableLoader {
     return existing == null ? null : existing.columns().get(existing.columnIndex(column)).type();
   }
 
+  /// Returns whether a column that [#addColumn] returned needs a value from the input.
+  public boolean isRequired(String column) {
+    return existing != null && existing.columns().get(existing.columnIndex(column)).notNull();
+  }
+
+  /// Converts a column of the existing table.
+  ///
+  /// @throws SqlException if its values, a view or the memory limit prevent that
+  public void changeType(String column, SqlType type) {
+    run(
+        "ALTER TABLE %s ALTER COLUMN %s TYPE %s"
+            .formatted(Names.quote(table), Names.quote(column), type));
+  }
+
   /// Inserts the rows and returns their number. The types, key and engine apply to a new table.
   public long load(
       List<Column> columns,
@@ -108,22 +126,31 @@ public final class TableLoader {
       throws IOException {
     if (existing == null) {
       create(columns, key, engine, rows, notes);
-      return loaded;
+    } else {
+      if (!key.isEmpty() || engine != null) {
+        notes.accept("table " + table + " exists, so it keeps its primary key and engine");
+      }
+      append(existing, columns, rows, notes);
     }
-    if (!key.isEmpty() || engine != null) {
-      notes.accept("table " + table + " exists, so it keeps its primary key and engine");
+    if (rows instanceof ResumableRows resumable) {
+      resumable.finish();
     }
+    return loaded;
+  }
+
+  private void append(Table target, List<Column> columns, Rows rows, Consumer<String> notes)
+      throws IOException {
     try {
-      insert(Names.quote(table), columns, rows);
-      return loaded;
+      insert(target, columns, rows);
     } catch (IOException | RuntimeException e) {
-      notes.accept(
-          String.format(
-              Locale.ROOT,
-              "the load stopped after adding %,d %s to %s",
-              committed,
-              committed == 1 ? "row" : "rows",
-              table));
+      if (committed > 0) {
+        notes.accept(
+            "the load stopped after adding "
+                + ResumableRows.rows(committed)
+                + " to "
+                + table
+                + (rows instanceof ResumableRows ? "; repeat it to add the rest" : ""));
+      }
       throw e;
     }
   }
@@ -135,7 +162,8 @@ public final class TableLoader {
       Rows rows,
       Consumer<String> notes)
       throws IOException {
-    String staging = Names.quote(table + " (loading)");
+    String stagingName = table + " (loading)";
+    String staging = Names.quote(stagingName);
     String definitions =
         columns.stream()
             .map(c -> Parser.quote(c.name()) + " " + c.type() + (c.notNull() ? " NOT NULL" : ""))
@@ -149,7 +177,11 @@ public final class TableLoader {
     run("DROP TABLE IF EXISTS " + staging);
     run("CREATE TABLE " + staging + " (" + definitions + constraint + ")" + options);
     try {
-      insert(staging, columns, rows);
+      insert(session.schema().table(stagingName), columns, rows);
+      if (loaded == 0 && rows instanceof ResumableRows resumable && resumable.hasRejected()) {
+        notes.accept("table " + Parser.quote(table) + " was not created");
+        return;
+      }
       run("ALTER TABLE " + staging + " RENAME TO " + Names.quote(table));
       notes.accept("created table " + Parser.quote(table) + " (" + definitions + ")");
     } finally {
@@ -157,26 +189,50 @@ public final class TableLoader {
     }
   }
 
-  private void insert(String target, List<Column> columns, Rows rows) throws IOException {
+  private void insert(Table target, List<Column> columns, Rows rows) throws IOException {
+    List<String> names = columns.stream().map(Column::name).toList();
+    if (rows instanceof ResumableRows resumable) {
+      Index key = target.primaryKey();
+      boolean keyed = key != null && names.containsAll(target.columnNames(key.columns()));
+      resumable.begin(session.schema(), target, count(target), keyed);
+      if (existing == null) {
+        resumable.created(target);
+      } else if (resumable.resumesCreationOf(target)) {
+        resumable.reconsiderTypes();
+        resumable.created(session.schema().table(table));
+      }
+    }
     Command insert =
         session.prepare(
             "INSERT INTO %s %s VALUES (?%s)"
                 .formatted(
-                    target,
-                    list(columns.stream().map(Column::name).toList()),
-                    ", ?".repeat(columns.size() - 1)));
+                    Names.quote(target.name()), list(names), ", ?".repeat(columns.size() - 1)));
     session.begin();
     try {
       while (insertNext(insert, rows)) {
         if (session.isTransactionLarge() || loaded - committed == CHUNK_ROWS) {
-          session.commit();
-          committed = loaded;
+          commit(rows);
           session.begin();
         }
       }
-      session.commit();
+      commit(rows);
     } finally {
       session.rollback();
+    }
+  }
+
+  private void commit(Rows rows) {
+    if (rows instanceof ResumableRows resumable) {
+      CommitAdditions.during(session::commit, resumable::save);
+    } else {
+      session.commit();
+    }
+    committed = loaded;
+  }
+
+  private long count(Table target) {
+    try (SqlResult result = session.execute("SELECT count(*) FROM " + Names.quote(target.name()))) {
+      return (Long) Objects.requireNonNull(result.next())[0];
     }
   }
 

@@ -37,6 +37,7 @@ public interface Storage {
   /// @param alone true if no other transaction is writing. The call may then sync on the caller's
   ///   thread, which saves two thread switches; otherwise commits should share a sync.
   default CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+    CommitAdditions.addTo(batch);
     if (alone) {
       store().write(batch);
       return CompletableFuture.completedFuture(null);

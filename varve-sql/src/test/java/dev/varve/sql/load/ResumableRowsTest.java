@@ -1,0 +1,163 @@
+package dev.varve.sql.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.kv.Keyspace;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Retries add each row once, wherever the earlier attempts stopped.
+final class ResumableRowsTest {
+  private static final long FAILS = Long.MIN_VALUE;
+
+  @AutoClose private final Database database = Database.inMemory();
+  private final Session session = database.session();
+
+  /// Rows of one number. The table rejects negative ones, and [#FAILS] is an I/O error.
+  private static final class Numbers implements ResumableRows.Source {
+    private final long[] values;
+    private final boolean strict;
+    private int index = -1;
+    private boolean rejected;
+
+    Numbers(long[] values, boolean strict) {
+      this.values = values;
+      this.strict = strict;
+    }
+
+    @Override
+    public boolean advance() throws IOException {
+      if (++index < values.length && values[index] == FAILS) {
+        throw new IOException("the device failed");
+      }
+      return index < values.length;
+    }
+
+    @Override
+    public long position() {
+      return index;
+    }
+
+    @Override
+    public long fingerprint() {
+      Fingerprint hash = new Fingerprint();
+      hash.add(values[index]);
+      return hash.value();
+    }
+
+    @Override
+    public Object[] values() {
+      return new Object[] {values[index]};
+    }
+
+    @Override
+    public boolean skip(SqlException cause) {
+      rejected = true;
+      return !strict;
+    }
+
+    @Override
+    public boolean hasRejected() {
+      return rejected;
+    }
+
+    @Override
+    public void rewind() {
+      index = -1;
+    }
+  }
+
+  @BeforeEach
+  void createTable() {
+    session.execute("CREATE TABLE t (n bigint CHECK (n >= 0)) WITH (engine = 'rbtree')");
+  }
+
+  private ResumableRows load(boolean strict, long... values) throws IOException {
+    ResumableRows rows =
+        new ResumableRows(database.store(), new Numbers(values, strict), null, _ -> {});
+    new TableLoader(session, "t")
+        .load(List.of(new Column("n", SqlType.BIGINT, 0)), List.of(), null, rows, _ -> {});
+    return rows;
+  }
+
+  private void assertTableHas(String message, long... values) {
+    assertEquals(
+        Arrays.stream(values).sorted().boxed().toList(),
+        session.execute("SELECT n FROM t ORDER BY n").toList().stream()
+            .map(List::getFirst)
+            .toList(),
+        message);
+  }
+
+  private Keyspace records() {
+    return database.store().layerKeyspaces("sql").get("loads");
+  }
+
+  @Test
+  void rows_corrected_in_any_order_are_added_once() throws IOException {
+    for (int seed = 0; seed < 60; seed++) {
+      Random random = new Random(seed);
+      long[] right = random.longs(1 + random.nextInt(60), 1, seed % 2 == 0 ? 4 : 1000).toArray();
+      long[] input = Arrays.stream(right).map(n -> random.nextInt(5) == 0 ? -n : n).toArray();
+      while (!Arrays.equals(input, right)) {
+        load(random.nextBoolean(), input);
+        Arrays.setAll(input, i -> random.nextBoolean() ? right[i] : input[i]);
+      }
+      load(false, right);
+      assertTableHas("seed " + seed, right);
+      assertTrue(records().isEmpty(), "seed " + seed);
+      session.execute("TRUNCATE t");
+    }
+  }
+
+  @Test
+  void a_load_that_failed_after_a_commit_continues() throws IOException {
+    long[] values = LongStream.range(0, 20_100).toArray();
+    values[20_050] = FAILS;
+    assertThrows(IOException.class, () -> load(false, values));
+    values[20_050] = 7;
+    assertTrue(load(false, values).resumed() > 0);
+    assertTableHas("", values);
+  }
+
+  @Test
+  void the_record_stays_small_if_many_rows_are_rejected() throws IOException {
+    long[] values = LongStream.range(1, 9001).map(n -> n % 2 == 0 ? -n : n).toArray();
+    load(false, values);
+    assertTrue(records().stats().valueBytes() < 100_000);
+    assertTrue(load(false, values).rejectedEarlier() > 0);
+    assertTableHas("", Arrays.stream(values).filter(n -> n > 0).toArray());
+  }
+
+  @Test
+  void the_stored_form_is_fixed() throws IOException {
+    load(false, -1, 5);
+    byte[] stored = records().first().value();
+    assertEquals(
+        "01"
+            + "0000000000000001".repeat(3)
+            + "0000000000000000"
+            + "fd611db58951ad8d"
+            + "0000000000000001"
+            + "fd611db58951ad8d",
+        HexFormat.of().formatHex(stored));
+    for (int length = 0; length < stored.length; length++) {
+      assertNull(UnfinishedLoad.parse(Arrays.copyOf(stored, length)));
+    }
+  }
+}
