@@ -11,8 +11,10 @@ import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.load.Row;
 import dev.varve.cli.sql.TableLoad;
 import dev.varve.cli.text.Amounts;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.session.Database;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -33,9 +35,9 @@ import picocli.CommandLine.Spec;
     description =
         "With --table, insert typed rows into a SQL table. With -k, store each row as a JSON object"
             + " under the value of its key column. If a key repeats, the last row wins. Run the"
-            + " same command again to resume an interrupted load. A file of 16 MiB or more is"
-            + " loaded into an empty lsm keyspace in one commit. Exits with 1 if rows were"
-            + " rejected.")
+            + " same command again to resume a failed load; no row is added twice. A file of 16 MiB"
+            + " or more is loaded into an empty lsm keyspace in one commit. Exits with 1 if rows"
+            + " were rejected.")
 final class LoadCommand implements Callable<Integer> {
   private static final int SHOWN_MAX = 20;
   private static final String STANDARD_INPUT = "-";
@@ -89,6 +91,7 @@ final class LoadCommand implements Callable<Integer> {
   private String file = "";
 
   private long rejectedShown;
+  private boolean suggestedOption;
 
   LoadCommand(VarveCommand root) {
     this.root = root;
@@ -121,11 +124,38 @@ final class LoadCommand implements Callable<Integer> {
       if (tableSettings != null) {
         return loadTable(tableSettings, lease.store(), source, meter);
       }
-      LoadReport report = run(lease.store(), source, meter);
-      meter.wipe();
-      show(report, source);
-      return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
+      return loadKeyspace(lease.store(), source, meter);
     }
+  }
+
+  /// Drops a keyspace that a failed load created and left empty, since its engine would bind a
+  /// retry.
+  private int loadKeyspace(Store store, LoadSource source, Meter meter) throws IOException {
+    boolean isNew = store.findKeyspace(keyspace).isEmpty();
+    Keyspace target = writing.existingOrNew(store, keyspace);
+    boolean wasEmpty = target.isEmpty();
+    LoadReport report;
+    try {
+      report = run(store, target, source, meter);
+    } catch (IOException | CancellationException e) {
+      if (isNew && target.isEmpty()) {
+        store.dropKeyspace(keyspace);
+      }
+      throw e;
+    }
+    meter.wipe();
+    if (isNew && report.loaded() == 0 && report.rejected() > 0) {
+      store.dropKeyspace(keyspace);
+    }
+    if (wasEmpty && key == null && report.replaced() > 0 && source.hasColumns()) {
+      note(
+          "warning: the first column is the key, and its values repeat; choose another with --key");
+    }
+    if (report.loaded() > 0 && (suggestedOption || report.rejected() > 0)) {
+      note("these entries stay if another load gives the rows other keys; drop removes a keyspace");
+    }
+    show(report, source);
+    return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
   }
 
   private int loadTable(TableLoad.Settings settings, Store store, LoadSource source, Meter meter)
@@ -133,10 +163,21 @@ final class LoadCommand implements Callable<Integer> {
     long start = System.nanoTime();
     Consumer<InputRecord.Malformed> onRejected =
         row -> rejected(new Row.Malformed(row.line(), row.reason(), row.isFatal()), meter);
-    TableLoad.Report report =
-        new TableLoad(settings, meter, root.console()::note, onRejected).run(store, source);
-    meter.wipe();
-    return TableChoice.show(root.console(), report, System.nanoTime() - start);
+    try (Database database = Database.on(store)) {
+      TableLoad.Report report =
+          new TableLoad(settings, meter, this::note, onRejected).run(database, source);
+      meter.wipe();
+      if (suggestedOption && report.rejected() == 0 && report.loaded() > 0) {
+        note("this load is complete; to repeat it with other options, first remove its rows");
+      }
+      return TableChoice.show(root.console(), report, System.nanoTime() - start);
+    }
+  }
+
+  private void note(String text) {
+    suggestedOption |=
+        text.contains(" --") && (text.startsWith("warning") || text.contains(" stays text "));
+    root.console().note(text);
   }
 
   private LoadFormat format() {
@@ -157,15 +198,16 @@ final class LoadCommand implements Callable<Integer> {
             chosen,
             key,
             reading.options(),
-            root.console()::note)
-        : LoadSource.of(Path.of(file), chosen, key, reading.options(), root.console()::note);
+            this::note)
+        : LoadSource.of(Path.of(file), chosen, key, reading.options(), this::note);
   }
 
-  private LoadReport run(Store store, LoadSource source, Meter meter) throws IOException {
+  private LoadReport run(Store store, Keyspace target, LoadSource source, Meter meter)
+      throws IOException {
     LoadJob job =
         new LoadJob(
             store,
-            writing.existingOrNew(store, keyspace),
+            target,
             new LoadJob.Settings(batchRows, strict, writing.durability(store)),
             new LoadJob.Listener(meter, this::found, row -> rejected(row, meter)));
     boolean bulk = job.isBulk(source);
@@ -191,7 +233,8 @@ final class LoadCommand implements Callable<Integer> {
                     + " rows that an interrupted load had read"
                 : "an interrupted load had read "
                     + Amounts.count(rows)
-                    + " rows, but the file or the options have changed; starting over");
+                    + " rows, but the file, the options or the keyspace have changed; starting"
+                    + " over");
   }
 
   private void rejected(Row.Malformed row, Meter meter) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParseResult;
 final class ParquetLoad {
   private static final int SHOWN_MAX = 20;
   private static final Set<String> OPTIONS =
-      Set.of("--table", "--format", "--key", "--engine", "--strict", "--round");
+      Set.of("--table", "--format", "--key", "--engine", "--strict", "--round", "--resume");
 
   private ParquetLoad() {}
 
@@ -45,22 +45,26 @@ final class ParquetLoad {
     }
     Console console = root.console();
     long start = System.nanoTime();
-    ParquetImport.Report report;
     try (StoreAccess.Lease lease = root.access().existingOrNew();
         Database database = Database.on(lease.store());
         Meter meter = console.meter()) {
-      report =
+      ParquetImport load =
           ParquetImport.of(Path.of(file))
               .key(settings.keys().toArray(String[]::new))
               .engine(settings.engine())
               .round(given.matchedOptionValue("--round", false))
-              .listener(new Messages(console, meter, settings.strict()))
-              .into(database, settings.table());
+              .listener(new Messages(console, meter, settings.strict()));
+      if (settings.resume() != null) {
+        load.resume(settings.resume());
+      }
+      ParquetImport.Report report = load.into(database, settings.table());
+      meter.wipe();
+      return TableChoice.show(
+          console,
+          new TableLoad.Report(
+              report.table(), report.loaded(), report.rejected(), report.complete()),
+          System.nanoTime() - start);
     }
-    return TableChoice.show(
-        console,
-        new TableLoad.Report(report.table(), report.loaded(), report.rejected(), report.complete()),
-        System.nanoTime() - start);
   }
 
   private static final class Messages implements ParquetImport.Listener {

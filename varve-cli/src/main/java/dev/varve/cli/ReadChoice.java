@@ -37,6 +37,16 @@ final class ReadChoice {
       description = "The first row is data. Columns are named column1, column2 and so on.")
   private boolean noHeader;
 
+  @Option(
+      names = "--header",
+      description = "The first row names the columns, even if it looks like data.")
+  private boolean header;
+
+  @Option(
+      names = "--raw",
+      description = "Keep the apostrophe before a field that starts with =, +, - or @.")
+  private boolean raw;
+
   @Option(names = "--lowercase-header", description = "Convert column names to lower case.")
   private boolean lowercase;
 
@@ -68,7 +78,14 @@ final class ReadChoice {
         charset(),
         skip,
         recordSize == null ? null : ByteSize.parse(recordSize).bytes(),
-        new ReadOptions.Csv(delimiter(), quotes, trim, !noHeader, lowercase, footer));
+        new ReadOptions.Csv(delimiter(), quotes, trim, hasHeader(), lowercase, footer, raw));
+  }
+
+  private @Nullable Boolean hasHeader() {
+    if (header && noHeader) {
+      throw new UsageException("give either --header or --no-header");
+    }
+    return (header || noHeader) ? header : null;
   }
 
   private @Nullable Character delimiter() {

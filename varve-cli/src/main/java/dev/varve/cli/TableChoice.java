@@ -6,6 +6,7 @@ import dev.varve.cli.sql.Notation;
 import dev.varve.cli.sql.TableLoad;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,29 @@ final class TableChoice {
       description = "With --table: point or comma, for numbers such as 1,234.")
   private @Nullable String decimal;
 
+  @Option(
+      names = "--text",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "With --table: columns of a new table that stay text.")
+  private List<String> text = new ArrayList<>();
+
+  @Option(
+      names = "--empty-rows",
+      negatable = true,
+      description =
+          "With --table: load rows whose fields are all empty as NULLs. Default: if the file has"
+              + " one column or marks its empty strings.")
+  private @Nullable Boolean emptyRows;
+
+  @Option(
+      names = "--resume",
+      negatable = true,
+      description =
+          "With --table: skip the rows that a failed load of this input added. Default: yes, but"
+              + " stop if the table has changed since.")
+  private @Nullable Boolean resume;
+
   /// Checks the combination of options. Returns null if the target is a keyspace.
   TableLoad.@Nullable Settings settings(ParseResult given) {
     if (table == null && !given.hasMatchedOption("--keyspace")) {
@@ -42,7 +66,7 @@ final class TableChoice {
     }
     for (String option :
         table == null
-            ? List.of("--dates", "--decimal")
+            ? List.of("--dates", "--decimal", "--text", "--empty-rows", "--resume")
             : List.of("--keyspace", "--batch", "--preset", "--durability")) {
       if (given.hasMatchedOption(option)) {
         throw new UsageException(
@@ -60,7 +84,10 @@ final class TableChoice {
         given.matchedOptionValue("--key", null),
         given.matchedOptionValue("--engine", null),
         notations,
-        given.matchedOptionValue("--strict", false));
+        text,
+        emptyRows,
+        given.matchedOptionValue("--strict", false),
+        resume);
   }
 
   private static void choose(
@@ -95,6 +122,8 @@ final class TableChoice {
               + Amounts.nanos(nanos)
               + (report.complete() ? "" : "; stopped at a rejected row"));
     }
+    // Closing the store takes time, and a user who kills it then must know that the load is done.
+    console.flush();
     return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
   }
 }

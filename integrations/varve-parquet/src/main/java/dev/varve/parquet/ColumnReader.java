@@ -3,6 +3,7 @@ package dev.varve.parquet;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.Scalars.Decoder;
 import dev.varve.parquet.Scalars.Mapping;
+import dev.varve.sql.load.Rounding;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Point;
@@ -11,11 +12,13 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.Values;
+import java.time.LocalTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
@@ -28,8 +31,11 @@ final class ColumnReader {
   private final boolean round;
   private final boolean repeated;
   private final Decoder decoder;
+  private final Consumer<String> notes;
+  private boolean warned;
 
-  ColumnReader(Type field, String name, SqlType target, boolean round) {
+  ColumnReader(Type field, String name, SqlType target, boolean round, Consumer<String> notes) {
+    this.notes = notes;
     this.name = name;
     this.target = target;
     this.round = round;
@@ -143,7 +149,23 @@ final class ColumnReader {
         && Values.compare(stored, exact) != 0) {
       requireRounding(Values.describe(exact) + " does not fit type " + target);
     }
+    if (!warned && !round && losesInformation(exact, stored)) {
+      warned = true;
+      notes.accept(
+          "warning: column %s is %s, so %s is stored as %s"
+              .formatted(name, target, Values.describe(exact), Values.toText(stored, target)));
+    }
     return stored;
+  }
+
+  private boolean losesInformation(Object exact, Object stored) {
+    return switch (stored) {
+      case Double number ->
+          !number.equals(exact) && Rounding.losesDigits(Values.toText(exact), number, target);
+      case Boolean _ -> exact instanceof Long number && number != 0 && number != 1;
+      case LocalTime _ -> !(exact instanceof LocalTime);
+      default -> false;
+    };
   }
 
   private void requireRounding(String problem) {

@@ -1,6 +1,9 @@
 package dev.varve.parquet;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Loads a Parquet file into a table, which it creates if necessary.
 ///
 /// A new table appears only when the load succeeds. A load into an existing table commits in
-/// chunks, and keeps them if it fails.
+/// chunks, and keeps them if it fails. A retry skips the rows that the failed load added.
 ///
 /// @threads one at a time
 public final class ParquetImport {
@@ -36,13 +39,15 @@ public final class ParquetImport {
     default void note(String text) {}
   }
 
-  /// The outcome. A load is incomplete if the listener ended it.
+  /// The outcome. A load is incomplete if the listener ended it. `loaded` includes the rows of a
+  /// load that this one resumed.
   public record Report(String table, long loaded, long rejected, boolean complete) {}
 
   private final Path file;
   private List<String> key = List.of();
   private @Nullable String engine;
   private boolean round;
+  private @Nullable Boolean resume;
   private Listener listener = new Listener() {};
 
   private ParquetImport(Path file) {
@@ -73,6 +78,13 @@ public final class ParquetImport {
     return this;
   }
 
+  /// Sets whether to skip the rows that a failed load of the same rows added. By default they are
+  /// skipped, but the load fails if the table's size has changed since.
+  public ParquetImport resume(boolean value) {
+    resume = value;
+    return this;
+  }
+
   /// Sets the listener.
   public ParquetImport listener(Listener value) {
     listener = value;
@@ -94,13 +106,18 @@ public final class ParquetImport {
       for (Type field : rows.schema().getFields()) {
         Column column = column(field, rows, loader);
         columns.add(column);
-        readers.add(new ColumnReader(field, column.name(), column.type(), round));
+        readers.add(new ColumnReader(field, column.name(), column.type(), round, listener::note));
       }
-      rows.rewind(rows.schema().getFields());
       Input input = new Input(rows, readers);
+      input.rewind();
+      ResumableRows resumable = new ResumableRows(database.store(), input, resume, listener::note);
       List<String> keyColumns = key.stream().map(name -> keyColumn(name, columns)).toList();
-      long loaded = loader.load(columns, keyColumns, engine, input, listener::note);
-      return new Report(loader.table(), loaded, input.rejected, input.complete);
+      long loaded = loader.load(columns, keyColumns, engine, resumable, listener::note);
+      return new Report(
+          loader.table(),
+          loaded + resumable.resumed(),
+          input.rejected + resumable.rejectedEarlier(),
+          input.complete);
     }
   }
 
@@ -147,10 +164,11 @@ public final class ParquetImport {
     return new SqlType(SqlType.Kind.VECTOR, shortest == longest ? longest : 0, 0);
   }
 
-  private final class Input implements TableLoader.Rows {
+  private final class Input implements ResumableRows.Source {
     private final ParquetRows rows;
     private final List<ColumnReader> readers;
     private final long total;
+    private @Nullable Group row;
     private long done;
     private long rejected;
     private boolean complete = true;
@@ -162,20 +180,42 @@ public final class ParquetImport {
     }
 
     @Override
-    public @Nullable Object @Nullable [] next() throws IOException {
-      if (done % 1024 == 0) {
-        listener.progress(done, total);
+    public boolean advance() throws IOException {
+      if (done++ % 1024 == 0) {
+        listener.progress(done - 1, total);
       }
-      Group row = rows.next();
-      if (row == null) {
-        return null;
-      }
-      done++;
+      row = rows.next();
+      return row != null;
+    }
+
+    @Override
+    public long position() {
+      return done;
+    }
+
+    @Override
+    public long fingerprint() {
+      return RowFingerprint.of(requireNonNull(row));
+    }
+
+    @Override
+    public @Nullable Object[] values() {
       @Nullable Object[] values = new Object[readers.size()];
       for (int i = 0; i < values.length; i++) {
-        values[i] = readers.get(i).read(row, i);
+        values[i] = readers.get(i).read(requireNonNull(row), i);
       }
       return values;
+    }
+
+    @Override
+    public boolean hasRejected() {
+      return rejected > 0;
+    }
+
+    @Override
+    public void rewind() throws IOException {
+      rows.rewind(rows.schema().getFields());
+      done = 0;
     }
 
     @Override

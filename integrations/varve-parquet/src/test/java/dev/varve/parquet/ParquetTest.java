@@ -106,7 +106,7 @@ class ParquetTest {
         "1: column n: 1.25 does not fit type numeric(3,1); the round option accepts it",
         db.rejected.getFirst());
     ParquetImport.of(file).round(true).listener(db.lenient).into(db.database, "t");
-    assertEquals(List.of("1.3", "1.5", "1.5"), db.sql("SELECT n FROM t ORDER BY n"));
+    assertEquals(List.of("1.3", "1.5"), db.sql("SELECT n FROM t ORDER BY n"));
     db.sql("CREATE TABLE other (n UUID, s TEXT)", "CREATE TABLE narrow (n INT)");
     assertFails(UsageException.class, "cannot be stored as uuid", () -> load(file, "other"));
     assertFails(UsageException.class, "has no column \"s\"", () -> load(file, "narrow"));

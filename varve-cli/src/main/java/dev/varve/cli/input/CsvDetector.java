@@ -9,6 +9,7 @@ import dev.varve.cli.text.Escapes;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +44,7 @@ final class CsvDetector {
   CsvDetector(TextLines lines, ReadOptions options, List<String> expected, Consumer<String> notes) {
     this.lines = lines;
     this.given = options.csv();
-    this.findsTitles = options.skip() == null && given.header();
+    this.findsTitles = options.skip() == null && given.allowsHeader();
     this.expected = expected;
     this.notes = notes;
   }
@@ -157,7 +158,7 @@ final class CsvDetector {
     boolean quoted =
         !rows.isEmpty()
             && rows.stream().allMatch(row -> row.problem() == null)
-            && ((given.header() && rows.getFirst().text().startsWith("\""))
+            && ((given.allowsHeader() && rows.getFirst().text().startsWith("\""))
                 || rows.stream()
                     .flatMap(row -> row.values().stream())
                     .anyMatch(value -> value.contains("\"")));
@@ -170,7 +171,7 @@ final class CsvDetector {
   /// Drops title rows that clearly are not the header, and rejects the input if that is unclear.
   private List<Cells> withoutTitles(List<Cells> rows) {
     if (rows.isEmpty()) {
-      throw new UsageException((given.header() ? NEEDS_HEADER : "") + "the input is empty");
+      throw new UsageException((given.allowsHeader() ? NEEDS_HEADER : "") + "the input is empty");
     }
     int index = findsTitles && !hasExpected(rows.getFirst()) ? firstFullRow(rows) : 0;
     Cells header = rows.get(index);
@@ -230,33 +231,51 @@ final class CsvDetector {
     Cells first = rows.getFirst();
     if (first.problem() != null) {
       throw new UsageException(
-          (given.header() ? NEEDS_HEADER : "")
+          (given.allowsHeader() ? NEEDS_HEADER : "")
               + "line "
               + first.line()
               + " is unreadable: "
               + first.problem().reason());
     }
     boolean trim = given.trim() != null ? given.trim() : isSpaced(first, delimiter);
-    if (!given.header()) {
+    List<Cells> data = rows.stream().skip(1).filter(row -> row.problem() == null).toList();
+    CsvParser parser = new CsvParser(lines, delimiter, quotes, trim);
+    Cells top;
+    do {
+      top = Objects.requireNonNull(parser.next());
+    } while (top.line() < first.line());
+    if (!isHeader(top, data)) {
+      lines.unread(top.source());
       List<String> names =
           IntStream.rangeClosed(1, first.values().size()).mapToObj(i -> "column" + i).toList();
-      return new CsvLayout(delimiter, quotes, trim, List.of(), names, Set.of());
+      return new CsvLayout(delimiter, quotes, trim, List.of(), new BitSet(), names, Set.of());
     }
-    if (startsWithNumber(first)) {
+    List<String> names = names(top, data);
+    Set<Integer> spacers = nameUnnamed(names, data);
+    return new CsvLayout(
+        delimiter, quotes, trim, top.values(), top.quoted(), List.copyOf(names), spacers);
+  }
+
+  private boolean isHeader(Cells row, List<Cells> data) {
+    if (given.header() != null) {
+      return given.header();
+    }
+    HeaderGuess guess = HeaderGuess.of(row, data);
+    if (guess == HeaderGuess.DATA && !hasExpected(row) && !given.lowercase()) {
+      notes.accept(
+          "line "
+              + row.line()
+              + " looks like data, so it is loaded as with --no-header; use --header if it names"
+              + " the columns");
+      return false;
+    }
+    if (guess != HeaderGuess.HEADER || (startsWithNumber(row) && !row.quoted().get(0))) {
       notes.accept(
           "warning: the header on line "
-              + first.line()
+              + row.line()
               + " looks like data; use --no-header if it is");
     }
-    CsvParser parser = new CsvParser(lines, delimiter, quotes, trim);
-    Cells header;
-    do {
-      header = Objects.requireNonNull(parser.next());
-    } while (header.line() < first.line());
-    List<Cells> data = rows.stream().skip(1).filter(row -> row.problem() == null).toList();
-    List<String> names = names(header, data);
-    Set<Integer> spacers = nameUnnamed(names, data);
-    return new CsvLayout(delimiter, quotes, trim, header.values(), List.copyOf(names), spacers);
+    return true;
   }
 
   private boolean isSpaced(Cells row, char delimiter) {
@@ -273,7 +292,8 @@ final class CsvDetector {
     List<String> names = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (String cell : header.values()) {
-      String stripped = Objects.equals(given.trim(), false) ? cell : cell.strip();
+      String text = !given.raw() && FormulaGuard.isGuarded(cell) ? cell.substring(1) : cell;
+      String stripped = Objects.equals(given.trim(), false) ? text : text.strip();
       String name = given.lowercase() ? stripped.toLowerCase(Locale.ROOT) : stripped;
       if (!name.isBlank() && !seen.add(name)) {
         throw new UsageException(

@@ -7,6 +7,7 @@ import dev.varve.cli.input.TextLines.Line;
 import dev.varve.cli.text.Escapes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,12 @@ final class CsvParser {
   /// A row, or the problem with it.
   ///
   /// @param source the lines that it consumed
+  /// @param quoted the indexes of the values that were in quotes
   /// @param isPadded whether an unquoted value has spaces around it
   record Cells(
       List<Line> source,
       List<String> values,
+      BitSet quoted,
       boolean isPadded,
       InputRecord.@Nullable Malformed problem) {
     long line() {
@@ -87,7 +90,7 @@ final class CsvParser {
     }
     for (Line line : row.source()) {
       if (row.problem() == null && !Escapes.isWellFormed(line.text())) {
-        return rejected(row.source(), lines.invalidText(), false);
+        return rejected(row.source(), lines.invalidText(row.line()));
       }
     }
     return row;
@@ -136,7 +139,7 @@ final class CsvParser {
 
   private Cells parse(List<Line> source, String text) {
     if (text.isEmpty()) {
-      return new Cells(source, List.of(), false, null);
+      return new Cells(source, List.of(), new BitSet(), false, null);
     }
     try {
       return builder.build(new Handler(source), text).iterator().next();
@@ -144,22 +147,25 @@ final class CsvParser {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
-      return rejected(source, quotes ? BAD_QUOTES : lines.invalidText(), false);
+      return quotes
+          ? rejected(source, BAD_QUOTES, false)
+          : rejected(source, lines.invalidText(source.getFirst().number()));
     }
   }
 
   private static Cells rejected(List<Line> source, String reason, boolean isFatal) {
-    return new Cells(
-        source,
-        List.of(),
-        false,
-        new InputRecord.Malformed(source.getFirst().number(), reason, isFatal));
+    return rejected(source, new InputRecord.Malformed(source.getFirst().number(), reason, isFatal));
+  }
+
+  private static Cells rejected(List<Line> source, InputRecord.Malformed problem) {
+    return new Cells(source, List.of(), new BitSet(), false, problem);
   }
 
   /// Collects the fields of one row.
   private final class Handler extends AbstractBaseCsvCallbackHandler<Cells> {
     private final List<Line> source;
     private final List<String> values = new ArrayList<>();
+    private final BitSet quotedValues = new BitSet();
     private boolean padded;
     private @Nullable String problem;
 
@@ -179,13 +185,14 @@ final class CsvParser {
       }
       String stripped = quoted ? value : value.strip();
       padded |= stripped.length() < length;
+      quotedValues.set(index, quoted);
       values.add(trim ? stripped : value);
     }
 
     @Override
     protected Cells buildRecord() {
       return problem == null
-          ? new Cells(source, values, padded, null)
+          ? new Cells(source, values, quotedValues, padded, null)
           : rejected(source, problem, false);
     }
   }

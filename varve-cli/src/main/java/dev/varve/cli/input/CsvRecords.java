@@ -1,11 +1,11 @@
 package dev.varve.cli.input;
 
 import dev.varve.cli.input.CsvParser.Cells;
+import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.cli.text.Amounts;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads the data rows of delimited text and reports rows that may not mean what they say.
 final class CsvRecords implements RecordReader {
   private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub-?)?totals?:?|sum:?");
+  private static final String GUARD =
+      " has an apostrophe that protects a spreadsheet from a formula; these are removed unless you"
+          + " use --raw";
 
   private final CsvParser parser;
   private final CsvLayout layout;
@@ -27,6 +30,7 @@ final class CsvRecords implements RecordReader {
   private final Set<String> reported = new HashSet<>();
   private final Deque<Cells> ahead = new ArrayDeque<>();
   private final Matcher total = TOTAL.matcher("");
+  private boolean includesEmpty;
   private boolean failed;
 
   CsvRecords(TextLines lines, CsvLayout layout, ReadOptions.Csv given, Consumer<String> notes) {
@@ -45,28 +49,46 @@ final class CsvRecords implements RecordReader {
   }
 
   @Override
+  public CsvLayout layout() {
+    return layout;
+  }
+
+  @Override
+  public void includeEmptyRows() {
+    includesEmpty = given.footer() == 0;
+  }
+
+  @Override
   public @Nullable InputRecord next() throws IOException {
     while (!failed && ahead.size() <= given.footer()) {
       Cells row = parser.next();
       if (row == null) {
         return null;
       }
-      if (isRepeatedHeader(row.values())) {
+      if (isRepeatedHeader(row)) {
         warnOnce(row, "repeats the header; such lines are skipped unless you use --no-header");
       } else if (!row.isBlank()) {
         ahead.add(row);
         failed = row.problem() != null && row.problem().isFatal();
+      } else if (includesEmpty && Math.max(1, row.values().size()) == layout.names().size()) {
+        return toRecord(
+            row.values().isEmpty()
+                ? new Cells(row.source(), List.of(""), row.quoted(), false, null)
+                : row);
       }
     }
     return ahead.isEmpty() ? null : toRecord(ahead.remove());
   }
 
-  /// Concatenated files repeat the header, each time with its byte order mark.
-  private boolean isRepeatedHeader(List<String> values) {
+  /// Concatenated files repeat the header, each time with its byte order mark. Quotes mark an equal
+  /// row as data.
+  private boolean isRepeatedHeader(Cells row) {
+    List<String> values = row.values();
     List<String> header = layout.header();
     int size = header.size();
     return size > 1
         && values.size() == size
+        && (layout.quotedHeader().get(0) || !row.quoted().get(0) || row.quoted().get(1))
         && values.getFirst().replace("\uFEFF", "").equals(header.getFirst())
         && values.subList(1, size).equals(header.subList(1, size));
   }
@@ -87,18 +109,25 @@ final class CsvRecords implements RecordReader {
               + "; fix the row, or see --delimiter, --skip and --skip-footer",
           false);
     }
-    warnIfSuspicious(row);
+    if (!row.isBlank()) {
+      warnIfSuspicious(row);
+    }
     List<String> names = new ArrayList<>(size);
     List<@Nullable String> values = new ArrayList<>(size);
+    List<Kind> kinds = new ArrayList<>(size);
     for (int i = 0; i < size; i++) {
       String value = row.values().get(i);
       if (!value.isBlank() || !layout.spacers().contains(i)) {
+        boolean guarded = !given.raw() && FormulaGuard.isGuarded(value);
+        if (guarded && reported.add(GUARD)) {
+          notes.accept("line " + row.line() + GUARD);
+        }
         names.add(layout.names().get(i));
-        values.add(value);
+        values.add(guarded ? value.substring(1) : value);
+        kinds.add(guarded ? Kind.GUARDED : row.quoted().get(i) ? Kind.QUOTED : Kind.TEXT);
       }
     }
-    return new InputRecord.Values(
-        row.line(), names, values, Collections.nCopies(names.size(), InputRecord.Kind.TEXT), null);
+    return new InputRecord.Values(row.line(), names, values, kinds, null);
   }
 
   private void warnIfSuspicious(Cells row) {

@@ -13,7 +13,7 @@ public sealed interface InputRecord {
   /// @param names the field names, which can differ between records
   /// @param values one value per name: the text of a scalar, the JSON of a nested value, or null
   ///   for JSON null
-  /// @param kinds one kind per name; always text for CSV
+  /// @param kinds one kind per name
   /// @param json the whole object if the input is JSON
   record Values(
       long line,
@@ -28,11 +28,23 @@ public sealed interface InputRecord {
   /// @param reason the cause and, where one exists, the option that helps
   /// @param isFatal whether the rest of the input is unreadable; the reader then returns no more
   ///   records
-  record Malformed(long line, String reason, boolean isFatal) implements InputRecord {}
+  /// @param doubtsEncoding whether the text is invalid in an encoding that was only assumed
+  record Malformed(long line, String reason, boolean isFatal, boolean doubtsEncoding)
+      implements InputRecord {
+    /// A record whose problem is not the assumed encoding.
+    public Malformed(long line, String reason, boolean isFatal) {
+      this(line, reason, isFatal, false);
+    }
+  }
 
   /// The type that the input gives a value.
   enum Kind {
+    /// A JSON string, or a CSV field without quotes.
     TEXT,
+    /// A CSV field in quotes.
+    QUOTED,
+    /// A CSV field from which the apostrophe of a [FormulaGuard] was removed.
+    GUARDED,
     NUMBER,
     BOOLEAN,
     NULL,

@@ -5,6 +5,9 @@ import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -41,6 +44,16 @@ public final class Inputs {
   /// Returns whether the stream starts with the gzip magic number, without consuming it.
   public static boolean isGzip(BufferedInputStream in) throws IOException {
     return Arrays.equals(peek(in, GZIP_MAGIC.length), GZIP_MAGIC);
+  }
+
+  /// Returns whether the stream starts with UTF-8 that is not plain ASCII, without consuming it.
+  /// Text in another encoding is rarely valid UTF-8.
+  public static boolean looksLikeUtf8(BufferedInputStream in) throws IOException {
+    ByteBuffer head = ByteBuffer.wrap(peek(in, BUFFER_BYTES));
+    CharBuffer text = CharBuffer.allocate(BUFFER_BYTES);
+    return !StandardCharsets.UTF_8.newDecoder().decode(head, text, false).isError()
+        && text.position() < head.position()
+        && text.get(0) != '\uFEFF';
   }
 
   /// Returns up to `count` bytes without consuming them.

@@ -77,7 +77,7 @@ final class JsonRecords implements RecordReader {
       return fail(line, lines.tooLong());
     }
     if (!Escapes.isWellFormed(raw)) {
-      return new Malformed(line, lines.invalidText(), false);
+      return lines.invalidText(line);
     }
     String text = raw.strip();
     if (!text.startsWith("{")) {

@@ -15,7 +15,7 @@ public record ReadOptions(
     @Nullable Charset encoding, @Nullable Integer skip, @Nullable Long recordSize, Csv csv) {
   /// Detects everything.
   public static final ReadOptions DEFAULTS =
-      new ReadOptions(null, null, null, new Csv(null, null, null, true, false, 0));
+      new ReadOptions(null, null, null, new Csv(null, null, null, null, false, 0, false));
 
   /// Parsing holds several copies of a record, so a small heap lowers the limit.
   private static final int DEFAULT_RECORD_SIZE =
@@ -31,13 +31,19 @@ public record ReadOptions(
   /// @param header whether the first row names the columns
   /// @param lowercase whether column names are converted to lower case
   /// @param footer the number of trailing rows to ignore
+  /// @param raw whether the apostrophe of a [FormulaGuard] is kept
   public record Csv(
       @Nullable Character delimiter,
       @Nullable Boolean quotes,
       @Nullable Boolean trim,
-      boolean header,
+      @Nullable Boolean header,
       boolean lowercase,
-      int footer) {}
+      int footer,
+      boolean raw) {
+    boolean allowsHeader() {
+      return header == null || header;
+    }
+  }
 
   /// Validates the options.
   public ReadOptions {

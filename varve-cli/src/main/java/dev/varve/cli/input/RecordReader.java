@@ -18,6 +18,14 @@ public interface RecordReader {
   /// Returns the next record, or null at the end.
   @Nullable InputRecord next() throws IOException;
 
+  /// Returns the layout of delimited text, or null for JSON.
+  default @Nullable CsvLayout layout() {
+    return null;
+  }
+
+  /// Makes [#next] also return the rows of delimited text in which every field is empty.
+  default void includeEmptyRows() {}
+
   /// Opens delimited text and reads its header.
   ///
   /// @param delimiter the delimiter that the format suggests: comma or tab
@@ -40,7 +48,7 @@ public interface RecordReader {
   static RecordReader json(InputStream in, ReadOptions options) throws IOException {
     if (!options.csv().equals(ReadOptions.DEFAULTS.csv())) {
       throw new UsageException(
-          "the delimiter, header, footer, quote and trim options apply only to csv and tsv");
+          "the delimiter, header, footer, quote, raw and trim options apply only to csv and tsv");
     }
     return new JsonRecords(new TextLines(in, options));
   }

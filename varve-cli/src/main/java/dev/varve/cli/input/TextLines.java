@@ -28,6 +28,7 @@ final class TextLines {
   static final char INVALID = (char) 0xDFFF;
 
   private final Charset charset;
+  private final boolean isAssumed;
   private final Reader reader;
   private final int limit;
   private final char[] buffer = new char[1 << 15];
@@ -42,7 +43,9 @@ final class TextLines {
 
   TextLines(InputStream in, ReadOptions options) throws IOException {
     BufferedInputStream bytes = new BufferedInputStream(in);
-    charset = detect(HexFormat.of().formatHex(Inputs.peek(bytes, 4)), options.encoding());
+    String head = HexFormat.of().formatHex(Inputs.peek(bytes, 4));
+    charset = detect(head, options.encoding());
+    isAssumed = options.encoding() == null && charset.equals(UTF_8) && !head.startsWith("efbbbf");
     reader =
         new InputStreamReader(
             bytes,
@@ -225,9 +228,13 @@ final class TextLines {
         + " characters; check for an unclosed quote, or raise --max-record-size";
   }
 
-  String invalidText() {
-    return "the text is not valid "
-        + charset
-        + "; set --encoding, for example --encoding windows-1252";
+  InputRecord.Malformed invalidText(long line) {
+    return new InputRecord.Malformed(
+        line,
+        "the text is not valid "
+            + charset
+            + "; set --encoding, for example --encoding windows-1252",
+        false,
+        isAssumed);
   }
 }

@@ -127,7 +127,7 @@ public final class LoadJob {
         }
       }
     }
-    write(position, complete);
+    write(position, complete || position.loaded() == 0);
     return new LoadReport(
         position.loaded(),
         position.replaced(),
@@ -201,7 +201,8 @@ public final class LoadJob {
 
   /** The position to go on from. */
   private LoadPosition start(LoadSource source) throws IOException {
-    String text = source.identity();
+    // A keyspace that was dropped and created again has another id, and none of the rows.
+    String text = source.identity() + ", into " + keyspace.id();
     if (source.file() == null) {
       return LoadPosition.begin(text);
     }
@@ -212,7 +213,8 @@ public final class LoadJob {
     if (position == null) {
       return LoadPosition.begin(text);
     }
-    boolean same = position.source().equals(text);
+    boolean same =
+        position.source().equals(text) && (position.loaded() == 0 || !keyspace.isEmpty());
     listener.found().accept(position.rows(), same);
     return same ? position : LoadPosition.begin(text);
   }

@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -45,6 +46,10 @@ public final class LoadSource implements AutoCloseable {
     this.file = file;
     this.counting = new Counting(in);
     this.unpacked = Inputs.decompress(counting);
+    Charset encoding = options.encoding();
+    if (encoding != null && !encoding.name().startsWith("UTF") && Inputs.looksLikeUtf8(unpacked)) {
+      notes.accept("warning: the input looks like UTF-8, but --encoding reads it as " + encoding);
+    }
     this.format = format;
     this.keyColumn = key;
     this.records =
@@ -123,6 +128,11 @@ public final class LoadSource implements AutoCloseable {
       throw new UsageException("the kv format has no columns; use csv, tsv or jsonl");
     }
     return records;
+  }
+
+  /// Returns whether [#records] is available.
+  public boolean hasColumns() {
+    return records != null;
   }
 
   /// The file's name.

@@ -1,76 +1,89 @@
 package dev.varve.cli.sql;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.varve.cli.input.InputRecord;
+import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.load.Rounding;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the type and notation of one input column from all of its values.
 final class ColumnProfile {
   private static final int SAMPLE_SIZE = 100;
-
-  private static final class Candidate {
-    final Notation notation;
-    SqlType type = SqlType.NULL;
-    long matches;
-
-    Candidate(Notation notation) {
-      this.notation = notation;
-    }
-  }
+  private static final Pattern VERSION_NAME =
+      Pattern.compile("(.*_)?(ver|rev|revision|release|firmware)|.*(?<!con|in|di|re)version");
+  private static final Pattern NANOSECONDS = Pattern.compile(":\\d\\d\\.\\d{6}0*[1-9]");
 
   final String name;
   private final @Nullable SqlType declared;
-  private final List<Candidate> candidates = new ArrayList<>();
+  private final @Nullable CsvDialect csv;
+  private final Consumer<String> notes;
+  private final boolean isDecimalGiven;
+  private final List<Reading> readings = new ArrayList<>();
   private @Nullable String ambiguous;
   private @Nullable String outlier;
   private long values;
   private int sampled;
   private int sampledTyped;
   private boolean nested;
+  private boolean hasUnquoted;
+  private boolean hasMarked;
+  private boolean warned;
 
-  /// `declared` is the column's type if the table exists.
-  ColumnProfile(String name, @Nullable SqlType declared, Set<Notation> allowed) {
+  /// `declared` is the column's type if the table exists. `csv` is null for JSON.
+  ColumnProfile(
+      String name,
+      @Nullable SqlType declared,
+      Set<Notation> allowed,
+      @Nullable CsvDialect csv,
+      Consumer<String> notes) {
     this.name = name;
     this.declared = declared;
+    this.csv = csv;
+    this.notes = notes;
+    isDecimalGiven = allowed.stream().filter(Notation::isNumber).count() == 1;
     allowed.stream()
         .filter(
             n ->
                 declared == null
                     || (declared.isNumeric() && n.isNumber())
                     || (declared.isDateTime() && n.isDate()))
-        .map(Candidate::new)
-        .forEach(candidates::add);
+        .map(Reading::new)
+        .forEach(readings::add);
   }
 
-  void observe(String text, InputRecord.Kind kind, boolean json, long line) {
-    nested |= kind == InputRecord.Kind.NESTED;
-    if (!json && text.isBlank()) {
+  void observe(String text, Kind kind, long line) {
+    nested |= kind == Kind.NESTED;
+    if (csv != null && text.isBlank()) {
       return;
     }
-    if (candidates.isEmpty()) {
-      sample(text, kind, json);
+    if (readings.isEmpty()) {
+      sample(text, kind);
       return;
     }
     values++;
+    hasUnquoted |= kind != Kind.QUOTED;
+    hasMarked = hasMarked || (kind == Kind.QUOTED && CsvDialect.isMarked(text));
     Object first = null;
-    for (Candidate candidate : candidates) {
-      Object value = parse(candidate.notation, text, kind, json);
+    for (Reading reading : readings) {
+      Object value = parse(reading.notation, text, kind);
       if (value != null) {
-        candidate.matches++;
-        candidate.type = requireNonNull(SqlType.common(candidate.type, Values.typeOf(value)));
+        reading.add(kind == Kind.NUMBER ? null : text.strip(), value);
         if (first != null && ambiguous == null && !first.equals(value)) {
           ambiguous =
               "line "
@@ -87,26 +100,25 @@ final class ColumnProfile {
         first = value;
       }
     }
-    if (declared == null && candidates.removeIf(c -> c.matches < values) && candidates.isEmpty()) {
+    if (declared == null && readings.removeIf(r -> r.matches < values) && readings.isEmpty()) {
       outlier =
           "column " + name + " stays text because of " + Values.describe(text) + " in line " + line;
     }
   }
 
   /// Checks whether a first value that is text is typical of its column.
-  private void sample(String text, InputRecord.Kind kind, boolean json) {
+  private void sample(String text, Kind kind) {
     if (values == 1 && sampled < SAMPLE_SIZE) {
       sampled++;
-      if (Stream.of(Notation.values()).anyMatch(n -> parse(n, text, kind, json) != null)) {
+      if (Stream.of(Notation.values()).anyMatch(n -> parse(n, text, kind) != null)) {
         sampledTyped++;
       }
     }
   }
 
   /// JSON has its own numbers and booleans, so its strings never become one.
-  private static @Nullable Object parse(
-      Notation notation, String text, InputRecord.Kind kind, boolean json) {
-    if (kind == InputRecord.Kind.NUMBER) {
+  private @Nullable Object parse(Notation notation, String text, Kind kind) {
+    if (kind == Kind.NUMBER) {
       return notation.isNumber()
           ? Notation.POINT.parse(
               text.contains("e") || text.contains("E")
@@ -114,55 +126,117 @@ final class ColumnProfile {
                   : text)
           : null;
     }
-    return json
-            && kind == InputRecord.Kind.TEXT
-            && (notation.isNumber() || notation == Notation.BOOLEAN)
+    if ((csv == null && kind == Kind.TEXT && (notation.isNumber() || notation == Notation.BOOLEAN))
+        || (kind == Kind.GUARDED && declared == null)) {
+      return null;
+    }
+    Object value = notation.parse(text.strip());
+    return value != null
+            && declared == null
+            && notation.isDate()
+            && Reading.isUnlikelyDate(text.strip(), value)
         ? null
-        : notation.parse(text.strip());
+        : value;
+  }
+
+  /// Turns off inference for a column of a new table.
+  void keepText() {
+    if (declared == null) {
+      readings.clear();
+      outlier = null;
+      nested = false;
+    }
   }
 
   /// Keeps the notations that read the most values, and returns whether that is the decimal comma.
   boolean finish() {
-    long most = candidates.stream().mapToLong(c -> c.matches).max().orElse(0);
-    candidates.removeIf(c -> c.matches < most || most == 0);
-    return candidates.size() == 1 && candidates.getFirst().notation == Notation.COMMA;
+    long most = readings.stream().mapToLong(r -> r.matches).max().orElse(0);
+    readings.removeIf(r -> r.matches < most || most == 0);
+    if (declared == null && !readings.isEmpty()) {
+      if (csv != null && csv.marksText() && hasMarked && !hasUnquoted) {
+        stayText("its values are in quotes");
+      } else if (csv != null
+          && readings.getFirst().notation == Notation.POINT
+          && !readings.getFirst().type.isInteger()
+          && VERSION_NAME.matcher(name).matches()) {
+        stayText("it seems to hold versions, in which 1.10 is not 1.1");
+      }
+    }
+    return readings.size() == 1
+        && readings.getFirst().notation == Notation.COMMA
+        && (declared != null || !readings.getFirst().mayBeList(false));
   }
 
-  /// Rejects an ambiguous column. `1.234` is a fraction unless the file also has decimal commas.
-  void check(boolean fileHasCommas, Consumer<String> notes) {
+  private void stayText(String reason) {
+    readings.clear();
+    notes.accept("column " + name + " stays text because " + reason);
+  }
+
+  /// Rejects an ambiguous column, and reports each decision that changes how values are written.
+  void check(boolean fileHasCommas) {
     if (outlier != null && !nested && (values > 1 || 2 * sampledTyped > sampled)) {
       notes.accept(outlier);
     }
-    if (candidates.size() > 1 && ambiguous != null) {
-      Candidate first = candidates.getFirst();
-      if (first.notation.isDate()) {
-        throw new UsageException(
-            ambiguous + "; add --dates dmy or --dates mdy. Nothing was loaded");
-      }
-      if (fileHasCommas || !candidates.getLast().type.isInteger()) {
-        throw new UsageException(
-            ambiguous + "; add --decimal point or --decimal comma. Nothing was loaded");
-      }
+    if (readings.isEmpty()) {
+      return;
+    }
+    Reading first = readings.getFirst();
+    boolean comma = first.notation == Notation.COMMA;
+    if (readings.size() > 1 && ambiguous != null) {
+      checkAmbiguous(fileHasCommas);
+    } else if (declared == null && first.mayBeList(isDecimalGiven || (comma && fileHasCommas))) {
+      stayText(
+          Values.describe(first.grouped)
+              + (first.looksLikeAddresses()
+                  ? " looks like an IP address"
+                  : " may be a list or an identifier; --decimal "
+                      + (comma ? "comma" : "point")
+                      + " reads it as a number"));
+      return;
+    }
+    if (first.rewritten != null) {
+      notes.accept("column " + name + ": read " + first.rewritten);
+    }
+    if (first.mixesOffsets()) {
+      notes.accept("column " + name + ": times without an offset are read as UTC");
+    }
+  }
+
+  /// `1.234` is a fraction unless the file also has decimal commas.
+  private void checkAmbiguous(boolean fileHasCommas) {
+    String text = declared == null ? ", or --text " + name : "";
+    if (readings.getFirst().notation.isDate()) {
+      throw new UsageException(
+          ambiguous + "; add --dates dmy or --dates mdy" + text + ". Nothing was loaded");
+    }
+    if (fileHasCommas || !readings.getLast().type.isInteger()) {
+      throw new UsageException(
+          ambiguous + "; add --decimal point or --decimal comma" + text + ". Nothing was loaded");
+    }
+    if (csv != null && (!csv.isCommaSeparated() || type().isInteger())) {
+      notes.accept("warning: " + ambiguous + "; it is read as a fraction without --decimal comma");
     }
   }
 
   SqlType type() {
     return declared != null
         ? declared
-        : nested ? SqlType.JSON : candidates.isEmpty() ? SqlType.TEXT : candidates.getFirst().type;
+        : nested ? SqlType.JSON : readings.isEmpty() ? SqlType.TEXT : readings.getFirst().type;
   }
 
-  /// Converts a value, and rejects one that the column would round or cut.
-  @Nullable Object convert(String text, InputRecord.Kind kind, boolean json) {
+  /// Converts a value, and rejects one that an exact type would round or cut.
+  @Nullable Object convert(String text, Kind kind) {
     SqlType type = type();
-    if (!json && (type.kind() == SqlType.Kind.TEXT ? text.isEmpty() : text.isBlank())) {
+    if (csv != null
+        && (type.kind() == SqlType.Kind.TEXT
+            ? text.isEmpty() && !csv.isString(kind)
+            : text.isBlank())) {
       return null;
     }
-    if (json && kind == InputRecord.Kind.TEXT && type.kind() == SqlType.Kind.JSON) {
+    if (csv == null && kind == Kind.TEXT && type.kind() == SqlType.Kind.JSON) {
       return Json.of(text);
     }
-    Object parsed =
-        candidates.isEmpty() ? null : parse(candidates.getFirst().notation, text, kind, json);
+    Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
     try {
       Object exact = parsed != null ? parsed : Casts.convert(text, SqlType.of(type.kind()));
       Object stored = Casts.convert(exact, type);
@@ -170,9 +244,27 @@ final class ColumnProfile {
         throw new SqlException(
             SqlState.DATA_EXCEPTION, Values.describe(text) + " does not fit type " + type);
       }
+      if (declared != null && !warned && losesInformation(text, parsed, stored, type)) {
+        warned = true;
+        notes.accept(
+            "warning: column %s is %s, so %s is stored as %s"
+                .formatted(name, type, Values.describe(text), Values.toText(stored, type)));
+      }
       return stored;
     } catch (SqlException e) {
       throw new SqlException(e.state(), "column " + name + ": " + e.reason(), e);
     }
+  }
+
+  private static boolean losesInformation(
+      String text, @Nullable Object parsed, Object stored, SqlType type) {
+    return switch (stored) {
+      case Double number ->
+          Rounding.losesDigits(parsed == null ? text.strip() : Values.toText(parsed), number, type);
+      case LocalDate _ -> parsed == null && text.contains(":");
+      case LocalDateTime _ when parsed instanceof Instant -> true;
+      case Temporal _, Interval _ -> parsed == null && NANOSECONDS.matcher(text).find();
+      default -> false;
+    };
   }
 }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A way of writing typed values in a file.
@@ -50,6 +51,11 @@ public enum Notation {
     return this == YMD || this == DMY || this == MDY;
   }
 
+  /// Returns whether any notation reads this text.
+  static boolean isTyped(String text) {
+    return Stream.of(values()).anyMatch(notation -> notation.parse(text) != null);
+  }
+
   /// Returns the value, or null if the text is not in this notation.
   @Nullable Object parse(String typed) {
     if (typed.length() > LENGTH_MAX) {
@@ -73,7 +79,7 @@ public enum Notation {
   }
 
   /// Replaces the Unicode minus sign, and full-width digits and separators.
-  private static String toAscii(String text) {
+  static String toAscii(String text) {
     String ascii = text.replace('−', '-');
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -113,13 +119,16 @@ public enum Notation {
         : Casts.bounded(number);
   }
 
-  private static Object date(Matcher match) {
+  private static @Nullable Object date(Matcher match) {
     String day = match.group("y") + "-" + match.group("m") + "-" + match.group("d");
     if (match.group("hour") == null) {
       return Casts.convert(day, SqlType.DATE);
     }
     int hour = Integer.parseInt(match.group("hour"));
     if (match.group("half") != null) {
+      if (hour > ("PM".equals(match.group("half")) ? 23 : 12)) {
+        return null;
+      }
       hour = hour % 12 + ("PM".equals(match.group("half")) ? 12 : 0);
     }
     String zone = Objects.requireNonNullElse(match.group("zone"), "");

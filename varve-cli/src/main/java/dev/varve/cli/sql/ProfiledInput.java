@@ -1,37 +1,40 @@
 package dev.varve.cli.sql;
 
+import dev.varve.cli.input.CsvLayout;
 import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.input.RecordReader;
+import dev.varve.cli.sql.SpooledRow.Field;
+import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.load.TableLoader;
-import dev.varve.sql.type.ValueCodec;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of an input. It also encodes the records for a second pass, since a pipe can be read
-/// only once.
+/// The columns of an input, and what all its records reveal about them.
 final class ProfiledInput {
-  private static final List<InputRecord.Kind> KINDS = List.of(InputRecord.Kind.values());
-
   final List<ColumnProfile> columns = new ArrayList<>();
   private final Map<String, Integer> positions = new LinkedHashMap<>();
   private final TableLoader loader;
-  private final Set<Notation> notations;
-  private boolean json;
+  private final TableLoad.Settings settings;
+  private final @Nullable CsvDialect csv;
+  private final Consumer<String> notes;
+  private boolean keepsEmptyRows;
 
-  record Field(int column, InputRecord.Kind kind, @Nullable String text) {}
-
-  ProfiledInput(TableLoader loader, Set<Notation> notations) {
+  /// `layout` is null for JSON.
+  ProfiledInput(
+      TableLoader loader,
+      TableLoad.Settings settings,
+      @Nullable CsvLayout layout,
+      Consumer<String> notes) {
     this.loader = loader;
-    this.notations = notations;
+    this.settings = settings;
+    this.csv = layout == null ? null : new CsvDialect(layout);
+    this.notes = notes;
   }
 
   int position(String heading) {
@@ -40,7 +43,8 @@ final class ProfiledInput {
 
   private int add(String heading) {
     String name = loader.addColumn(heading, false);
-    columns.add(new ColumnProfile(name, loader.existingType(name), notations));
+    columns.add(
+        new ColumnProfile(name, loader.existingType(name), settings.notations(), csv, notes));
     return columns.size() - 1;
   }
 
@@ -50,50 +54,112 @@ final class ProfiledInput {
     return position < 0 ? TableLoader.sqlName(heading) : columns.get(position).name;
   }
 
-  void write(InputRecord.Values record, DataOutput out) throws IOException {
-    json = record.json() != null;
-    out.writeInt(record.names().size());
+  SpooledRow observe(InputRecord.Values record, long position) {
+    List<Field> fields = new ArrayList<>(record.names().size());
     for (int i = 0; i < record.names().size(); i++) {
-      int position = position(record.names().get(i));
-      String text = record.values().get(i);
-      if (text != null) {
-        columns.get(position).observe(text, record.kinds().get(i), json, record.line());
+      String heading = record.names().get(i);
+      Field field = new Field(position(heading), record.kinds().get(i), record.values().get(i));
+      fields.add(field);
+      if (field.text() != null) {
+        columns.get(field.column()).observe(field.text(), field.kind(), record.line());
+        if (csv != null) {
+          csv.observe(heading, field.text(), field.kind());
+        }
       }
-      out.writeShort(position);
-      out.writeByte(KINDS.indexOf(record.kinds().get(i)));
-      ValueCodec.write(out, text);
     }
+    return new SpooledRow(record.line(), position, fields);
   }
 
-  void finish(Consumer<String> notes) {
+  /// Decides the types, after the last record.
+  void finish() {
     if (columns.isEmpty()) {
       throw new UsageException("the input has no columns");
     }
+    decide(columns);
+    keepsEmptyRows = settings.emptyRows() != null ? settings.emptyRows() : meansEmptyRows();
+  }
+
+  /// Returns empty profiles of the same columns, as for a new table.
+  List<ColumnProfile> undeclared() {
+    return columns.stream()
+        .map(column -> new ColumnProfile(column.name, null, settings.notations(), csv, _ -> {}))
+        .toList();
+  }
+
+  /// Gives the table's columns the types of profiles from [#undeclared] that have seen all rows.
+  void adopt(List<ColumnProfile> inferred) {
+    decide(inferred);
+    for (int i = 0; i < columns.size(); i++) {
+      ColumnProfile column = inferred.get(i);
+      if (column.type().equals(columns.get(i).type())) {
+        continue;
+      }
+      try {
+        loader.changeType(column.name, column.type());
+        columns.set(i, column);
+        notes.accept(
+            "changed column " + column.name + " to " + column.type() + " for the new rows");
+      } catch (SqlException e) {
+        notes.accept(
+            "warning: column %s cannot become %s (%s); drop the table and load again for that type"
+                .formatted(column.name, column.type(), e.reason()));
+      }
+    }
+  }
+
+  private void decide(List<ColumnProfile> profiles) {
+    settings.text().forEach(heading -> profiles.get(indexOf(columnName(heading))).keepText());
     boolean commas = false;
-    for (ColumnProfile column : columns) {
+    for (ColumnProfile column : profiles) {
       commas |= column.finish();
     }
-    for (ColumnProfile column : columns) {
-      column.check(commas, notes);
+    for (ColumnProfile column : profiles) {
+      column.check(commas);
     }
   }
 
-  static List<Field> read(DataInput in) throws IOException {
-    List<Field> fields = new ArrayList<>();
-    for (int count = in.readInt(); count > 0; count--) {
-      fields.add(new Field(in.readShort(), KINDS.get(in.readByte()), (String) ValueCodec.read(in)));
+  private int indexOf(String name) {
+    List<String> names = columns.stream().map(column -> column.name).toList();
+    if (!names.contains(name)) {
+      throw new UsageException(
+          "--text: there is no column '" + name + "'; " + Nearest.hint(name, names));
     }
-    return fields;
+    return names.indexOf(name);
   }
 
-  Object[] convert(List<Field> fields) {
-    Object[] row = new Object[columns.size()];
-    for (Field field : fields) {
-      row[field.column()] =
+  /// A spreadsheet's empty rows are layout, but those of a query result are rows of NULLs.
+  private boolean meansEmptyRows() {
+    return csv != null
+        && (columns.size() == 1 || csv.marksText())
+        && settings.key() == null
+        && columns.stream().noneMatch(column -> loader.isRequired(column.name));
+  }
+
+  boolean keepsEmptyRows() {
+    return keepsEmptyRows;
+  }
+
+  /// Returns whether a CSV row has no value, not even an empty string.
+  boolean isEmpty(SpooledRow row) {
+    if (csv == null) {
+      return false;
+    }
+    for (Field field : row.fields()) {
+      if (field.text() != null && (!field.text().isBlank() || csv.isString(field.kind()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  Object[] convert(SpooledRow row) {
+    Object[] values = new Object[columns.size()];
+    for (Field field : row.fields()) {
+      values[field.column()] =
           field.text() == null
               ? null
-              : columns.get(field.column()).convert(field.text(), field.kind(), json);
+              : columns.get(field.column()).convert(field.text(), field.kind());
     }
-    return row;
+    return values;
   }
 }

@@ -2,7 +2,9 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
+import dev.varve.cli.input.FormulaGuard;
 import dev.varve.cli.text.Amounts;
+import dev.varve.cli.text.Escapes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
@@ -114,21 +116,29 @@ public final class ResultPrinter {
   }
 
   private void csv(boolean guard) {
-    console.verbatim(String.join(",", cells(i -> field(columns.get(i).name(), guard))));
+    String header = String.join(",", cells(i -> field(columns.get(i).name(), true, guard)));
+    console.verbatim(header);
     for (Object[] row = next(); row != null; row = next()) {
-      StringJoiner line = new StringJoiner(",");
+      String[] fields = new String[row.length];
       for (int i = 0; i < row.length; i++) {
-        line.add(row[i] == null ? "" : field(text(row, i), guard && row[i] instanceof String));
+        fields[i] = row[i] == null ? "" : field(text(row, i), row[i] instanceof String, guard);
       }
-      console.verbatim(line.toString());
+      String line = String.join(",", fields);
+      if (fields.length > 1 && line.equals(header) && !line.startsWith("\"")) {
+        // Without quotes, load would skip the row as a repeated header.
+        line = '"' + fields[0] + '"' + line.substring(fields[0].length());
+      }
+      console.verbatim(line);
     }
   }
 
-  private static String field(String text, boolean guard) {
-    String safe =
-        guard && !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
-    return safe.isEmpty() || safe.chars().anyMatch(c -> c < ' ' || c == ',' || c == ';' || c == '"')
-        ? '"' + safe.replace("\"", "\"\"") + '"'
-        : safe;
+  private String field(String value, boolean isText, boolean guard) {
+    String text = guard && isText ? FormulaGuard.add(value) : value;
+    if (guard && console.streams().outIsTerminal()) {
+      text = Escapes.printable(text);
+    }
+    return CsvDialect.needsQuotes(text) || (isText && CsvDialect.needsMark(text))
+        ? '"' + text.replace("\"", "\"\"") + '"'
+        : text;
   }
 }

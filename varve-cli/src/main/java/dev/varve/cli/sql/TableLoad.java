@@ -2,10 +2,12 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.input.InputRecord;
+import dev.varve.cli.input.RecordReader;
 import dev.varve.cli.load.LoadSource;
+import dev.varve.cli.text.Amounts;
 import dev.varve.kv.SpillFile;
-import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -21,13 +23,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Loads a file into a table in two passes: the first finds the types, the second inserts.
 public final class TableLoad {
-  /// What to load into, and how. `key` and `engine` apply to a new table.
+  /// What to load into, and how. `key`, `engine` and `text` apply to a new table.
+  ///
+  /// @param text the columns whose type is not inferred
+  /// @param emptyRows whether rows without any value are loaded; null to detect it
+  /// @param resume see [ResumableRows]
   public record Settings(
       String table,
       @Nullable String key,
       @Nullable String engine,
       Set<Notation> notations,
-      boolean strict) {
+      List<String> text,
+      @Nullable Boolean emptyRows,
+      boolean strict,
+      @Nullable Boolean resume) {
     /// Returns the names of the primary key's columns, as the user wrote them.
     public List<String> keys() {
       return key == null ? List.of() : List.of(key.split(",", -1));
@@ -43,6 +52,7 @@ public final class TableLoad {
   private final Consumer<InputRecord.Malformed> onRejected;
   private long records;
   private long rejected;
+  private long emptyRows;
   private boolean complete = true;
 
   /// Prepares one load.
@@ -61,15 +71,20 @@ public final class TableLoad {
     this.onRejected = onRejected;
   }
 
-  /// Reads the whole source and inserts its rows.
-  public Report run(Store store, LoadSource source) throws IOException {
-    try (Database database = Database.on(store);
-        Session session = database.session();
-        SpillFile spool = store.createSpillFile()) {
+  /// Reads the whole source and inserts its rows. Nothing is inserted if the source cannot be read
+  /// to its end, or seems to have another encoding.
+  public Report run(Database database, LoadSource source) throws IOException {
+    try (Session session = database.session();
+        SpillFile spool = database.store().createSpillFile()) {
       TableLoader loader = new TableLoader(session, settings.table());
-      ProfiledInput input = new ProfiledInput(loader, settings.notations());
-      profile(source, input, spool);
-      TableLoader.Rows rows = new SpooledRows(input, new DataInputStream(spool.input()));
+      ProfiledInput input = new ProfiledInput(loader, settings, source.records().layout(), notes);
+      if (!profile(source, input, spool)) {
+        return new Report(loader.table(), 0, rejected, false);
+      }
+      input.finish();
+      ResumableRows rows =
+          new ResumableRows(
+              database.store(), new SpooledRows(input, spool), settings.resume(), notes);
       long loaded =
           loader.load(
               input.columns.stream().map(c -> new Column(c.name, c.type(), 0)).toList(),
@@ -77,62 +92,142 @@ public final class TableLoad {
               settings.engine(),
               rows,
               notes);
-      return new Report(loader.table(), loaded, rejected, complete);
+      if (emptyRows > 0 && settings.emptyRows() == null) {
+        notes.accept(
+            input.keepsEmptyRows()
+                ? "loaded "
+                    + Amounts.count(emptyRows, "empty row")
+                    + " as NULL; see --no-empty-rows"
+                : "skipped " + Amounts.count(emptyRows, "empty row") + "; see --empty-rows");
+      }
+      return new Report(
+          loader.table(), loaded + rows.resumed(), rejected + rows.rejectedEarlier(), complete);
     }
   }
 
-  private void profile(LoadSource source, ProfiledInput input, SpillFile spool) throws IOException {
-    source.records().columns().forEach(input::position);
+  /// Returns false if the load must not start. After a strict load has stopped, the remaining rows
+  /// still decide the types, because a retry will add them.
+  private boolean profile(LoadSource source, ProfiledInput input, SpillFile spool)
+      throws IOException {
+    RecordReader reader = source.records();
+    reader.columns().forEach(input::position);
+    reader.includeEmptyRows();
     long size = source.size();
+    long position = 0;
     try (DataOutputStream out = new DataOutputStream(spool.output())) {
-      for (InputRecord record; complete && (record = source.records().next()) != null; ) {
-        if (record instanceof InputRecord.Values values) {
-          out.writeLong(values.line());
-          input.write(values, out);
-          if (++records % 1024 == 0) {
-            meter.step("reading", "bytes", source.bytesRead(), size);
+      for (InputRecord record; (record = reader.next()) != null; position++) {
+        if (position % 1024 == 0) {
+          meter.step("reading", "bytes", source.bytesRead(), size);
+        }
+        if (record instanceof InputRecord.Malformed malformed) {
+          if (malformed.isFatal() || malformed.doubtsEncoding()) {
+            abandon(malformed);
+            return false;
+          } else if (complete) {
+            reject(malformed);
           }
         } else {
-          reject((InputRecord.Malformed) record);
+          SpooledRow row = input.observe((InputRecord.Values) record, position);
+          if (complete) {
+            row.write(out);
+            records++;
+          }
         }
       }
     }
-    input.finish(notes);
+    return true;
+  }
+
+  private void abandon(InputRecord.Malformed cause) {
+    String reason =
+        cause.reason()
+            + (cause.doubtsEncoding() ? ", or --encoding UTF-8 to reject only such rows" : "")
+            + ". Nothing was loaded";
+    reject(new InputRecord.Malformed(cause.line(), reason, true));
   }
 
   private void reject(InputRecord.Malformed record) {
     rejected++;
-    complete &= !settings.strict() && !record.isFatal();
+    complete &= !settings.strict();
     onRejected.accept(record);
   }
 
-  private final class SpooledRows implements TableLoader.Rows {
+  private final class SpooledRows implements ResumableRows.Source {
     private final ProfiledInput input;
-    private final DataInput in;
+    private final SpillFile spool;
+    private DataInput in;
+    private SpooledRow row = new SpooledRow(0, 0, List.of());
     private long done;
-    private long line;
 
-    SpooledRows(ProfiledInput input, DataInput in) {
+    SpooledRows(ProfiledInput input, SpillFile spool) {
       this.input = input;
-      this.in = in;
+      this.spool = spool;
+      this.in = new DataInputStream(spool.input());
     }
 
     @Override
-    public @Nullable Object @Nullable [] next() throws IOException {
-      if (done == records) {
-        return null;
+    public boolean advance() throws IOException {
+      while (done < records) {
+        if (done++ % 1024 == 0) {
+          meter.step("loading", "rows", done, records);
+        }
+        row = SpooledRow.read(in);
+        if (!input.isEmpty(row)) {
+          return true;
+        }
+        emptyRows++;
+        if (input.keepsEmptyRows()) {
+          return true;
+        }
       }
-      if (done++ % 1024 == 0) {
-        meter.step("loading", "rows", done, records);
-      }
-      line = in.readLong();
-      return input.convert(ProfiledInput.read(in));
+      return false;
+    }
+
+    @Override
+    public long position() {
+      return row.position();
+    }
+
+    @Override
+    public long fingerprint() {
+      return row.fingerprint();
+    }
+
+    @Override
+    public @Nullable Object[] values() {
+      return input.convert(row);
     }
 
     @Override
     public boolean skip(SqlException cause) {
-      reject(new InputRecord.Malformed(line, cause.reason(), false));
+      reject(new InputRecord.Malformed(row.line(), cause.reason(), false));
       return !settings.strict();
+    }
+
+    @Override
+    public boolean hasRejected() {
+      return rejected > 0;
+    }
+
+    @Override
+    public void reconsiderTypes() throws IOException {
+      List<ColumnProfile> inferred = input.undeclared();
+      while (advance()) {
+        for (SpooledRow.Field field : row.fields()) {
+          if (field.text() != null) {
+            inferred.get(field.column()).observe(field.text(), field.kind(), row.line());
+          }
+        }
+      }
+      rewind();
+      input.adopt(inferred);
+    }
+
+    @Override
+    public void rewind() {
+      in = new DataInputStream(spool.input());
+      done = 0;
+      emptyRows = 0;
     }
   }
 }

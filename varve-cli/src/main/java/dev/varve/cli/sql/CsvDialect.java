@@ -1,0 +1,71 @@
+package dev.varve.cli.sql;
+
+import dev.varve.cli.input.CsvLayout;
+import dev.varve.cli.input.InputRecord.Kind;
+
+/// What quotes mean in a CSV file. `sql --csv` quotes a field only if the syntax requires it, or to
+/// mark text that would read as NULL, a number or a date. Other programs quote every string, or
+/// every field.
+final class CsvDialect {
+  private static final int UUID_LENGTH = 36;
+
+  private final CsvLayout layout;
+  private boolean hasUnquoted;
+  private boolean hasMarked;
+  private boolean hasNeedlessQuotes;
+
+  CsvDialect(CsvLayout layout) {
+    this.layout = layout;
+  }
+
+  /// Returns whether any reader needs this field in quotes, to find its ends and the delimiter.
+  static boolean needsQuotes(String field) {
+    return isPadded(field) || field.chars().anyMatch(c -> c < ' ' || ",;|\"".indexOf(c) >= 0);
+  }
+
+  private static boolean isPadded(String field) {
+    return field.strip().length() < field.length();
+  }
+
+  /// Returns whether quotes around this text say more than where the field ends.
+  static boolean isMarked(String quoted) {
+    return isPadded(quoted) || !needsQuotes(quoted);
+  }
+
+  /// Returns whether this text would not be loaded as text without quotes.
+  static boolean needsMark(String text) {
+    if (text.isEmpty()) {
+      return true;
+    }
+    if (text.length() > "false".length()
+        && text.length() != UUID_LENGTH
+        && text.chars().noneMatch(Character::isDigit)) {
+      return false;
+    }
+    return Notation.isTyped(text);
+  }
+
+  void observe(String heading, String text, Kind kind) {
+    hasUnquoted |= kind == Kind.TEXT;
+    if (kind == Kind.QUOTED && !hasNeedlessQuotes && isMarked(text)) {
+      boolean marked = isPadded(text) || needsMark(text) || text.equals(heading);
+      hasMarked |= marked;
+      hasNeedlessQuotes = !marked;
+    }
+  }
+
+  boolean isCommaSeparated() {
+    return layout.delimiter() == ',';
+  }
+
+  /// Returns whether the file is quoted as `sql --csv` does it, and has text marked that way.
+  boolean marksText() {
+    return hasMarked && !hasNeedlessQuotes && isCommaSeparated() && !layout.isHeaderQuoted();
+  }
+
+  /// Returns whether an empty field of this kind is a string rather than NULL. Quotes say nothing
+  /// in a file that quotes every field.
+  boolean isString(Kind kind) {
+    return kind != Kind.TEXT && (hasUnquoted || !layout.isHeaderQuoted());
+  }
+}

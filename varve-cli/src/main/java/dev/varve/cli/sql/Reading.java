@@ -1,0 +1,99 @@
+package dev.varve.cli.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.time.Instant;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The values of one column that a notation can read, and the evidence that it is the right one.
+final class Reading {
+  private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+  private static final Pattern IP_ADDRESS =
+      Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|[01]?\\d\\d?)(?:\\.|$)){4}");
+
+  final Notation notation;
+  SqlType type = SqlType.NULL;
+  long matches;
+
+  /// The first value whose text differs from the usual form, and how it was read.
+  @Nullable String rewritten;
+
+  /// The first number with commas or points between groups of digits.
+  @Nullable String grouped;
+
+  private boolean onlyAddresses = true;
+  private boolean hasQuantity;
+  private boolean hasOffset;
+  private boolean lacksOffset;
+
+  Reading(Notation notation) {
+    this.notation = notation;
+  }
+
+  /// Returns whether a date's year makes it more likely a part number, such as `5000-1-12`.
+  static boolean isUnlikelyDate(String text, Object date) {
+    if (ISO_DATE.matcher(text).lookingAt()) {
+      return false;
+    }
+    int year = Integer.parseInt(Values.toText(date), 0, 4, 10);
+    return (year < 1500 || year > 2200) && year != 1 && year != 9999;
+  }
+
+  /// Counts a value. `text` is null if the input's syntax, not the notation, gave it its type.
+  void add(@Nullable String text, Object value) {
+    matches++;
+    type = requireNonNull(SqlType.common(type, Values.typeOf(value)));
+    hasOffset |= value instanceof Instant;
+    lacksOffset |= !(value instanceof Instant);
+    if (text == null) {
+      return;
+    }
+    if (notation.isNumber()) {
+      noteGroups(Notation.toAscii(text));
+    }
+    if (rewritten == null && !isUsualForm(text)) {
+      rewritten = Values.describe(text) + " as " + Values.describe(value);
+    }
+  }
+
+  private boolean isUsualForm(String text) {
+    if (notation.isDate()) {
+      return ISO_DATE.matcher(text).lookingAt();
+    }
+    return !notation.isNumber()
+        || text.chars()
+            .allMatch(
+                c -> Character.isDigit(c) || c == '-' || (c == '.' && notation == Notation.POINT));
+  }
+
+  private void noteGroups(String text) {
+    boolean point = notation == Notation.POINT;
+    hasQuantity |=
+        text.contains(point ? "." : ",")
+            || text.contains(point ? ",0" : ".0")
+            || text.startsWith("-");
+    if (text.contains(point ? "," : ".")) {
+      grouped = grouped == null ? text : grouped;
+      onlyAddresses = onlyAddresses && IP_ADDRESS.matcher(text).matches();
+    }
+  }
+
+  /// Returns whether the groups of digits may be a list, an address or an identifier. A fraction, a
+  /// sign or a group that starts with 0 shows that they are thousands.
+  ///
+  /// @param confirmed whether the user or another column has established the notation
+  boolean mayBeList(boolean confirmed) {
+    return grouped != null && (onlyAddresses || !(confirmed || hasQuantity));
+  }
+
+  boolean looksLikeAddresses() {
+    return grouped != null && onlyAddresses;
+  }
+
+  boolean mixesOffsets() {
+    return hasOffset && lacksOffset;
+  }
+}
