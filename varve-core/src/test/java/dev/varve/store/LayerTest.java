@@ -225,4 +225,22 @@ class LayerTest {
   private static boolean hasSpillFile(MemoryFileSystem fs) throws IOException {
     return fs.list(StoreFixture.DIRECTORY).stream().anyMatch(name -> name.startsWith("spill"));
   }
+
+  @Test
+  void awaited_reservation_exceeds_half_but_leaves_memory_for_writers() {
+    try (Store small =
+            Varve.inMemory(StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(16)));
+        MemoryReservation reservation = small.memoryReservation()) {
+      Keyspace data = small.keyspace("data");
+      for (int i = 0; i < 50; i++) {
+        data.put(new byte[] {(byte) i}, new byte[100_000]);
+      }
+      assertFalse(reservation.tryReserve(12 << 20));
+      assertTrue(reservation.awaitReserve(12 << 20));
+      assertFalse(reservation.awaitReserve(7 << 19));
+      assertFalse(reservation.awaitReserve(Long.MAX_VALUE));
+      assertEquals(12 << 20, reservation.bytes());
+      data.put(new byte[1], new byte[100_000]);
+    }
+  }
 }

@@ -87,7 +87,13 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
                 .get(Errors.index("parameter", index, values.length))
                 .equals(SqlType.TIMESTAMPTZ);
     return JdbcValues.in(
-        instant && value instanceof Timestamp stamp ? stamp.toInstant() : value, zone);
+        instant && value instanceof Timestamp stamp ? stamp.toInstant() : value, zone, this::admit);
+  }
+
+  /// Throws unless the session could have this much memory now.
+  private void admit(long bytes) {
+    session.hold(bytes);
+    session.hold(-bytes);
   }
 
   private Object[] bound() throws SQLException {
@@ -287,46 +293,46 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setBinaryStream(int index, @Nullable InputStream x, int length) throws SQLException {
-    set(index, JdbcValues.bytes(x, length));
+    set(index, JdbcValues.bytes(x, length, this::admit));
   }
 
   @Override
   public void setBlob(int index, @Nullable InputStream inputStream, long length)
       throws SQLException {
-    set(index, JdbcValues.bytes(inputStream, length));
+    set(index, JdbcValues.bytes(inputStream, length, this::admit));
   }
 
   @Override
   public void setBinaryStream(int index, @Nullable InputStream x, long length) throws SQLException {
-    set(index, JdbcValues.bytes(x, length));
+    set(index, JdbcValues.bytes(x, length, this::admit));
   }
 
   @Override
   public void setCharacterStream(int index, @Nullable Reader reader, int length)
       throws SQLException {
-    set(index, JdbcValues.text(reader, length));
+    set(index, JdbcValues.text(reader, length, this::admit));
   }
 
   @Override
   public void setNCharacterStream(int index, @Nullable Reader value, long length)
       throws SQLException {
-    set(index, JdbcValues.text(value, length));
+    set(index, JdbcValues.text(value, length, this::admit));
   }
 
   @Override
   public void setClob(int index, @Nullable Reader reader, long length) throws SQLException {
-    set(index, JdbcValues.text(reader, length));
+    set(index, JdbcValues.text(reader, length, this::admit));
   }
 
   @Override
   public void setNClob(int index, @Nullable Reader reader, long length) throws SQLException {
-    set(index, JdbcValues.text(reader, length));
+    set(index, JdbcValues.text(reader, length, this::admit));
   }
 
   @Override
   public void setCharacterStream(int index, @Nullable Reader reader, long length)
       throws SQLException {
-    set(index, JdbcValues.text(reader, length));
+    set(index, JdbcValues.text(reader, length, this::admit));
   }
 
   @Override

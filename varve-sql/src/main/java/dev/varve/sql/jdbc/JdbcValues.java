@@ -18,6 +18,7 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.sql.Date;
@@ -31,11 +32,14 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.GregorianCalendar;
+import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import javax.sql.rowset.serial.SerialBlob;
 import javax.sql.rowset.serial.SerialClob;
 import org.jspecify.annotations.Nullable;
@@ -56,21 +60,28 @@ final class JdbcValues {
           Map.entry(Json.class, SqlType.JSON),
           Map.entry(Point.class, SqlType.POINT));
 
+  /// Memory is checked before a larger parameter is copied, and at such steps of a stream.
+  private static final int CHECKED_BYTES = 1 << 20;
+
   private JdbcValues() {}
 
   /// Converts a parameter. `java.sql` dates and times are read in the calendar's zone, or the
-  /// JVM's.
-  static @Nullable Object in(@Nullable Object value, @Nullable Calendar calendar)
-      throws SQLException {
+  /// JVM's. `admit` throws unless there is memory for a large copy.
+  static @Nullable Object in(
+      @Nullable Object value, @Nullable Calendar calendar, LongConsumer admit) throws SQLException {
     try {
       return switch (value) {
         case Date date -> Values.of(local(date, calendar).toLocalDate());
         case Time time -> local(time, calendar).toLocalTime();
         case java.util.Date stamp -> Values.of(local(stamp, calendar));
-        case InputStream stream -> bytes(stream, Long.MAX_VALUE);
-        case Reader reader -> text(reader, Long.MAX_VALUE);
-        case Blob blob -> bytes(blob.getBinaryStream(), Long.MAX_VALUE);
-        case Clob clob -> text(clob.getCharacterStream(), Long.MAX_VALUE);
+        case InputStream stream -> bytes(stream, Long.MAX_VALUE, admit);
+        case Reader reader -> text(reader, Long.MAX_VALUE, admit);
+        case Blob blob -> bytes(blob.getBinaryStream(), Long.MAX_VALUE, admit);
+        case Clob clob -> text(clob.getCharacterStream(), Long.MAX_VALUE, admit);
+        case byte[] bytes when bytes.length > CHECKED_BYTES -> {
+          admit.accept(bytes.length);
+          yield Values.of(bytes);
+        }
         case null, default -> Values.of(value);
       };
     } catch (SqlException | OutOfMemoryError e) {
@@ -115,22 +126,34 @@ final class JdbcValues {
     return new GregorianCalendar(zone == null ? TimeZone.getDefault() : zone.getTimeZone());
   }
 
-  static byte @Nullable [] bytes(@Nullable InputStream stream, long length) throws SQLException {
+  static byte @Nullable [] bytes(@Nullable InputStream stream, long length, LongConsumer admit)
+      throws SQLException {
     if (stream == null) {
       return null;
     }
     try {
-      byte[] bytes = stream.readNBytes(limit(length));
-      checkRead(bytes.length, length);
-      return bytes;
+      List<byte[]> parts = new ArrayList<>();
+      int size = 0;
+      do {
+        if (size > 0) {
+          admit.accept(2L * size);
+        }
+        parts.add(stream.readNBytes(Math.min(CHECKED_BYTES, limit(length) - size)));
+        size += parts.getLast().length;
+      } while (parts.getLast().length == CHECKED_BYTES);
+      checkRead(size, length);
+      ByteBuffer bytes = ByteBuffer.allocate(size);
+      parts.forEach(bytes::put);
+      return bytes.array();
     } catch (IOException e) {
       throw Errors.of(new UncheckedIOException(e));
-    } catch (OutOfMemoryError e) {
+    } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
   }
 
-  static @Nullable String text(@Nullable Reader reader, long length) throws SQLException {
+  static @Nullable String text(@Nullable Reader reader, long length, LongConsumer admit)
+      throws SQLException {
     if (reader == null) {
       return null;
     }
@@ -140,11 +163,14 @@ final class JdbcValues {
       for (int n;
           (n = reader.read(buffer, 0, Math.min(buffer.length, limit(length) - text.length())))
               > 0; ) {
+        if (text.length() / CHECKED_BYTES != (text.length() + n) / CHECKED_BYTES) {
+          admit.accept(3L * text.length());
+        }
         text.append(buffer, 0, n);
       }
     } catch (IOException e) {
       throw Errors.of(new UncheckedIOException(e));
-    } catch (OutOfMemoryError e) {
+    } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
     checkRead(text.length(), length);

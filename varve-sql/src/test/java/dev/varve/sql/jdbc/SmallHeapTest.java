@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -71,14 +73,14 @@ public final class SmallHeapTest {
     byte[] pixels = new byte[12 << 20];
     new Random(1).nextBytes(pixels);
     try (PreparedStatement insert = db.prepareStatement("INSERT INTO frame VALUES (now(), ?, 7)")) {
-      for (int i = 0; i < 3; i++) {
-        insert.setBytes(1, pixels);
+      for (int i = 0; i < 2; i++) {
+        insert.setObject(1, i == 0 ? new ByteArrayInputStream(pixels) : pixels);
         assertEquals(1, insert.executeUpdate());
       }
     }
     try (Statement select = db.createStatement();
         ResultSet rows = select.executeQuery("SELECT pixels, n FROM frame")) {
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < 2; i++) {
         assertTrue(rows.next());
         assertArrayEquals(pixels, rows.getBytes(1));
         assertEquals(7, rows.getInt(2));
@@ -87,6 +89,21 @@ public final class SmallHeapTest {
     try (PreparedStatement insert = db.prepareStatement("INSERT INTO frame VALUES (now(), ?, 7)")) {
       insert.setBytes(1, new byte[20 << 20]);
       assertEquals("53200", assertThrows(SQLException.class, insert::executeUpdate).getSQLState());
+      InputStream endless =
+          new InputStream() {
+            @Override
+            public int read() {
+              return 0;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+              return length;
+            }
+          };
+      assertEquals(
+          "53200",
+          assertThrows(SQLException.class, () -> insert.setBinaryStream(1, endless)).getSQLState());
       insert.setBytes(1, pixels);
       SQLException batch =
           assertThrows(
