@@ -56,6 +56,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     this.keys = keys;
     values = new Object[command.parameterCount()];
     Arrays.fill(values, UNSET);
+    setPoolable(true);
   }
 
   @Override
@@ -137,6 +138,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void addBatch() throws SQLException {
+    requireOpen();
     Object[] row = bound();
     long bytes = Values.sizeOfAll(row);
     if (bytes > SMALL_ROW_BYTES) {
@@ -172,6 +174,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public @Nullable ResultSetMetaData getMetaData() throws SQLException {
+    requireOpen();
     return describe()
         .filter(Prepared::returnsRows)
         .map(plan -> new JdbcResultSetMetaData(plan.columns(), session))

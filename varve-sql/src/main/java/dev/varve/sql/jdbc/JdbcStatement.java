@@ -180,9 +180,7 @@ class JdbcStatement extends Unwrappable implements Statement {
       throws SQLException {
     requireText();
     start();
-    if (sql.indexOf(';') < 0
-        || Splitter.isSingle(sql)
-        || Errors.call(() -> checkAll(sql, check)) == 1) {
+    if (Splitter.isSingle(sql) || Errors.call(() -> checkAll(sql, check)) == 1) {
       run(Errors.call(() -> check.apply(session.prepare(sql))), NO_VALUES, keys);
       return;
     }
@@ -432,6 +430,8 @@ class JdbcStatement extends Unwrappable implements Statement {
   public void setFetchDirection(int direction) throws SQLException {
     if (direction == ResultSet.FETCH_REVERSE) {
       throw Errors.unsupported("fetching in reverse");
+    } else if (direction != ResultSet.FETCH_FORWARD && direction != ResultSet.FETCH_UNKNOWN) {
+      throw Errors.invalid("unknown fetch direction " + direction);
     }
   }
 
@@ -442,6 +442,7 @@ class JdbcStatement extends Unwrappable implements Statement {
 
   @Override
   public void setMaxFieldSize(int max) throws SQLException {
+    Errors.requireNotNegative("the field size", max);
     if (max != 0) {
       throw Errors.unsupported("truncating values");
     }
