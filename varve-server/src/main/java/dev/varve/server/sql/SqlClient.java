@@ -53,6 +53,9 @@ public final class SqlClient implements Caller, AutoCloseable {
   /// Whether a statement has read since the leadership was last confirmed.
   private boolean unconfirmed;
 
+  /// Whether the last statement changed rows, so that a commit now has something to replicate.
+  private boolean changed;
+
   SqlClient(SqlService service, Principal principal) {
     this.service = service;
     this.principal = principal;
@@ -189,6 +192,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   /// Runs a statement under the last cancellation from [#start].
   public SqlResult execute(Command command, @Nullable Object[] values) {
     Statement statement = command.statement();
+    changed = false;
     authorize();
     try {
       SqlResult result =
@@ -232,6 +236,7 @@ public final class SqlClient implements Caller, AutoCloseable {
     // it.
     unconfirmed =
         result.updateCount() == 0 || (open.inTransaction() && (earlier || command.returnsRows()));
+    changed = open.inTransaction() && result.updateCount() > 0;
     return result;
   }
 
@@ -324,6 +329,7 @@ public final class SqlClient implements Caller, AutoCloseable {
     if (session != null) {
       try {
         session().commit();
+        unconfirmed &= !changed;
       } finally {
         endTransaction();
       }
@@ -339,6 +345,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   private void endTransaction() {
+    changed = false;
     if (!isBroken()) {
       settings.endTransaction();
     }
