@@ -2,7 +2,7 @@
 # Runs the same load against a plain and an encrypted server in alternating rounds, and prints a
 # Markdown table of the medians.
 #
-# Needs python3, pgbench and redis-benchmark. Variables: SECONDS_EACH, REQUESTS, ROUNDS, VARVE.
+# Needs python3, pgbench and redis-benchmark. Variables: SCALE, SECONDS_EACH, REQUESTS, ROUNDS, VARVE.
 set -euo pipefail
 
 varve=${VARVE:-$(cd "$(dirname "$0")/../../.." && pwd)/varve}
@@ -26,7 +26,7 @@ for server in plain encrypted; do
     kill -0 $!
     sleep 0.2
   done
-  pgbench -h 127.0.0.1 -p "${pg[$server]}" -U default -i -q -s 10 varve 2> /dev/null
+  pgbench -h 127.0.0.1 -p "${pg[$server]}" -U default -i -q -s "${SCALE:-10}" varve 2> /dev/null
 done
 
 # rate SERVER WORKLOAD
