@@ -49,6 +49,11 @@ public interface EngineServices {
     return Long.MAX_VALUE;
   }
 
+  /// Returns whether less than a quarter of the capacity, and less than 2 GiB, is free.
+  default boolean isDiskShort() {
+    return freeDiskBytes() < Math.min(diskBytes() / 4, 2L << 30);
+  }
+
   /// Fails the store because the state on disk is unknown.
   void fail(Throwable cause);
 }

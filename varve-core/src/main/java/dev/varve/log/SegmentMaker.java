@@ -30,6 +30,8 @@ final class SegmentMaker {
   /** After a full disk was met, how long nobody looks again: a look may write a whole segment. */
   private static final long FULL_PAUSE_NANOS = 200_000_000;
 
+  private static final long TRIED_BYTES_MAX = 256 << 10;
+
   /** An old segment that may become a new one. */
   private record Reusable(Path path, long bytes) {}
 
@@ -231,7 +233,10 @@ final class SegmentMaker {
     FileSystem fs = env.fileSystem();
     StoreFile file;
     if (old == null) {
-      if (fs.usableSpace(env.directory()) < bytes + margin.bytes(true)) {
+      long usable = fs.usableSpace(env.directory());
+      // A volume reports 0 while root can still write to its reserved blocks.
+      boolean worthTrying = usable == 0 && !copyOnWrite && bytes <= TRIED_BYTES_MAX;
+      if (usable < bytes + margin.bytes(true) && !worthTrying) {
         throw new NoSpaceException(path);
       }
       file = fs.create(path);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.ForwardingFileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.DiskFullException;
@@ -22,6 +24,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +204,58 @@ final class DiskBoundTest {
     }
     try (Store store = open(BOUNDED)) {
       assertResumes(store, EngineKind.BTREE, 50_000, count * 3 / 4);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LSM", "BTREE"})
+  void deleting_every_third_large_value_makes_room(EngineKind engine) {
+    try (Store store = open(BOUNDED)) {
+      Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(engine));
+      int count = fill(keyspace, 40_000);
+      for (int i = 0; i < count; i += 3) {
+        keyspace.delete(key(i));
+      }
+      for (int i = 0; i < count / 6; i++) {
+        keyspace.put(key(count + i), value(40_000));
+      }
+      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+    }
+  }
+
+  @Test
+  void deletes_use_blocks_that_the_volume_does_not_report() {
+    try (Store store = open(DEFAULTS)) {
+      assertResumes(store, EngineKind.BTREE, 50_000, 100);
+    }
+    long reservedForRoot = 1 << 20;
+    fs.limit(directoryBytes() + reservedForRoot / 2);
+    FileSystem asRoot =
+        new ForwardingFileSystem(fs) {
+          @Override
+          public long usableSpace(Path directory) {
+            return Math.max(0, fs.usableSpace(directory) - reservedForRoot);
+          }
+        };
+    try (Store store = Varve.builder(StoreFixture.DIRECTORY).fileSystem(asRoot).open()) {
+      empty(store, Emptying.RANGE, 100);
+      assertResumes(store, EngineKind.BTREE, 50_000, 20);
+    }
+  }
+
+  @Test
+  void deleting_long_entries_in_one_batch_does_not_multiply_the_changed_leaves() {
+    try (Store store = open(DEFAULTS)) {
+      Keyspace keyspace = store.keyspace("k", KeyspaceOptions.of(EngineKind.BTREE).withOrder(256));
+      WriteBatch deletes = new WriteBatch();
+      for (int i = 0; i < 2000; i++) {
+        keyspace.put(key(i), new byte[1000]);
+        deletes.delete(keyspace, key(i));
+      }
+      store.flush();
+      store.write(deletes);
+      long bytes = store.stats().memoryBytes();
+      assertTrue(bytes < 12 << 20, bytes + " bytes");
     }
   }
 

@@ -414,9 +414,19 @@ final class TreeWriter {
       leaves.leave(right, applying);
       return;
     }
-    if (Math.min(a.live(), b.live()) < tree.order() >> (SPARSE_SHIFT + 1) && both.keys() > 3) {
+    // Deleted entries that are still readable are divided too, and would leave a half as empty.
+    long deletedBytes = both.bytes() - a.liveRecordBytes() - b.liveRecordBytes();
+    if ((isNearlyEmpty(a) || isNearlyEmpty(b))
+        && both.keys() > 3
+        && deletedBytes < settings.leafBytesMax() >> SPARSE_SHIFT) {
       borrow(left, right, both);
     }
+  }
+
+  /** A leaf of a few long entries is not: each delete would replace it and its neighbour. */
+  private boolean isNearlyEmpty(LeafEntries in) {
+    return in.live() < tree.order() >> (SPARSE_SHIFT + 1)
+        && in.liveRecordBytes() < settings.leafBytesMax() >> (SPARSE_SHIFT + 1);
   }
 
   private void borrow(Leaf left, Leaf right, LeafRebuild both) {

@@ -113,7 +113,7 @@ final class BlobCollector {
     long dead = BlobPolicy.deadBytes(version);
     Set<Long> before = wanted;
     boolean pending = version.all().stream().anyMatch(s -> before.contains(s.number()));
-    Set<Long> due = BlobPolicy.due(version);
+    Set<Long> due = BlobPolicy.due(version, anyway && context.services().isDiskShort());
     boolean changed =
         deadBytes == 0
             ? !due.equals(searched)

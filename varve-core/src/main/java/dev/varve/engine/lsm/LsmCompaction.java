@@ -205,6 +205,11 @@ final class LsmCompaction implements CompactionEnvironment {
   }
 
   @Override
+  public boolean isDiskShort() {
+    return context.services().isDiskShort();
+  }
+
+  @Override
   public long freeDiskBytes() {
     return context.services().freeDiskBytes();
   }

@@ -72,7 +72,9 @@ final class SpaceReclaimer {
     double share =
         (double) tombstones / Math.max(1, counts.entries())
             + (double) (bytes - LsmFigures.liveFileBytes(version)) / Math.max(1, bytes);
-    return ranges > 0 || BlobPolicy.deadBytes(version) > 0 || share > (any ? 0 : GARBAGE_SHARE);
+    return ranges > 0
+        || !BlobPolicy.due(version, true).isEmpty()
+        || share > (any ? 0 : GARBAGE_SHARE);
   }
 
   /// Schedules a check, unless one is pending.

@@ -130,10 +130,9 @@ public final class MeteredFiles extends ForwardingFileSystem {
     return free();
   }
 
-  /// Returns by how much data files can still grow.
+  /// Returns by how much data files can still grow. A small file is always worth trying.
   public long dataRoom() {
-    long room = room();
-    return Math.max(Math.min(room, SMALL_DATA_BYTES), room - floor(Role.DATA, Long.MAX_VALUE));
+    return Math.max(SMALL_DATA_BYTES, room() - floor(Role.DATA, Long.MAX_VALUE));
   }
 
   private synchronized boolean isUncertain() {

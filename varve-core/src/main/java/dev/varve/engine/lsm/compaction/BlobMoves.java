@@ -29,7 +29,7 @@ final class BlobMoves implements AutoCloseable {
     this.due =
         BlobPolicy.fitting(
             plan.version(),
-            BlobPolicy.moved(plan.version(), plan.options()),
+            BlobPolicy.moved(plan.version(), plan.options(), plan.environment().isDiskShort()),
             plan.environment().freeDiskBytes() / 3);
     this.outputs =
         new BlobOutputs(

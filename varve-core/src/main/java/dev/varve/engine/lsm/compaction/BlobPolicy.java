@@ -19,6 +19,9 @@ public final class BlobPolicy {
   /** A file of whose records more than this share is dead is due. */
   private static final int DEAD_PERCENT_MAX = 50;
 
+  /** The same while disk space is short, when more copying is worth less garbage. */
+  private static final int SHORT_DEAD_PERCENT_MAX = 10;
+
   /** Files are joined once this many fall into one size tier; tiers differ by the same factor. */
   private static final int SMALL_FILES_MAX = 16;
 
@@ -30,9 +33,9 @@ public final class BlobPolicy {
   /// Returns the files whose values a compaction moves when it meets them: those that are due, and
   /// small ones once there are many. Small files never start a compaction, which could split them
   /// further.
-  static Set<Long> moved(Version version, CompactionOptions options) {
+  static Set<Long> moved(Version version, CompactionOptions options, boolean shortOfSpace) {
     long smallBytes = options.targetFileBytes() / SMALL_SHARE;
-    Set<Long> moved = due(version);
+    Set<Long> moved = due(version, shortOfSpace);
     version.blobs().stream()
         .filter(blob -> blob.fileBytes() < smallBytes)
         .collect(Collectors.partitioningBy(blob -> blob.fileBytes() < smallBytes / SMALL_FILES_MAX))
@@ -66,17 +69,23 @@ public final class BlobPolicy {
     return blob.fileBytes() - BlobInfo.OVERHEAD_BYTES - blob.liveBytes();
   }
 
-  private static boolean isDue(BlobFile blob) {
+  private static boolean isDue(BlobFile blob, boolean shortOfSpace) {
     long records = blob.fileBytes() - BlobInfo.OVERHEAD_BYTES;
-    return 100.0 * deadBytes(blob) > (double) DEAD_PERCENT_MAX * records;
+    return 100.0 * deadBytes(blob)
+        > (double) (shortOfSpace ? SHORT_DEAD_PERCENT_MAX : DEAD_PERCENT_MAX) * records;
   }
 
   /// The numbers of the files that are due: what a merge meets of their values it moves to a new
   /// file.
   public static Set<Long> due(Version version) {
+    return due(version, false);
+  }
+
+  /// As [#due(Version)], with a lower threshold if disk space is short.
+  public static Set<Long> due(Version version, boolean shortOfSpace) {
     Set<Long> due = new HashSet<>();
     for (BlobFile blob : version.blobs()) {
-      if (isDue(blob)) {
+      if (isDue(blob, shortOfSpace)) {
         due.add(blob.number());
       }
     }

@@ -80,6 +80,11 @@ public interface CompactionEnvironment {
     return Superseded.NOTHING;
   }
 
+  /// Returns whether the store is so full that less garbage is worth collecting.
+  default boolean isDiskShort() {
+    return false;
+  }
+
   /// Returns by how much the store's files can still grow.
   default long freeDiskBytes() {
     return Long.MAX_VALUE;
