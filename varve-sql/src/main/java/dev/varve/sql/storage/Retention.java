@@ -2,22 +2,27 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.Cursor;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.Arrays;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the oldest rows of time series to enforce `TTL` and `max_size`. It uses ordinary
-/// transactions, so indexes, snapshots and recovery need no special case.
+/// Deletes rows of time series: by their time for `TTL`, and in order of arrival for `max_size`. It
+/// uses ordinary transactions, so indexes, snapshots and recovery need no special case.
 ///
 /// @threads safe
 final class Retention {
@@ -27,19 +32,23 @@ final class Retention {
   private static final int HEADROOM_SHARE = 16;
 
   private final SqlStore store;
+  private final EvictedSpace evicted;
+  private final Map<Space, ArrivalOrder> orders = new HashMap<>();
+  private final Map<Space, ExpiryClock> announced = new HashMap<>();
   private @Nullable ScheduledExecutorService timer;
   private String lastFailure = "";
   private volatile boolean closed;
 
   Retention(SqlStore store) {
     this.store = store;
+    this.evicted = new EvictedSpace(store);
   }
 
   /// Returns the time before which rows have expired.
-  static long horizon(TimeSeries series) {
+  static long horizon(TimeSeries series, long nowMillis) {
     return series.ttlSeconds() == 0
         ? Long.MIN_VALUE
-        : 1000 * (System.currentTimeMillis() - 1000 * series.ttlSeconds());
+        : 1000 * (nowMillis - 1000 * series.ttlSeconds());
   }
 
   /// Checks all tables now and, once a table has a limit, every second.
@@ -60,19 +69,38 @@ final class Retention {
       return;
     }
     startTimer();
+    orders.keySet().removeIf(space -> store.find(space) == null);
+    announced.keySet().removeIf(space -> store.find(space) == null);
     try {
+      long horizon = checkedHorizon(table);
+      SeriesView latest =
+          new SeriesView(table.space(), store.keyspace(table.space().engine()), false);
       for (boolean more = true; more && !closed; ) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
           transaction.waits = false;
-          more = transaction.run(0, context -> deleteChunk(context, table.id()));
+          AtomicInteger attempts = new AtomicInteger();
+          more = transaction.run(0, context -> attempt(context, table, horizon, attempts));
+          long before = transaction.written().isEmpty() ? 0 : latest.size();
           transaction.commit();
+          if (before > 0) {
+            evicted.add(table.space(), Math.max(0, before - latest.size()), before);
+          }
         }
       }
-
     } catch (RuntimeException e) {
+      orders.remove(table.space());
       report(table, e);
     }
+  }
+
+  private boolean attempt(
+      StatementContext context, Table table, long horizon, AtomicInteger attempts) {
+    if (attempts.getAndIncrement() > 0) {
+      // The summary has noted deletes that were undone.
+      orders.remove(table.space());
+    }
+    return deleteChunk(context, table, horizon);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
@@ -97,26 +125,144 @@ final class Retention {
     }
   }
 
-  /// Returns whether more rows may be due.
-  private static boolean deleteChunk(StatementContext context, int tableId) {
-    Table table = context.schema().findTable(tableId);
-    if (table == null) {
+  /// Returns the time before which the table's rows may be deleted, and reports a clock jump.
+  private long checkedHorizon(Table table) {
+    TimeSeries series = requireNonNull(table.series());
+    if (series.ttlSeconds() == 0) {
+      return Long.MIN_VALUE;
+    }
+    long now = System.currentTimeMillis();
+    Keyspace keyspace = store.keyspace(table.space().engine());
+    byte[] key = ExpiryClock.key(table);
+    byte[] stored = keyspace.get(key);
+    // Without a record, the newest row shows how far the clock had got.
+    ExpiryClock known =
+        stored != null
+            ? ExpiryClock.decode(stored)
+            : ExpiryClock.at(Math.min(now, Math.floorDiv(endTime(table, true), 1000)));
+    ExpiryClock clock = known.advance(now, series);
+    if ((stored == null || !clock.equals(known))
+        && !store.commitFor(table, new WriteBatch().put(keyspace, key, clock.encode()))) {
+      return Long.MIN_VALUE;
+    }
+    if (clock.time(now) < now
+        && !clock.equals(announced.get(table.space()))
+        && endTime(table, false) < horizon(series, now)) {
+      announced.put(table.space(), clock);
+      announce(table, clock);
+    }
+    return horizon(series, clock.time(now));
+  }
+
+  /// Returns the time of the newest or oldest row, or [Long#MAX_VALUE] if there is none.
+  private long endTime(Table table, boolean newest) {
+    ReadView view = store.view();
+    try (Entries rows = view.entries(table.space(), Keys.all(table.space()), newest)) {
+      return rows.next() ? SeriesKey.of(rows.key()).time() : Long.MAX_VALUE;
+    } finally {
+      view.release();
+    }
+  }
+
+  private static void announce(Table table, ExpiryClock clock) {
+    long end = clock.jumped() + ExpiryClock.delayMillis(requireNonNull(table.series()));
+    System.getLogger(Retention.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            "the clock has moved from "
+                + Instant.ofEpochMilli(clock.trusted())
+                + " to "
+                + Instant.ofEpochMilli(clock.jumped())
+                + ", which expires rows of "
+                + Names.quote(table.name())
+                + ". They are kept until "
+                + Instant.ofEpochMilli(end)
+                + ". If the clock is wrong, correct it; to delete them now, set the table's ttl"
+                + " again with ALTER TABLE");
+  }
+
+  /// Deletes rows that have expired, or else rows over the size limit. Returns whether more may be
+  /// due.
+  private boolean deleteChunk(StatementContext context, Table table, long horizon) {
+    if (context.schema().findTable(table.id()) != table) {
+      // The commit that changed the table checks it again.
       return false;
     }
-    int deleted = 0;
-    try (Entries rows =
-        context.entries(
-            table.space(),
-            due(context.view.series(table.space()), requireNonNull(table.series())),
-            false)) {
-      while (rows.next()) {
-        if (deleted == CHUNK_ROWS || context.transaction.isLarge()) {
-          return deleted > 0;
+    SeriesView view = context.view.series(table.space());
+    Chunk chunk = new Chunk(context, table);
+    byte[] expired = new SeriesKey(horizon, 0).bytes(view.rowPrefix);
+    long _ = chunk.delete(KeyRange.closed(view.rowPrefix, expired), Long.MAX_VALUE);
+    long maxBytes = requireNonNull(table.series()).maxBytes();
+    boolean over = maxBytes > 0 && view.size() > maxBytes;
+    if (chunk.deleted > 0) {
+      return chunk.full || over;
+    }
+    ArrivalOrder order = orders.get(table.space());
+    if (order != null && maxBytes > 0) {
+      evict(order, chunk);
+    }
+    // Rows that the summary knows may be gone, so only a new one can show that nothing is left.
+    for (boolean fresh = false; over && chunk.deleted == 0; ) {
+      if (order == null || order.isExhausted()) {
+        if (fresh) {
+          break;
         }
-        deleted += delete(context.writer(table), rows.key()) ? 1 : 0;
+        order = new ArrivalOrder(view);
+        orders.put(table.space(), order);
+        fresh = true;
+      }
+      long chosenBefore = order.chosenThrough();
+      order.choose(view.size() - maxBytes + maxBytes / HEADROOM_SHARE);
+      evict(order, chunk);
+      if (chunk.greatestLockedId > chosenBefore && chunk.deleted == 0) {
+        // Otherwise each check during a long lock would add to what goes when the lock ends.
+        order.unchoose();
+        break;
       }
     }
-    return deleted > 0 && excess(context.view.series(table.space()), table.series()) > 0;
+    return chunk.deleted > 0;
+  }
+
+  private static void evict(ArrivalOrder order, Chunk chunk) {
+    for (ArrivalOrder.Part part : order.chosenParts()) {
+      long leastLeft = chunk.delete(part.keys, order.chosenThrough());
+      if (chunk.full) {
+        return;
+      }
+      part.leastId = leastLeft;
+    }
+  }
+
+  /// The deletes of one transaction.
+  private static final class Chunk {
+    private final StatementContext context;
+    private final Table table;
+    int deleted;
+    boolean full;
+    long greatestLockedId;
+
+    Chunk(StatementContext context, Table table) {
+      this.context = context;
+      this.table = table;
+    }
+
+    /// Deletes the rows of a range up to an id, and returns the least id that it leaves there.
+    long delete(KeyRange keys, long throughId) {
+      long leastLeft = Long.MAX_VALUE;
+      try (Entries rows = context.entries(table.space(), keys, false)) {
+        while (!full && rows.next()) {
+          byte[] key = rows.key();
+          long id = SeriesKey.of(key).id();
+          if (id <= throughId && Retention.delete(context.writer(table), key)) {
+            full = ++deleted == CHUNK_ROWS || context.transaction.isLarge();
+          } else {
+            greatestLockedId = Math.max(greatestLockedId, id <= throughId ? id : 0);
+            leastLeft = Math.min(leastLeft, id);
+          }
+        }
+      }
+      return leastLeft;
+    }
   }
 
   /// Leaves a row that another transaction has locked for a later check.
@@ -136,31 +282,6 @@ final class Retention {
     return failure instanceof SqlException e && e.state() == SqlState.LOCK_NOT_AVAILABLE;
   }
 
-  private static long excess(SeriesView view, TimeSeries series) {
-    return series.maxBytes() == 0 ? 0 : view.size() - series.maxBytes();
-  }
-
-  private static KeyRange due(SeriesView view, TimeSeries series) {
-    byte[] end = new SeriesKey(horizon(series), 0).bytes(view.rowPrefix);
-    long excess = excess(view, series);
-    byte[] full = excess > 0 ? endOfOldest(view, excess + series.maxBytes() / HEADROOM_SHARE) : end;
-    return KeyRange.closed(view.rowPrefix, Arrays.compareUnsigned(full, end) > 0 ? full : end);
-  }
-
-  /// Returns the last row key of the oldest segments that hold this many bytes.
-  private static byte[] endOfOldest(SeriesView view, long bytes) {
-    byte[] end = view.rowPrefix;
-    long found = 0;
-    try (Cursor segments = view.segments()) {
-      for (segments.seekToFirst(); segments.isValid() && found < bytes; segments.next()) {
-        byte[] last = SeriesKey.of(segments.borrowKey()).bytes(view.rowPrefix);
-        found += last.length + segments.valueSize() + view.measure(KeyRange.of(end, last));
-        end = last;
-      }
-    }
-    return end;
-  }
-
   /// Waits for a running chunk.
   void close() {
     closed = true;
@@ -168,6 +289,7 @@ final class Retention {
       if (timer != null) {
         timer.shutdown();
       }
+      evicted.close();
     }
   }
 }

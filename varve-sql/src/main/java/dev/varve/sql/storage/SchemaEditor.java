@@ -70,11 +70,16 @@ public final class SchemaEditor {
     TableRows rows = transaction.rows(to, schema());
     forEach(
         from,
-        (_, old) -> {
+        (key, old) -> {
           Object[] row = Arrays.copyOf(old, to.columns().size());
           Arrays.fill(row, old.length, row.length, TableWriter.DEFAULT);
           rows.rules.complete(context, rows.writes, row, false);
-          rows.add(context, rows.key(row, null), row);
+          // A time series keeps its row ids, which are its order of arrival.
+          boolean series = from.series() != null && to.series() != null;
+          if (series) {
+            rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(key).id(), Math::max);
+          }
+          rows.add(context, rows.key(row, series ? key : null), row);
         });
   }
 

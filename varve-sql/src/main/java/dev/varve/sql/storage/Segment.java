@@ -62,7 +62,7 @@ final class Segment {
     return times;
   }
 
-  private long[] ids() {
+  long[] ids() {
     if (ids == null) {
       ids = PackedLongs.read(in.position(in.getInt(directory(ROW_IDS))), rows);
     }

@@ -54,7 +54,7 @@ final class SeriesCommit {
     batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
     TimeSeries series = requireNonNull(table.series());
     return (series.maxBytes() > 0 && size > series.maxBytes())
-        || oldest < Retention.horizon(series);
+        || oldest < Retention.horizon(series, System.currentTimeMillis());
   }
 
   /// Writes the changes in the span of `first`, and returns the node after them.

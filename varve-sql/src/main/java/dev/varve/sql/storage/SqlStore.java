@@ -150,6 +150,15 @@ public final class SqlStore {
     }
   }
 
+  /// Applies a small write that no query reads, unless the table has changed.
+  synchronized boolean commitFor(Table table, WriteBatch batch) {
+    if (schema.findTable(table.id()) != table) {
+      return false;
+    }
+    lastDurable = storage.commit(batch.markFreesSpace(), false);
+    return true;
+  }
+
   IndexKind indexKind(Index index) {
     IndexKind kind = indexKinds.get(index.kind());
     if (kind == null) {
@@ -263,11 +272,15 @@ public final class SqlStore {
     }
     if (changed != null) {
       catalog.putChanges(batch, schema, changed, lastId.get());
+      ExpiryClock.carryOver(this, batch, schema, changed);
       for (Space dropped : unused(changed)) {
         batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
         catalog.deleteCounters(batch, dropped);
         open(dropped).lastCommit = number;
       }
+    }
+    if (Removals.mayUseReserve(transaction.written(), schema, changed)) {
+      batch.markFreesSpace();
     }
     unsynced.starting(number, transaction.written(), changed != null);
     lastWrites.clear();
@@ -275,7 +288,8 @@ public final class SqlStore {
     changingSchema = changed != null;
     try {
       CompletableFuture<Void> durable =
-          storage.commit(batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+          Removals.commit(
+              storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
       lastDurable = durable;
       unsynced.applied(number, durable);
       for (WriteSet writes : transaction.counted()) {

@@ -1,0 +1,214 @@
+package dev.varve.sql.storage;
+
+import static dev.varve.sql.session.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Fills a volume through SQL, empties it, and requires that no acknowledged row is lost, no
+/// rejected row appears, and writes resume.
+class FullDiskTest {
+  private static final Path DIRECTORY = Path.of("/volume/store");
+  private static final List<String> REMOVALS =
+      List.of("DELETE FROM t", "TRUNCATE t", "DROP TABLE t", "DELETE FROM t WHERE id % 8 <> 0");
+
+  private MemoryFileSystem volume = new MemoryFileSystem();
+  private Random random = new Random(1);
+  private long lastId;
+
+  private Database open() {
+    return Database.owning(
+        Varve.builder(DIRECTORY).fileSystem(volume).options(StoreOptions.defaults()).open());
+  }
+
+  private long usedBytes() {
+    return Long.MAX_VALUE - volume.usableSpace(DIRECTORY);
+  }
+
+  private byte[] noise(int bytes) {
+    byte[] noise = new byte[bytes];
+    random.nextBytes(noise);
+    return noise;
+  }
+
+  private static void create(Session session, String engine) {
+    run(
+        session,
+        "CREATE TABLE IF NOT EXISTS t (id BIGINT PRIMARY KEY, k INT, b BYTEA) WITH (engine = "
+            + engine
+            + ")");
+    run(session, "CREATE INDEX IF NOT EXISTS t_k ON t (k)");
+  }
+
+  private static long count(Session session) {
+    return Long.parseLong(run(session, "SELECT count(*) FROM t"));
+  }
+
+  /// Inserts about 100 KB in one transaction, and returns the number of rows.
+  private int insert(Session session, int rowBytes) {
+    int rows = Math.max(1, 100_000 / rowBytes);
+    run(session, "BEGIN");
+    for (int i = 0; i < rows; i++) {
+      run(session, "INSERT INTO t VALUES (?, ?, ?)", ++lastId, random.nextInt(), noise(rowBytes));
+    }
+    run(session, "COMMIT");
+    return rows;
+  }
+
+  /// Each round fills the volume, perhaps cuts the process off, and removes rows.
+  private void rounds(long bytes, String engine, int rowBytes, List<String> removals) {
+    volume.limit(bytes);
+    Database database = open();
+    try {
+      for (String removal : removals) {
+        Session filling = database.session();
+        create(filling, engine);
+        long[] rows = {count(filling)};
+        SqlException full =
+            assertThrows(
+                SqlException.class,
+                () -> {
+                  while (rows[0] * rowBytes <= bytes) {
+                    rows[0] += insert(filling, rowBytes);
+                  }
+                });
+        assertEquals(SqlState.DISK_FULL, full.state(), full::toString);
+        assertTrue(
+            rows[0] * rowBytes > bytes / (engine.equals("rbtree") ? 4 : 2),
+            rows[0] + " rows before " + removal);
+        if (random.nextBoolean()) {
+          MemoryFileSystem killed = volume.kill();
+          database.close();
+          volume = killed;
+          database = open();
+        }
+        Session session = database.session();
+        assertEquals(rows[0], count(session));
+        run(session, removal);
+        create(session, engine);
+        int _ = insert(session, rowBytes);
+        assertEquals(List.of(), database.verify().problems());
+      }
+    } finally {
+      database.close();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"btree, 20000", "lsm, 50000"})
+  void full_volume_is_emptied_and_fills_again(String engine, int rowBytes) {
+    rounds(8 << 20, engine, rowBytes, REMOVALS);
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "lsm", "rbtree"})
+  void full_volumes_of_random_sizes(String engine) {
+    long first = Long.getLong("varve.seed", 0);
+    for (long seed = first; seed < first + Integer.getInteger("varve.fullDiskRuns", 20); seed++) {
+      random = new Random(seed);
+      volume = new MemoryFileSystem();
+      List<String> removals = random.ints(6, 0, REMOVALS.size()).mapToObj(REMOVALS::get).toList();
+      try {
+        rounds(random.nextInt(8, 33) << 20, engine, 400 << random.nextInt(9), removals);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("-Dvarve.seed=" + seed, e);
+      }
+    }
+  }
+
+  /// Release 0.1 kept no reserve, so its full stores have no room to log a delete for each row.
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "lsm"})
+  void rows_are_deleted_on_a_volume_without_a_free_byte(String engine) {
+    try (Database database = open();
+        Session session = database.session()) {
+      run(session, "CREATE TABLE t (id TEXT PRIMARY KEY) WITH (engine = " + engine + ")");
+      for (int i = 0; i < 40; i++) {
+        run(
+            session,
+            "INSERT INTO t SELECT (? + g) || repeat('x', 1000) FROM generate_series(1, 100) g",
+            100 * i);
+      }
+      volume = volume.kill();
+    }
+    volume.limit(usedBytes());
+    try (Database database = open();
+        Session session = database.session()) {
+      run(session, "DELETE FROM t");
+      run(session, "INSERT INTO t VALUES ('again')");
+      assertEquals("again", run(session, "SELECT id FROM t"));
+    }
+  }
+
+  @Test
+  void ranges_have_the_effect_of_the_deletes_that_they_replace() {
+    try (Store store = Varve.inMemory()) {
+      Keyspace plain = store.keyspace("plain");
+      Keyspace ranged = store.keyspace("ranged");
+      int saved = 0;
+      for (int round = 0; round < 300; round++) {
+        WriteBatch expected = new WriteBatch();
+        WriteBatch actual = new WriteBatch();
+        for (int i = 0, key = 0; i < 30; i++) {
+          key = random.nextInt(8) == 0 ? random.nextInt(40) : key + 1;
+          byte[] bytes = {(byte) key};
+          if (random.nextInt(4) < (round % 2 == 0 ? 4 : 1)) {
+            expected.put(plain, bytes, bytes);
+            actual.put(ranged, bytes, bytes);
+          } else {
+            expected.delete(plain, bytes);
+            actual.delete(ranged, bytes);
+          }
+        }
+        WriteBatch shorter = Removals.withRanges(actual);
+        saved += actual.size() - shorter.size();
+        store.write(expected);
+        store.write(shorter);
+        assertEquals(plain.entries(KeyRange.all(), 100), ranged.entries(KeyRange.all(), 100));
+      }
+      assertTrue(saved > 300, saved + " mutations saved");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"btree, 0", "lsm, 0", "btree, 16", "lsm, 16"})
+  void capped_table_stays_small_and_is_never_rejected(String engine, long volumeMebibytes) {
+    volume = MemoryFileSystem.withoutCrashes();
+    long limit = volumeMebibytes == 0 ? Long.MAX_VALUE : volumeMebibytes << 20;
+    volume.limit(limit);
+    try (Database database = open();
+        Session session = database.session()) {
+      run(
+          session,
+          "CREATE TABLE t (ts TIMESTAMP, b BYTEA) TIMESERIES(ts) WITH (max_size = '8MiB', engine = "
+              + engine
+              + ")");
+      for (int i = 0; i < 300; i++) {
+        run(session, "INSERT INTO t VALUES (timestamp_secs(?), ?)", i, noise(200_000));
+        long used = limit - volume.usableSpace(DIRECTORY);
+        assertTrue(used < 48 << 20, used + " bytes");
+      }
+    }
+  }
+}
