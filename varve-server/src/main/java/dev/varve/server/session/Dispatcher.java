@@ -211,6 +211,16 @@ final class Dispatcher {
     return Errors.reply(failure);
   }
 
+  /// Like Redis when it is out of memory, a full store accepts the writes without `DENYOOM`.
+  private static Reply runHere(Call call) {
+    return call.entry.command().has(Flag.WRITE) && !call.entry.command().has(Flag.DENYOOM)
+        ? call.shard()
+            .view()
+            .removing(
+                call.entry.name().equals("flushdb"), () -> call.entry.action().run(call, call.args))
+        : call.entry.action().run(call, call.args);
+  }
+
   /// Runs a command. Errors of the command become its reply; errors of the store are thrown.
   Reply run(Call call, long nowMillis) {
     int savepoint = call.shard().view().savepoint();
@@ -227,7 +237,7 @@ final class Dispatcher {
       reply =
           call.route instanceof Route.Spread && service.spreading != null
               ? service.spreading.start(call)
-              : call.entry.action().run(call, call.args);
+              : runHere(call);
       if (call.entry.command().has(Flag.WRITE)
           && !call.inTransaction
           && !call.session.canReply(ReplyEncoder.size(reply))) {

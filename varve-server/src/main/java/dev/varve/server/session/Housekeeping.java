@@ -131,7 +131,7 @@ final class Housekeeping implements AutoCloseable {
     }
     boolean more = false;
     try {
-      more = databases.maintain(System.currentTimeMillis());
+      more = shard.view().removing(true, () -> databases.maintain(System.currentTimeMillis()));
       cleanupFailed = false;
     } catch (RuntimeException e) {
       shard.view().rollback(0);

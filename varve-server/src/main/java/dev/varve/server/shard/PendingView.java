@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The [View] of a [Shard], with savepoints for undoing a command.
@@ -38,7 +39,16 @@ public final class PendingView implements View {
   private long bytes;
   private long epoch;
   private long discards;
+  private long batches;
   private boolean usedPlainKeyspace;
+
+  /// The puts and deletes of the open batch, including undone ones.
+  private int puts;
+
+  private int deletes;
+
+  /// How many of the puts belong to commands that remove data.
+  private int removalPuts;
 
   PendingView(Store store, long cacheBytes, long bytesMax) {
     this.store = store;
@@ -78,6 +88,21 @@ public final class PendingView implements View {
     return cache.bytes();
   }
 
+  /// Runs a command that does not add data. If it deletes anything, its puts do not keep the batch
+  /// from committing on a full disk.
+  ///
+  /// @param deletesLater whether it counts as deleting even if it only schedules a cleanup
+  public <T> T removing(boolean deletesLater, Supplier<T> command) {
+    int otherPuts = puts - removalPuts;
+    int deletesBefore = deletes;
+    long batch = batches;
+    T result = command.get();
+    if (batch == batches && (deletesLater || deletes > deletesBefore)) {
+      removalPuts = puts - otherPuts;
+    }
+    return result;
+  }
+
   /// Returns a savepoint, valid until [Shard#endCommand].
   public int savepoint() {
     return undoLog.size();
@@ -110,11 +135,17 @@ public final class PendingView implements View {
   void recordWrite(
       Overlay overlay, byte[] key, byte @Nullable [] previous, byte @Nullable [] value) {
     undoLog.add(new Undo(overlay, key, previous, bytes));
+    if (value == null || value == Overlay.ABSENT) {
+      deletes++;
+    } else {
+      puts++;
+    }
     grow(size(key, value) - size(key, previous));
   }
 
   void recordRangeDeletion(Overlay overlay) {
     undoLog.add(new Undo(overlay, null, null, bytes));
+    deletes++;
     grow(RANGE_DELETION_BYTES);
   }
 
@@ -144,7 +175,7 @@ public final class PendingView implements View {
   WriteBatch toBatch() {
     WriteBatch batch = new WriteBatch();
     written.forEach(table -> table.addTo(batch));
-    return batch;
+    return puts == removalPuts ? batch.markFreesSpace() : batch;
   }
 
   /// Starts a new batch and returns the tables to retire once the store has applied the old one.
@@ -172,5 +203,9 @@ public final class PendingView implements View {
     undoLog.clear();
     bytes = 0;
     usedPlainKeyspace = false;
+    puts = 0;
+    deletes = 0;
+    removalPuts = 0;
+    batches++;
   }
 }

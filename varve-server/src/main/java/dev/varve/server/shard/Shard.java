@@ -210,7 +210,7 @@ public final class Shard implements Executor, AutoCloseable {
   private CompletableFuture<?> commit() {
     WriteBatch batch = view.toBatch();
     CompletableFuture<?> done = committer.commit(term, batch);
-    if (!batch.isOnlyDeletes()) {
+    if (!batch.freesSpace()) {
       lastRejection = null;
     }
     return done;
