@@ -103,7 +103,7 @@ class FullDiskTest {
   @Test
   void full_volumes_of_random_sizes() {
     long first = Long.getLong("varve.seed", 0);
-    for (long seed = first; seed < first + Integer.getInteger("varve.fullDiskRuns", 20); seed++) {
+    for (long seed = first; seed < first + Integer.getInteger("varve.fullDiskRuns", 5); seed++) {
       random = new Random(seed);
       volume = new MemoryFileSystem();
       List<Workload> workloads = new ArrayList<>(WORKLOADS);

@@ -9,8 +9,11 @@ import dev.varve.engine.btree.heap.HeapStats;
 ///
 /// @threads called between commits, while no epoch is sealed
 final class EpochSize {
-  /// Rounding to slot sizes adds up to an eighth.
-  private static final int ROUNDING_SHARE = 8;
+  /// Rounding to slot sizes adds up to an eighth. The estimate errs on the large side.
+  private static final int ROUNDING_SHARE = 4;
+
+  /// Each slot size in use may begin a slab that it does not fill.
+  private static final long PARTIAL_SLABS_BYTES = 1 << 20;
 
   private EpochSize() {}
 
@@ -21,7 +24,10 @@ final class EpochSize {
       return true;
     }
     HeapStats stats = heap.stats();
-    long left = free + stats.fileBytes() - stats.liveBytes();
+    // Some free slots are always of the wrong size.
+    long unused = stats.fileBytes() - stats.liveBytes() - stats.fileBytes() / ROUNDING_SHARE;
+    long room = free + Math.max(0, unused);
+    long total = 0;
     long cut = context.visibility().visibleThrough();
     Retention retention = Retention.of(context.visibility()).asOf(cut);
     PageCodec pages = new PageCodec(settings.codec());
@@ -42,8 +48,8 @@ final class EpochSize {
         byte[] unwritten = value.bytes();
         bytes += unwritten == null ? 0 : values.encode(unwritten).length;
       }
-      left -= bytes + bytes / ROUNDING_SHARE;
-      if (left < 0) {
+      total += bytes;
+      if (total + total / ROUNDING_SHARE + Math.min(total, PARTIAL_SLABS_BYTES) > room) {
         return false;
       }
     }

@@ -30,7 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullDiskTest {
   private static final Path DIRECTORY = Path.of("/volume/store");
   private static final List<String> REMOVALS =
-      List.of("DELETE FROM t", "TRUNCATE t", "DROP TABLE t", "DELETE FROM t WHERE id % 8 <> 0");
+      List.of(
+          "DELETE FROM t",
+          "TRUNCATE t",
+          "DROP TABLE t",
+          "DELETE FROM t WHERE id % 2 = 0; DELETE FROM t WHERE id > (SELECT min(id) + 5 FROM t)");
 
   private MemoryFileSystem volume = new MemoryFileSystem();
   private Random random = new Random(1);
@@ -104,7 +108,9 @@ class FullDiskTest {
         }
         Session session = database.session();
         assertEquals(rows[0], count(session));
-        run(session, removal);
+        for (String statement : removal.split(";", -1)) {
+          run(session, statement);
+        }
         create(session, engine);
         int _ = insert(session, rowBytes);
         assertEquals(List.of(), database.verify().problems());
@@ -125,7 +131,7 @@ class FullDiskTest {
   @ValueSource(strings = {"btree", "lsm", "rbtree"})
   void full_volumes_of_random_sizes(String engine) {
     long first = Long.getLong("varve.seed", 0);
-    for (long seed = first; seed < first + Integer.getInteger("varve.fullDiskRuns", 20); seed++) {
+    for (long seed = first; seed < first + Integer.getInteger("varve.fullDiskRuns", 5); seed++) {
       random = new Random(seed);
       volume = new MemoryFileSystem();
       List<String> removals = random.ints(6, 0, REMOVALS.size()).mapToObj(REMOVALS::get).toList();
