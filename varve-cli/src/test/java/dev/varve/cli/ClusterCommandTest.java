@@ -46,6 +46,7 @@ final class ClusterCommandTest {
     "status, holds no cluster node",
     "recover, --accept-data-loss",
     "local --nodes 0, from 1 to 9",
+    "init --nodes 0, at least 1 node",
     "init --bind 0.0.0.0, give --host",
     "init --bind 0.0.0.0 --host localhost, VARVE_PASSWORD",
     "init --host db1, add --bind",

@@ -99,7 +99,7 @@ final class Replicas implements AutoCloseable {
 
   /// Updates the voters and the free space.
   void refresh() {
-    space.measure(disk, directory.state());
+    space.measure(disk, directory.state(), all());
     all().forEach(replica -> voters.put(replica.shard(), ids(replica.configuration())));
   }
 

@@ -103,7 +103,7 @@ final class OperationFaultsTest {
                       each ->
                           each.self() ? each.isLeader() : each.problem().contains("disk space")));
       assertEquals("OK", cluster.call(1, "MSET a 1 b 2"));
-      assertEquals("503 the node has less than 256 MiB of free disk space", readiness(cluster, 0));
+      assertEquals("503 the node is low on disk space", readiness(cluster, 0));
       assertTrue(cluster.call(1, "CLUSTER TRANSFER " + cluster.address(0)).contains("disk space"));
       cluster.awaitBalanced();
 
@@ -116,6 +116,34 @@ final class OperationFaultsTest {
       awaitView(cluster, 0, each -> each.self() && each.problem().isEmpty());
       Nodes.await(() -> "writes do not resume", () -> cluster.call(0, "INCR b").equals("3"));
     }
+  }
+
+  @Test
+  void a_store_at_its_bound_rejects_writes_and_can_be_emptied() {
+    try (TestCluster cluster = new TestCluster(root, Tuning.DEFAULTS)) {
+      cluster.disk = "8MiB";
+      cluster.add(0, false);
+      Random random = new Random(1);
+      String reply = "OK";
+      int keys = 0;
+      for (; reply.equals("OK") && keys < 500; keys++) {
+        reply = Nodes.call(cluster.port(0), "SET", "k" + keys, noise(random, 50_000));
+      }
+      assertTrue(reply.startsWith("-NOSPACE") && keys > 50, keys + ": " + reply);
+      assertEquals("" + (keys - 1), cluster.call(0, "DBSIZE"));
+
+      assertEquals("OK", cluster.call(0, "FLUSHALL"));
+      String value = noise(random, 500_000);
+      Nodes.await(
+          () -> "writes do not resume: " + cluster.node(0).failure(),
+          () -> Nodes.call(cluster.port(0), "SET", "k", value).equals("OK"));
+    }
+  }
+
+  private static String noise(Random random, int length) {
+    byte[] bytes = new byte[length / 4 * 3];
+    random.nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
   }
 
   /// A standby's node has the same key and another id, like the second cluster here.
@@ -232,11 +260,9 @@ final class OperationFaultsTest {
       cluster.start(1);
       cluster.awaitHealthy(2);
       long term = cluster.self(0).term();
-      byte[] noise = new byte[bytes / 4 * 3];
-      new Random(1).nextBytes(noise);
       proxies.values().forEach(proxy -> proxy.bytesPerSecond = bytesPerSecond);
 
-      String value = Base64.getEncoder().encodeToString(noise);
+      String value = noise(new Random(1), bytes);
       assertEquals("OK", once(cluster.port(0), "SET", "large", value));
       if (joinLater) {
         cluster.start(2);

@@ -21,6 +21,7 @@ final class TestCluster implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("dev.varve");
 
   String memory = "16MiB";
+  String disk = "0";
   UnaryOperator<Address> route = same -> same;
   private final Path root;
   private final Tuning tuning;
@@ -75,6 +76,7 @@ final class TestCluster implements AutoCloseable {
             .with("http-port", "0")
             .with("password-iterations", "1")
             .with("store.memory", memory)
+            .with("store.disk", disk)
             .with("store.segment", "1MiB")
             .with("backup-dir", root.resolve("backups-" + node).toString());
     Environment environment =

@@ -1,13 +1,13 @@
 package dev.varve.cluster.group;
 
 import dev.varve.kv.ByteSize;
-import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Rejects batches that replicas might be unable to apply. A committed entry cannot be rejected, so
 /// such a batch would stop every node.
@@ -17,11 +17,11 @@ final class Admission {
 
   private static final long BATCH_BYTES_MAX = 32 << 20;
 
-  /// A deletion also updates a few counters.
-  private static final long DELETION_PUT_BYTES_MAX = 256;
-
   private final long memoryBytes;
   private final FreeSpace space;
+
+  /// The space for new data at the last measurement, less what was admitted since.
+  private final AtomicLong available = new AtomicLong(Long.MAX_VALUE);
 
   Admission(long memoryBytes) {
     this(memoryBytes, new FreeSpace());
@@ -32,6 +32,10 @@ final class Admission {
     this.space = space;
   }
 
+  void recordAvailable(long bytes) {
+    available.set(bytes);
+  }
+
   /// Returns the share of a replica's memory that the batch can hold until a flush, at most.
   double check(WriteBatch batch, Store store) {
     long limit = Math.min(BATCH_BYTES_MAX, memoryBytes / 16);
@@ -40,8 +44,8 @@ final class Admission {
           "in this cluster, one command or transaction may write at most "
               + ByteSize.ofBytes(limit).rounded());
     }
-    if (space.isLow() && (space.isExhausted() || !isDeletion(batch))) {
-      requireDiskSpace();
+    if (space.isExhausted() || !batch.freesSpace()) {
+      requireDiskSpace(batch.byteSize());
     }
     boolean changesTrees = batch.keyspaces().stream().anyMatch(TreeMemory::isTree);
     if (changesTrees) {
@@ -57,24 +61,19 @@ final class Admission {
     return changesTrees ? TreeMemory.changedBytesMax(batch) / memoryBytes : 0;
   }
 
-  void requireDiskSpace() {
-    if (space.isLow()) {
-      throw new DiskFullException(
-          "the leader " + FreeSpace.PROBLEM, new IOException("low disk space"));
+  /// As in a store of its own, a write needs twice its size: in the log and in a data file.
+  void requireDiskSpace(long bytes) {
+    if (space.isVolumeLow()) {
+      throw full("the leader has less than 256 MiB of free disk space");
+    }
+    long needed = 2 * bytes;
+    if (available.getAndUpdate(left -> left > needed ? left - needed : left) <= needed) {
+      throw full("the leader's store is full; delete data, free disk space or raise 'store.disk'");
     }
   }
 
-  private static boolean isDeletion(WriteBatch batch) {
-    boolean deletes = false;
-    long putBytes = 0;
-    for (Change change : batch.changes()) {
-      if (change instanceof Change.Put put) {
-        putBytes += (long) put.key().length + put.value().length;
-      } else {
-        deletes = true;
-      }
-    }
-    return deletes && putBytes <= DELETION_PUT_BYTES_MAX;
+  private static DiskFullException full(String message) {
+    return new DiskFullException(message, new IOException("low disk space"));
   }
 
   private void checkTrees(WriteBatch batch, Store store) {

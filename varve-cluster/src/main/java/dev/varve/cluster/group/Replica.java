@@ -24,6 +24,7 @@ import dev.varve.cluster.storage.Snapshots;
 import dev.varve.cluster.storage.Votes;
 import dev.varve.kv.Change;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.server.shard.Committer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,8 @@ public final class Replica implements AutoCloseable {
   /// While a peer catches up, the log may grow to this multiple of its usual size.
   private static final int CATCH_UP_FACTOR = 16;
 
+  private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
+
   private final int shard;
   private final Member self;
   private final Tuning tuning;
@@ -57,6 +60,7 @@ public final class Replica implements AutoCloseable {
   private final AtomicBoolean probing = new AtomicBoolean();
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private long compactedBelow;
+  private long nextReclaim = System.nanoTime();
 
   /// Opens the shard's data.
   public Replica(
@@ -149,6 +153,7 @@ public final class Replica implements AutoCloseable {
   public void tick(boolean peerIsCatchingUp) {
     proposer.advance();
     probeFreshness();
+    measureSpace();
     long limit = Math.max(tuning.snapshotAfter().bytes(), machine.snapshotCost);
     if (machine.bytesSinceSnapshot.get() / (peerIsCatchingUp ? CATCH_UP_FACTOR : 1) > limit) {
       node.snapshot(_ -> {});
@@ -156,6 +161,19 @@ public final class Replica implements AutoCloseable {
     if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
       compactedBelow = log.getFirstLogIndex();
       compaction = CompletableFuture.runAsync(log::compact, machine.workers);
+    }
+  }
+
+  /// A full store reclaims space only when it is written to, which no client can then do.
+  private void measureSpace() {
+    try {
+      admission.recordAvailable(data().measureSpace());
+    } catch (StoreClosedException e) {
+      return; // A snapshot is replacing the store.
+    }
+    if (data().isNearlyFull() && System.nanoTime() - nextReclaim > 0) {
+      nextReclaim = System.nanoTime() + RECLAIM_INTERVAL.toNanos();
+      proposer.appendEntry();
     }
   }
 
@@ -194,7 +212,7 @@ public final class Replica implements AutoCloseable {
   /// Throws [dev.varve.kv.DiskFullException] if this node is too low on disk space to take more
   /// data.
   public void requireDiskSpace() {
-    admission.requireDiskSpace();
+    admission.requireDiskSpace(0);
   }
 
   /// Replicates changes that were decided in a committer term, and returns their log index.

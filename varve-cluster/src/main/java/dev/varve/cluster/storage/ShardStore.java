@@ -3,6 +3,8 @@ package dev.varve.cluster.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.Change;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.DiskSpace;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
@@ -58,6 +60,7 @@ public final class ShardStore implements AutoCloseable {
   private final Keyspace charterTable;
   private final Map<String, Keyspace> keyspaces = new HashMap<>();
   private volatile long applied;
+  private volatile boolean nearlyFull;
   private volatile List<Member> members;
   private volatile Layout layout;
   private volatile @Nullable Charter charter;
@@ -174,7 +177,7 @@ public final class ShardStore implements AutoCloseable {
         add(batch, change);
       }
     }
-    store.write(batch, Durability.NONE);
+    write(batch);
     if (batch.keyspaces().stream().anyMatch(each -> each.id() == memberTable.id())) {
       members = readMembers();
     }
@@ -185,6 +188,27 @@ public final class ShardStore implements AutoCloseable {
       charter = readCharter();
     }
     applied = index;
+  }
+
+  /// A committed entry cannot be rejected, so it may use the store's reserve.
+  private void write(WriteBatch batch) {
+    try {
+      store.write(nearlyFull ? batch.markFreesSpace() : batch, Durability.NONE);
+    } catch (DiskFullException e) {
+      store.write(batch.markFreesSpace(), Durability.NONE);
+    }
+  }
+
+  /// Returns the disk space that the store has for new data, and updates [#isNearlyFull].
+  public long measureSpace() {
+    DiskSpace space = store.diskSpace();
+    // The store starts to reclaim space at twice this amount.
+    nearlyFull = space.availableBytes() <= space.reserveBytes() / 8;
+    return space.availableBytes();
+  }
+
+  public boolean isNearlyFull() {
+    return nearlyFull;
   }
 
   /// Applies an entry that is too large for one commit, such as one that changes many B+Tree
