@@ -34,7 +34,7 @@ public final class FailureLatch {
   public @Nullable Throwable cause() {
     Throwable cause = first.get();
     return cause == null && abandoned
-        ? new IllegalStateException("a write ended in the middle: the stack was used up")
+        ? new IllegalStateException("a write was cut short: the stack or the heap ran out")
         : cause;
   }
 
