@@ -30,6 +30,7 @@ final class Subcommands {
           new Subcommand("keyspaces", KeyspacesCommand::new),
           new Subcommand("drop", DropCommand::new),
           new Subcommand("compact", CompactCommand::new),
+          new Subcommand("options", OptionsCommand::new),
           new Subcommand("switch", SwitchCommand::new),
           new Subcommand("prepared", PreparedCommand::new),
           new Subcommand("snapshots", SnapshotsCommand::new),

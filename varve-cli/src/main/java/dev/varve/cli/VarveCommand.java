@@ -28,7 +28,16 @@ import picocli.CommandLine.Spec;
 final class VarveCommand implements Runnable {
   /// Commands that need the store's directory in all their forms.
   private static final Set<String> LOCAL_ONLY =
-      Set.of("load", "export", "import", "checkpoint", "drop", "compact", "switch", "prepared");
+      Set.of(
+          "load",
+          "export",
+          "import",
+          "checkpoint",
+          "drop",
+          "compact",
+          "options",
+          "switch",
+          "prepared");
 
   private final Console console;
   private final @Nullable SharedAccess shared;
