@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the event loop only
 final class Connection {
-  /// With its header, a part fits one TLS record.
-  private static final int PART_BYTES = 16_000;
-
   private static final int PART = 64;
   private static final int ACKNOWLEDGE = 65;
   private static final int WAIT = 66;
@@ -122,7 +119,7 @@ final class Connection {
   }
 
   private boolean isSplit(int frameBytes) {
-    return usesParts && frameBytes > PART_BYTES;
+    return usesParts && frameBytes > Window.PART_BYTES_MAX;
   }
 
   private void write() {
@@ -132,7 +129,7 @@ final class Connection {
       if (split && !window.isOpen(now)) {
         break;
       }
-      int bytes = split ? Math.min(PART_BYTES, frame.remaining()) : frame.remaining();
+      int bytes = split ? Math.min(window.partBytes(), frame.remaining()) : frame.remaining();
       ByteBuf data = Unpooled.wrappedBuffer(frame.slice(frame.position(), bytes));
       if (split) {
         window.sent(bytes, now);

@@ -97,27 +97,31 @@ final class ConnectionTest {
     assertTrue(errors > 0 && errors < 3000);
   }
 
-  /// Simulates ten seconds of a link with an unlimited queue, in steps of a millisecond.
+  /// Simulates twenty seconds of a link with an unlimited queue, in steps of a millisecond.
   @ParameterizedTest
-  @CsvSource({"100000, 1", "2500000, 1", "2500000, 200", "20000000, 100"})
+  @CsvSource({"12000, 1", "25000, 20", "100000, 1", "2500000, 1", "2500000, 200", "20000000, 100"})
   void the_window_fills_a_link_and_keeps_its_queue_short(long bytesPerSecond, int roundTripMillis)
       throws IOException {
     Window window = new Window(LIMITS.queueing());
-    Deque<Long> acknowledgedAt = new ArrayDeque<>();
+    record Part(int bytes, long acknowledgedAt) {}
+    Deque<Part> parts = new ArrayDeque<>();
     long freeAt = 0;
-    for (long now = 0; now < 10_000_000_000L; now += 1_000_000) {
-      while (!acknowledgedAt.isEmpty() && acknowledgedAt.getFirst() <= now) {
-        acknowledgedAt.removeFirst();
-        window.acknowledge(16_000, now);
+    for (long now = 0; now < 20_000_000_000L; now += 1_000_000) {
+      while (!parts.isEmpty() && parts.getFirst().acknowledgedAt <= now) {
+        window.acknowledge(parts.removeFirst().bytes, now);
       }
       while (window.isOpen(now)) {
-        window.sent(16_000, now);
-        freeAt = Math.max(freeAt, now) + 16_000 * 1_000_000_000L / bytesPerSecond;
-        acknowledgedAt.add(freeAt + roundTripMillis * 1_000_000L);
+        int bytes = window.partBytes();
+        window.sent(bytes, now);
+        freeAt = Math.max(freeAt, now) + bytes * 1_000_000_000L / bytesPerSecond;
+        parts.add(new Part(bytes, freeAt + roundTripMillis * 1_000_000L));
       }
-      assertTrue(freeAt - now < LIMITS.electionTimeout().toNanos() / 2);
+      // The first part is sent before the link's speed is known.
+      assertTrue(
+          window.acknowledged() == 0 || freeAt - now < LIMITS.electionTimeout().toNanos() / 3,
+          "at " + now + ": " + (freeAt - now));
     }
-    assertTrue(window.acknowledged() > 8 * bytesPerSecond, () -> "" + window.acknowledged());
+    assertTrue(window.acknowledged() > 16 * bytesPerSecond, () -> "" + window.acknowledged());
   }
 
   @Test
