@@ -260,6 +260,17 @@ final class DiskBoundTest {
   }
 
   @Test
+  void random_overwrites_of_half_the_bound_are_never_rejected() {
+    try (Store store = open(BOUNDED)) {
+      Keyspace keyspace = store.keyspace("k");
+      for (int i = 0; i < 1000; i++) {
+        keyspace.put(key(random.nextInt(256)), value(16_000));
+      }
+      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+    }
+  }
+
+  @Test
   void marked_batch_may_use_the_reserve() {
     try (Store store = open(BOUNDED)) {
       Keyspace keyspace = store.keyspace("k");

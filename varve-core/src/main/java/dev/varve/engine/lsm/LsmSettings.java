@@ -72,7 +72,6 @@ public record LsmSettings(
             ? Math.min(wanted.bytes(), memoryBytes / MEMTABLE_SHARE)
             : Math.clamp(memoryBytes / MEMORY_SHARE, MEMTABLE_MIN, MEMTABLE_MAX);
     memtable = Math.min(memtable, Math.max(SMALL_DISK_BYTES_MIN, diskBytes / DISK_SHARE));
-    long fileBytesMax = Math.max(SMALL_DISK_BYTES_MIN, diskBytes / DISK_SHARE / 4);
     double rate =
         options.lsm().filterBits() == 0 ? 1 : Math.pow(RATE_OF_BIT, options.lsm().filterBits());
     CompactionLimits usual = CompactionLimits.DEFAULTS;
@@ -89,7 +88,7 @@ public record LsmSettings(
             .withCodec(BlockCodecs.idOf(options.compression()))
             .withFalsePositives(rate),
         Math.toIntExact(options.blobThreshold().bytes()),
-        compaction(memtable, fileBytesMax, options.lsm()),
+        compaction(memtable, diskBytes, options.lsm()),
         Math.min(memtable / MANIFEST_SHARE, MANIFEST_BYTES_MAX));
   }
 
@@ -100,7 +99,8 @@ public record LsmSettings(
 
   /** Level 1 holds what a few memtables do; 10 MiB of data of the usual size. */
   private static CompactionOptions compaction(
-      long memtableBytes, long fileBytesMax, LsmOptions options) {
+      long memtableBytes, long diskBytes, LsmOptions options) {
+    long fileBytesMax = Math.max(SMALL_DISK_BYTES_MIN, diskBytes / DISK_SHARE / 4);
     long target = Math.min(memtableBytes, Math.min(fileBytesMax, TARGET_BYTES_MAX));
     long base = Math.max(4 * memtableBytes, Math.min(BASE_BYTES_MIN, MULTIPLIER * target));
     return new CompactionOptions(
@@ -109,7 +109,7 @@ public record LsmSettings(
         MULTIPLIER,
         target,
         GRANDPARENTS * target,
-        2 * base,
+        Math.min(2 * base, 2 * Math.max(memtableBytes, diskBytes / DISK_SHARE)),
         options.tombstoneAge());
   }
 }

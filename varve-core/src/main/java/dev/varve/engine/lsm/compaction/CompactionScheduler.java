@@ -454,6 +454,10 @@ public final class CompactionScheduler implements AutoCloseable {
     return options;
   }
 
+  boolean isDiskShort() {
+    return environment.isDiskShort();
+  }
+
   VersionSet versions() {
     return environment.versions();
   }

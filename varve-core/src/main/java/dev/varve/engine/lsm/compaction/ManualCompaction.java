@@ -99,13 +99,24 @@ final class ManualCompaction {
       return CompactionPolicy.pickRewrite(version, scheduler.options(), around, rewritten);
     }
     List<Removed> newer = new ArrayList<>();
+    // A merge of level 0 rewrites all of level 1, so a full disk needs that level emptied first.
+    boolean deeperFirst = scheduler.isDiskShort() && hasMiddleLevels(version);
     for (SstableMeta sstable : version.level(0)) {
-      if (sstable.smallestSequence() > flushedThrough) {
+      if (deeperFirst || sstable.smallestSequence() > flushedThrough) {
         newer.add(new Removed(0, sstable.number()));
       }
     }
     Version older = version.apply(VersionEdit.compaction(newer, 0, List.of()));
     return CompactionPolicy.pickManual(older, scheduler.options(), around, from, to, done);
+  }
+
+  private boolean hasMiddleLevels(Version version) {
+    for (int level = 1; level < version.deepestLevel(); level++) {
+      if (!version.overlapping(level, from, to).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Tells the listener.
