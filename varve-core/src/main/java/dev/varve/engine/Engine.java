@@ -177,7 +177,7 @@ public interface Engine extends AutoCloseable {
   /// The names of the files that a state, or only the log, names.
   Set<String> files(byte[] state);
 
-  /// Prevents overwriting of file contents until the result is closed, so that they can be read
+  /// Prevents overwriting or deleting of files until the result is closed, so that they can be read
   /// externally.
   default Hold hold() {
     return () -> {};

@@ -25,6 +25,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,7 +139,7 @@ final class DiskBoundTest {
       assertEquals(count, store.keyspace("k").count(KeyRange.all()));
       empty(store, how, count);
       assertResumes(store, engine, valueBytes, count * 3 / 4);
-      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
   }
 
@@ -172,7 +173,7 @@ final class DiskBoundTest {
     }
     try (Store store = Varve.builder(StoreFixture.DIRECTORY).fileSystem(killed).open()) {
       assertEquals(count / 4, store.keyspace("k").count(KeyRange.all()));
-      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
   }
 
@@ -219,7 +220,7 @@ final class DiskBoundTest {
       for (int i = 0; i < count / 6; i++) {
         keyspace.put(key(count + i), value(40_000));
       }
-      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
   }
 
@@ -266,7 +267,7 @@ final class DiskBoundTest {
       for (int i = 0; i < 1000; i++) {
         keyspace.put(key(random.nextInt(256)), value(16_000));
       }
-      assertTrue(store.verify(true, ProgressListener.NONE).problems().isEmpty());
+      assertEquals(List.of(), store.verify(true, ProgressListener.NONE).problems());
     }
   }
 

@@ -476,6 +476,11 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
+  public Hold hold() {
+    return files.hold();
+  }
+
+  @Override
   public EngineImage image(byte[] bytes) {
     return files.image();
   }

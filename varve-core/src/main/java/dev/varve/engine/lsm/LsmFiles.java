@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.engine.Engine;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.lsm.FileSet.Opened;
 import dev.varve.engine.lsm.blob.BlobReader;
@@ -43,8 +44,6 @@ final class LsmFiles {
    * bring back: while a new manifest is not in the catalog yet, the one before counts. A file that
    * could not be deleted is an orphan; those are deleted before the first file is written after an
    * open. */
-
-  private static final int LOAD_ATTEMPTS = 10;
 
   private final EngineContext context;
   private final SstableEnvironment environment;
@@ -114,28 +113,22 @@ final class LsmFiles {
     Pointer pointer = pointer(bytes);
     manifest = pointer.number();
     unneeded.named();
-    for (int attempt = 1; ; attempt++) {
-      VersionSet opened;
-      try {
-        opened = VersionSet.open(place, pointer, context.clock(), this::obsolete);
-      } catch (NoSuchFileException e) {
-        throw missing(e, context.directory().resolve(manifestName(pointer.number())));
-      }
-      try {
-        Opened files = open(opened.current().all(), opened.current().blobs());
-        versions = opened;
-        install(opened, files, List.of(), List.of());
-        return;
-      } catch (NoSuchFileException e) {
-        opened.close();
-        // Where the store is open, what a copy reads may just have been replaced.
-        if (attempt == LOAD_ATTEMPTS) {
-          throw missing(e, Path.of(e.getFile()));
-        }
-      } catch (Throwable failure) {
-        opened.close();
-        throw failure;
-      }
+    VersionSet opened;
+    try {
+      opened = VersionSet.open(place, pointer, context.clock(), this::obsolete);
+    } catch (NoSuchFileException e) {
+      throw missing(e, context.directory().resolve(manifestName(pointer.number())));
+    }
+    try {
+      Opened files = open(opened.current().all(), opened.current().blobs());
+      versions = opened;
+      install(opened, files, List.of(), List.of());
+    } catch (NoSuchFileException e) {
+      opened.close();
+      throw missing(e, Path.of(e.getFile()));
+    } catch (Throwable failure) {
+      opened.close();
+      throw failure;
     }
   }
 
@@ -472,11 +465,16 @@ final class LsmFiles {
     deleteUnneeded();
   }
 
+  /// Deletes no file until the result is closed.
+  Engine.Hold hold() {
+    unneeded.hold();
+    return () -> delete(unneeded.release());
+  }
+
   /// The files now, none of which is deleted before it is closed.
   LsmImage image() {
-    unneeded.hold();
-    Runnable release = () -> delete(unneeded.release());
-    return new LsmImage(context, place, state.now(), versions.newNumber(), release);
+    Engine.Hold hold = hold();
+    return new LsmImage(context, place, state.now(), versions.newNumber(), hold::close);
   }
 
   private void deleteUnneeded() {
