@@ -20,15 +20,16 @@
     </license>
   </licenses>
 
+  <!-- Modules that are ready start in this order, so those that others wait for come first. -->
   <modules>
     <module>varve-bom</module>
     <module>varve-core</module>
     <module>varve-zstd</module>
     <module>varve-sql</module>
+    <module>varve-server</module>
     <module>varve-search</module>
     <module>integrations/varve-mcap</module>
     <module>integrations/varve-parquet</module>
-    <module>varve-server</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
     <module>integrations/varve-spring</module>
@@ -267,6 +268,7 @@
               <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF ${varve.checks}</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xmn256m</arg>
               <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -307,6 +309,7 @@
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF</arg>
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-Xmn256m</arg>
                   <arg>-J-XX:ReservedCodeCacheSize=128m</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -402,6 +405,8 @@
 
     <plugins>
       <plugin>
+        <!-- This goal is not marked as thread-safe, and .mvn/jvm.config hides that warning. It only
+             shares a cache of JDKs, which the parent fills before any module starts. -->
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.2.0</version>
         <executions>

@@ -18,6 +18,9 @@
     <maven.install.skip>true</maven.install.skip>
     <!-- The server, Spring and LangChain4j ask for different versions of some libraries. -->
     <enforcer.skip>true</enforcer.skip>
+    <!-- Without "path": the module has no main classes. -->
+    <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module,-path</varve.lint>
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
   </properties>
 
   <dependencies>
