@@ -20,7 +20,6 @@
     <enforcer.skip>true</enforcer.skip>
     <!-- Without "path": the module has no main classes. -->
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module,-path</varve.lint>
-    <jar.skipIfEmpty>true</jar.skipIfEmpty>
   </properties>
 
   <dependencies>
@@ -71,6 +70,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${varve.jit} ${varve.testArgs}</argLine>
           <!-- ClusterTest mostly waits for elections. -->
           <forkCount>${varve.forks}</forkCount>
         </configuration>
