@@ -33,12 +33,13 @@ final class Nodes {
   static final String HOST = "127.0.0.1";
   static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /// Maven's two test JVMs use separate ranges.
+  /// Each test JVM uses its own range. Maven numbers them across all modules that are running.
   private static final int FIRST_PORT =
-      System.getProperty("varve.fork", "").equals("fork-2") ? 26_000 : 20_000;
+      18_000
+          + 2_000 * (Integer.parseInt(System.getProperty("varve.fork", "fork-1").substring(5)) % 7);
 
   private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(FIRST_PORT + new Random().nextInt(4_000));
+      new AtomicInteger(FIRST_PORT + new Random().nextInt(500));
 
   private Nodes() {}
 
