@@ -88,6 +88,9 @@ final class Peers {
   }
 
   private void failed(Address peer, Throwable error) {
+    if (network.isUndecided(peer)) {
+      return;
+    }
     String refusal = requireNonNullElse(network.refusal(peer), "");
     String logged = unreachable.put(peer, refusal);
     if (!refusal.isEmpty() && !refusal.equals(logged)) {

@@ -126,6 +126,20 @@ final class NetworkTest {
   }
 
   @Test
+  void a_peer_that_is_still_joining_is_not_reported() {
+    Address joining = new Address(Nodes.HOST, Nodes.freePort());
+    TimeLimits limits = new TimeLimits(LIMIT);
+    try (Network blank = new Network(KEY, new Identity(null, _ -> {}), limits, same -> same);
+        Network member = new Network(KEY, new Identity(CLUSTER, _ -> {}), limits, same -> same)) {
+      blank.listen(
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), joining.port()), same -> same);
+      assertThrows(CompletionException.class, member.ask(joining, "", Nodes.PATIENCE)::join);
+      assertTrue(member.isUndecided(joining));
+      assertNull(member.refusal(joining));
+    }
+  }
+
+  @Test
   void another_cluster_reaches_only_the_services_that_are_open_to_it() {
     server.handleOthers("open", CompletableFuture::completedFuture);
     try (Network foreign = network(new UUID(2, 2))) {
@@ -136,6 +150,7 @@ final class NetworkTest {
       }
       assertEquals(List.of(), served);
       assertFalse(foreign.reaches(address));
+      assertFalse(foreign.isUndecided(address));
       assertEquals("belongs to another cluster (" + CLUSTER + ")", foreign.refusal(address));
       assertArrayEquals(
           SMALL, foreign.call(address, Lane.SITE, "open", SMALL, Nodes.PATIENCE).join());

@@ -261,6 +261,14 @@ public final class Network implements AutoCloseable {
     return refusal != null && refusal.lasting() ? refusal.reason() : null;
   }
 
+  /// Returns whether this node or the peer is still joining, so that neither can tell yet whether
+  /// they belong together. That needs no operator.
+  public boolean isUndecided(Address peer) {
+    Link link = links.get(new Target(peer, Lane.CONTROL));
+    Identity.Refusal refusal = link == null ? null : link.refusal();
+    return refusal != null && !refusal.lasting();
+  }
+
   /// Stops sending at once. After a storage error, no vote or acknowledgment may leave the node.
   public void mute() {
     muted = true;
