@@ -210,14 +210,14 @@ public final class DiskBudget {
     logged.setRelease(logged.getPlain() + bytes + RECORD_BYTES);
   }
 
-  /// Is told that a commit has freed data.
+  /// Notes that a commit has freed data.
   void freed() {
     if (low) {
       reclaimer.runLater();
     }
   }
 
-  /// Is told that a flush of the store begins.
+  /// Notes that a flush of the store begins.
   void flushing() {
     long position = logged.get();
     lastFlushInterval = position - loggedAtFlush;
