@@ -51,7 +51,7 @@
     <!-- The JUnit tag expression that selects tests; the soak and acceptance profiles change it. -->
     <varve.tags>!soak &amp; !acceptance</varve.tags>
     <!-- The number of test JVMs in modules that others wait for. Many of their tests only wait. -->
-    <varve.forks>3</varve.forks>
+    <varve.forks>2</varve.forks>
     <!-- Short tests end before the optimizing compiler pays off; the soak profile turns it on. -->
     <varve.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</varve.jit>
     <!-- Modules that are not published set this to true. -->

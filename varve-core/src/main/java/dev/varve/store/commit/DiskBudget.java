@@ -37,12 +37,18 @@ public final class DiskBudget {
   /// The bytes of an entry in the file of an in-memory engine, besides key and value.
   private static final int ENTRY_BYTES = 12;
 
+  /// How often a commit that still does not fit waits for space again.
+  private static final int FURTHER_WAITS = 2;
+
   private final StoreCore store;
   private final MeteredFiles files;
   private final DiskReclaimer reclaimer;
 
   /// The bytes logged since the store opened.
   private final AtomicLong logged = new AtomicLong();
+
+  /// The log position up to which commits were admitted. A later measurement does not lower it.
+  private final AtomicLong admittedEnd = new AtomicLong();
 
   private volatile long creditEnd;
   private volatile long loggedAtFlush;
@@ -125,6 +131,7 @@ public final class DiskBudget {
     long spare = available - reserve() / 4;
     low = spare < 0;
     creditEnd = position + Math.clamp(spare / 4, 0, CREDIT_BYTES_MAX);
+    admittedEnd.accumulateAndGet(creditEnd, Math::max);
     limitLog(position);
     return available;
   }
@@ -163,22 +170,32 @@ public final class DiskBudget {
     long available = measure();
     // Starting early keeps concurrent writers from taking each other's space.
     long wanted = 2 * bytes + reserve() / 4;
-    if (available >= wanted) {
-      return;
+    if (available < wanted) {
+      reclaim(bytes, freesSpace, available, wanted);
     }
-    boolean urgent = freesSpace ? files.room() < 4 * bytes : available < 2 * bytes;
-    reclaimer.await(urgent, wanted);
-    if (urgent && !freesSpace && measure() < 2 * bytes) {
-      throw reserveReached();
+    if (!freesSpace) {
+      admittedEnd.accumulateAndGet(logged.get() + 2 * (bytes + RECORD_BYTES), Math::max);
     }
   }
 
-  /// Checks a commit that adds data once its size is certain. Half of the reserve is allowed for,
-  /// because a compaction may have borrowed it since [#await].
+  private void reclaim(long bytes, boolean freesSpace, long available, long wanted) {
+    boolean urgent = freesSpace ? files.room() < 4 * bytes : available < 2 * bytes;
+    reclaimer.await(urgent, wanted);
+    // A compaction may have borrowed the space meanwhile, and returns it when it ends.
+    for (int waits = 0; !freesSpace && measure() < 2 * bytes; waits++) {
+      if (waits == FURTHER_WAITS) {
+        throw reserveReached();
+      }
+      reclaimer.await(true, wanted);
+    }
+  }
+
+  /// Checks a commit that adds data once its size is certain. One that [#await] admitted passes,
+  /// even if a flush has borrowed the space since. Others may use half of the reserve.
   ///
   /// @throws DiskFullException if it does not fit
   void require(long bytes) {
-    if (!hasCredit(bytes) && measure() + reserve() / 2 < 2 * bytes) {
+    if (logged.get() + bytes >= admittedEnd.get() && measure() + reserve() / 2 < 2 * bytes) {
       reclaimer.runLater();
       throw reserveReached();
     }
@@ -192,6 +209,7 @@ public final class DiskBudget {
 
   /// Returns the exception for a rejected write.
   DiskFullException full(IOException cause) {
+    admittedEnd.set(0);
     creditEnd = 0;
     boolean bounded = files.capacity() == store.options().disk().bytes();
     return new DiskFullException(
