@@ -20,18 +20,36 @@ public record Command<H>(
     Set<Flag> flags,
     Set<Category> categories,
     Keys keys,
-    H handler) {
+    H handler,
+    Rules rules) {
+
+  /// Creates an entry without [Rules].
+  public Command(
+      String name,
+      String syntax,
+      String summary,
+      int arity,
+      Set<Flag> flags,
+      Set<Category> categories,
+      Keys keys,
+      H handler) {
+    this(name, syntax, summary, arity, flags, categories, keys, handler, Rules.NONE);
+  }
 
   /// Creates an entry. Categories that follow from the flags are added, as in Redis.
   ///
   /// @param usage the name, then the arguments: `"incrby key increment"`
-  /// @param traits flags and categories: `"write fast @string"`
+  /// @param traits flags, categories and [Rules]: `"write fast @string audit:2"`
   public static <H> Command<H> of(
       String usage, int arity, String traits, Keys keys, String summary, H handler) {
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     Set<Category> categories = EnumSet.noneOf(Category.class);
+    Rules rules = Rules.NONE;
     for (String trait : traits.toUpperCase(Locale.ROOT).split(" ", -1)) {
-      if (trait.startsWith("@")) {
+      Rules ruled = rules.with(trait);
+      if (ruled != null) {
+        rules = ruled;
+      } else if (trait.startsWith("@")) {
         categories.add(Category.valueOf(trait.substring(1)));
       } else if (!trait.isEmpty()) {
         flags.add(Flag.valueOf(trait));
@@ -51,7 +69,8 @@ public record Command<H>(
         Collections.unmodifiableSet(flags),
         Collections.unmodifiableSet(categories),
         keys,
-        handler);
+        handler,
+        rules);
   }
 
   private static List<Category> implied(Flag flag) {

@@ -30,14 +30,14 @@ final class AclCommands {
     table.addStored(
         "acl|setuser username [rule ...]",
         -3,
-        "admin no_multi skip_slowlog",
+        "admin no_multi skip_slowlog audit:3",
         Keys.NONE,
         "Creates or changes a user, durably.",
         (call, args) -> setUser(call, args.text(2), joinSelectors(Texts.from(args, 3))));
     table.addStored(
         "acl|deluser username [username ...]",
         -3,
-        "admin no_multi",
+        "admin no_multi audit:32",
         Keys.NONE,
         "Deletes users and closes their connections.",
         AclCommands::deleteUsers);

@@ -71,25 +71,25 @@ final class ClientCommands {
         "client|kill ip:port | [ID id] [TYPE type] [USER name] [ADDR ip:port] [LADDR ip:port]"
             + " [SKIPME yes|no]",
         -3,
-        admin,
+        admin + " audit:16",
         "Closes connections.",
         ClientCommands::kill);
     table.add(
         "client|unblock id [TIMEOUT|ERROR]",
         -3,
-        admin,
+        admin + " audit:4",
         "Ends another connection's blocking command.",
         ClientCommands::unblock);
     table.add(
         "client|pause milliseconds [WRITE|ALL]",
         -3,
-        admin,
+        admin + " audit:4",
         "Holds back commands for a time.",
         ClientCommands::pause);
     table.add(
         "client|unpause",
         2,
-        admin,
+        admin + " audit:2",
         "Ends a pause.",
         (call, _) -> {
           call.service.dispatcher.unpause();

@@ -93,13 +93,13 @@ final class ClusterCommands {
     table.add(
         "cluster|rebalance [SHARDS count] [REPLICAS count] [DRYRUN]",
         -2,
-        ADMIN,
+        ADMIN + " audit:7",
         "Starts balancing the cluster and returns the plan.",
         ClusterCommands::rebalance);
     table.add(
         "cluster|migrate first last shard",
         5,
-        ADMIN,
+        ADMIN + " audit:5",
         "Queues the migration of a slot range.",
         (call, args) -> {
           int first = (int) args.between(2, 0, Slots.COUNT - 1);
@@ -110,13 +110,13 @@ final class ClusterCommands {
     table.add(
         "cluster|cancel",
         2,
-        ADMIN,
+        ADMIN + " audit:2",
         "Stops balancing and cancels all migrations.",
         (call, _) -> administer(call, Sharding::cancelMigrations));
     table.add(
         "cluster|migrationrate bytes",
         3,
-        ADMIN,
+        ADMIN + " audit:3",
         "Limits the bytes that a migration copies per second.",
         (call, args) -> {
           long rate = args.between(2, 1024, Long.MAX_VALUE);
@@ -169,7 +169,7 @@ final class ClusterCommands {
     table.add(
         "cluster|requestid id",
         3,
-        "fast @connection",
+        "fast @connection never_queued",
         "Makes the next write or EXEC apply once, however often it is sent with this id.",
         (call, args) -> {
           var _ = cluster(call);
@@ -238,7 +238,7 @@ final class ClusterCommands {
     table.add(
         "cluster|" + name + " node",
         3,
-        ADMIN,
+        ADMIN + " audit:3",
         summary,
         (call, args) ->
             call.offload(

@@ -20,7 +20,11 @@ final class ConnectionCommands {
   static void addTo(CommandTable table) {
     String traits = "fast @connection";
     table.add(
-        "ping [message]", -1, traits, "Returns PONG or the message.", ConnectionCommands::ping);
+        "ping [message]",
+        -1,
+        traits + " while_subscribed",
+        "Returns PONG or the message.",
+        ConnectionCommands::ping);
     table.add(
         "echo message", 2, traits, "Returns the message.", (_, args) -> Reply.bulk(args.get(1)));
     table.add(
@@ -40,13 +44,13 @@ final class ConnectionCommands {
     table.add(
         "reset",
         1,
-        traits + " no_auth",
+        traits + " no_auth never_queued while_subscribed",
         "Returns the connection to its initial state.",
         (call, _) -> reset(call.session));
     table.add(
         "quit",
         -1,
-        traits + " no_auth",
+        traits + " no_auth never_queued while_subscribed",
         "Closes the connection.",
         (call, _) -> {
           call.session.quitting = true;

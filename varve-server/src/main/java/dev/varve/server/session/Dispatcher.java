@@ -11,8 +11,6 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,54 +20,6 @@ final class Dispatcher {
   static final int SHARED_BATCH_BYTES = 256 << 10;
 
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
-  private static final Set<String> NEVER_QUEUED =
-      Set.of("exec", "discard", "multi", "watch", "quit", "reset", "cluster|requestid");
-  private static final Set<String> WHILE_SUBSCRIBED =
-      Set.of(
-          "subscribe",
-          "psubscribe",
-          "ssubscribe",
-          "unsubscribe",
-          "punsubscribe",
-          "sunsubscribe",
-          "ping",
-          "quit",
-          "reset");
-
-  /// Administrative actions, and how many of their leading words are certain to hold no secret.
-  private static final Map<String, Integer> AUDITED =
-      Map.ofEntries(
-          Map.entry("acl|setuser", 3),
-          Map.entry("acl|deluser", 32),
-          Map.entry("config|set", 3),
-          Map.entry("config|resetstat", 2),
-          Map.entry("client|kill", 16),
-          Map.entry("client|pause", 4),
-          Map.entry("client|unpause", 2),
-          Map.entry("client|unblock", 4),
-          Map.entry("slowlog|reset", 2),
-          Map.entry("cluster|forget", 3),
-          Map.entry("cluster|promote", 3),
-          Map.entry("cluster|transfer", 3),
-          Map.entry("cluster|rebalance", 7),
-          Map.entry("cluster|migrate", 5),
-          Map.entry("cluster|cancel", 2),
-          Map.entry("cluster|migrationrate", 3),
-          Map.entry("flushall", 1),
-          Map.entry("site|follow", 19),
-          Map.entry("site|switchover", 2),
-          Map.entry("site|failover", 3),
-          Map.entry("site|detach", 2),
-          Map.entry("flushdb", 1),
-          Map.entry("swapdb", 3),
-          Map.entry("shutdown", 1),
-          Map.entry("save", 1),
-          Map.entry("bgsave", 1),
-          Map.entry("kv.create", 2),
-          Map.entry("varve|backup", 5),
-          Map.entry("varve|verify", 3),
-          Map.entry("varve|rotatekey", 2),
-          Map.entry("varve|changes", 16));
 
   private final Service service;
   private long pausedUntil;
@@ -87,7 +37,7 @@ final class Dispatcher {
       shard.submit();
     }
     if (call != null) {
-      if (session.multi != null && !NEVER_QUEUED.contains(call.entry.name())) {
+      if (session.multi != null && !call.entry.command().rules().neverQueued()) {
         session.multi.add(call, bytes);
         session.reply(QUEUED, Output.OnFailure.KEEP);
       } else {
@@ -130,10 +80,10 @@ final class Dispatcher {
       throw CommandException.arity(command.name());
     }
     authorize(call);
-    if (session.multi != null && !NEVER_QUEUED.contains(command.name())) {
+    if (session.multi != null && !command.rules().neverQueued()) {
       session.multi.checkAccepts(call);
     }
-    if (session.subscriptions > 0 && !session.resp3 && !WHILE_SUBSCRIBED.contains(command.name())) {
+    if (session.subscriptions > 0 && !session.resp3 && !command.rules().whileSubscribed()) {
       throw CommandException.error(
           "Can't execute '"
               + command.name()
@@ -287,8 +237,8 @@ final class Dispatcher {
   }
 
   private void audit(Call call, Reply reply) {
-    Integer words = AUDITED.get(call.entry.name());
-    if (words == null) {
+    int words = call.entry.command().rules().auditedWords();
+    if (words == 0) {
       return;
     }
     String user = call.session.user;

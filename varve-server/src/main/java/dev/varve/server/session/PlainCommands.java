@@ -34,7 +34,7 @@ final class PlainCommands {
     table.addStored(
         "kv.create keyspace [options]",
         -2,
-        "write no_multi @keyspace",
+        "write no_multi @keyspace audit:2",
         write,
         "Creates a plain keyspace if it is missing, and returns its options.",
         PlainCommands::create);

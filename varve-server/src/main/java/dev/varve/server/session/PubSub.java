@@ -43,13 +43,13 @@ final class PubSub {
       table.add(
           "%ssubscribe %s [%s ...]".formatted(kind.prefix, kind.noun, kind.noun),
           -2,
-          "pubsub",
+          "pubsub while_subscribed",
           "Listens for messages.",
           (call, args) -> call.service.pubSub.subscribe(kind, call.session, Texts.from(args, 1)));
       table.add(
           "%sunsubscribe [%s ...]".formatted(kind.prefix, kind.noun),
           -1,
-          "pubsub",
+          "pubsub while_subscribed",
           "Stops listening for messages.",
           (call, args) -> call.service.pubSub.unsubscribe(kind, call.session, Texts.from(args, 1)));
     }

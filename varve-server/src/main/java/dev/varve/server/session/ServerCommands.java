@@ -48,14 +48,14 @@ final class ServerCommands {
     table.addStored(
         "config|set name value [name value ...]",
         -4,
-        "admin skip_slowlog",
+        "admin skip_slowlog audit:3",
         Keys.NONE,
         "Changes settings until the next restart.",
         ServerCommands::configSet);
     table.add(
         "config|resetstat",
         2,
-        "admin",
+        "admin audit:2",
         "Resets the counters of INFO.",
         (call, _) -> ok(call.service.stats()::reset));
     table.add(
@@ -73,7 +73,7 @@ final class ServerCommands {
     table.add(
         "slowlog|reset",
         2,
-        "admin",
+        "admin audit:2",
         "Empties the slow log.",
         (call, _) -> ok(call.service.slowLog.entries::clear));
     table.add("time", 1, "fast", "Returns the server's time.", (_, _) -> time());
@@ -97,13 +97,13 @@ final class ServerCommands {
     table.add(
         "save",
         1,
-        "admin no_multi",
+        "admin no_multi audit:1",
         "Syncs the log, whatever the durability setting.",
         (call, _) -> save(call, Reply.OK));
     table.add(
         "bgsave [SCHEDULE]",
         -1,
-        "admin no_multi",
+        "admin no_multi audit:1",
         "Does the same as SAVE.",
         ServerCommands::backgroundSave);
     table.add(
@@ -119,7 +119,7 @@ final class ServerCommands {
     table.add(
         "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
         -1,
-        "admin no_multi",
+        "admin no_multi audit:1",
         "Stops the server. Writes are kept with every option.",
         ServerCommands::shutdown);
     addUnsupported(table);

@@ -22,26 +22,35 @@ public final class SiteCommands {
   }
 
   static void addTo(CommandTable table) {
-    add(table, "status", 2, "Returns the roles of both sites and the lag.", (_, _) -> {});
+    add(table, "status", 2, "", "Returns the roles of both sites and the lag.", (_, _) -> {});
     add(
         table,
         "follow peer [peer ...] [DISCARD]",
         -3,
+        "admin audit:19",
         "Makes this cluster the standby of another.",
         SiteCommands::follow);
     add(
         table,
         "switchover",
         2,
+        "admin audit:2",
         "Makes this standby the primary without losing a write.",
         (sites, _) -> sites.switchOver());
     add(
         table,
         "failover FORCE",
         3,
+        "admin audit:3",
         "Makes this site the primary, losing the writes that it has not received.",
         SiteCommands::failOver);
-    add(table, "detach", 2, "Ends the pairing with the other site.", (sites, _) -> sites.detach());
+    add(
+        table,
+        "detach",
+        2,
+        "admin audit:2",
+        "Ends the pairing with the other site.",
+        (sites, _) -> sites.detach());
   }
 
   private static void follow(Sites sites, Args args) {
@@ -62,11 +71,16 @@ public final class SiteCommands {
   }
 
   private static void add(
-      CommandTable table, String usage, int arity, String summary, BiConsumer<Sites, Args> action) {
+      CommandTable table,
+      String usage,
+      int arity,
+      String traits,
+      String summary,
+      BiConsumer<Sites, Args> action) {
     table.add(
         "site|" + usage,
         arity,
-        usage.equals("status") ? "no_multi" : "admin no_multi",
+        traits + " no_multi",
         summary,
         (call, args) -> {
           if (call.service.routing == null) {

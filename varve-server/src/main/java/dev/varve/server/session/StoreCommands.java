@@ -63,13 +63,13 @@ final class StoreCommands {
     table.add(
         "varve|verify [DEEP|TABLES]",
         -2,
-        ADMIN,
+        ADMIN + " audit:3",
         "Verifies every file, or with TABLES the SQL indexes, and returns a JSON report.",
         StoreCommands::verify);
     table.add(
         "varve|backup name [FULL] [EVERY-COMMIT]",
         -3,
-        ADMIN,
+        ADMIN + " audit:5",
         "Adds a backup under the configured directory and returns a JSON report.",
         StoreCommands::backup);
     table.add(
@@ -84,7 +84,7 @@ final class StoreCommands {
     table.add(
         "varve|rotatekey",
         2,
-        ADMIN,
+        ADMIN + " audit:2",
         "Switches this node to the current key of its key file or provider, and returns the key's"
             + " id.",
         (call, _) ->
@@ -92,7 +92,7 @@ final class StoreCommands {
     table.add(
         "varve|changes after [CONSUMER name] [KEYSPACE name ...]",
         -3,
-        ADMIN,
+        ADMIN + " audit:16",
         "Opens the connection's feed of changes to plain keyspaces.",
         StoreCommands::changes);
     table.add(

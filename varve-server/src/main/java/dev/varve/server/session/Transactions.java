@@ -62,7 +62,7 @@ final class Transactions {
     table.add(
         "multi",
         1,
-        traits,
+        traits + " never_queued",
         "Starts a transaction.",
         (call, _) -> {
           if (call.session.multi != null) {
@@ -74,14 +74,14 @@ final class Transactions {
     table.addStored(
         "exec",
         1,
-        "skip_slowlog @transaction",
+        "skip_slowlog @transaction never_queued",
         Keys.NONE,
         "Runs the queued commands atomically.",
         (call, _) -> call.service.transactions.exec(call));
     table.add(
         "discard",
         1,
-        traits,
+        traits + " never_queued",
         "Abandons the transaction.",
         (call, _) -> {
           requireMulti(call.session, "DISCARD");
@@ -91,7 +91,7 @@ final class Transactions {
     table.addStored(
         "watch key [key ...]",
         -2,
-        traits,
+        traits + " never_queued",
         Keys.range(1, -1, 1, Keys.Access.ANY),
         "Makes the next EXEC fail if one of the keys changes.",
         (call, args) -> call.service.transactions.watch(call, args));

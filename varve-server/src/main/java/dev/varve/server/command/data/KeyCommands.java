@@ -125,21 +125,21 @@ final class KeyCommands {
     table.add(
         "flushdb [ASYNC|SYNC]",
         -1,
-        "write @dangerous",
+        "write @dangerous audit:1",
         Keys.NONE,
         "Empties the selected database.",
         (c, a) -> flush(c, a, c.selected(), c.selected() + 1));
     table.add(
         "flushall [ASYNC|SYNC]",
         -1,
-        "write @dangerous",
+        "write @dangerous audit:1",
         Keys.NONE,
         "Empties all databases. Plain keyspaces are not affected.",
         (c, a) -> flush(c, a, 0, Databases.COUNT));
     table.add(
         "swapdb db db",
         3,
-        "write fast @dangerous",
+        "write fast @dangerous audit:3",
         Keys.NONE,
         "Exchanges two databases.",
         KeyCommands::swap);

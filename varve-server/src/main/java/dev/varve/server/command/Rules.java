@@ -1,0 +1,25 @@
+package dev.varve.server.command;
+
+import org.jspecify.annotations.Nullable;
+
+/// How the dispatcher treats a command. Unlike a [Flag], `COMMAND` does not report these.
+///
+/// @param auditedWords trait `audit:N`: the command is an administrative action, and its first `N`
+///   words are certain to hold no secret; 0 if it is not audited
+/// @param neverQueued trait `never_queued`: it runs at once, even after `MULTI`
+/// @param whileSubscribed trait `while_subscribed`: a RESP2 subscriber may send it
+public record Rules(int auditedWords, boolean neverQueued, boolean whileSubscribed) {
+  public static final Rules NONE = new Rules(0, false, false);
+
+  /// Returns these rules with an upper-case trait applied, or null if the trait names no rule.
+  @Nullable Rules with(String trait) {
+    return switch (trait) {
+      case "NEVER_QUEUED" -> new Rules(auditedWords, true, whileSubscribed);
+      case "WHILE_SUBSCRIBED" -> new Rules(auditedWords, neverQueued, true);
+      default ->
+          trait.startsWith("AUDIT:")
+              ? new Rules(Integer.parseInt(trait.substring(6)), neverQueued, whileSubscribed)
+              : null;
+    };
+  }
+}
