@@ -2,7 +2,6 @@ package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
 import java.io.ByteArrayOutputStream;
@@ -15,52 +14,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The stored form of tables and views, described in `docs/format/sql.md`.
 public final class CatalogCodec {
-  /// Added to the engine code of a columnar space.
-  private static final int COLUMNAR = 256;
-
   private CatalogCodec() {}
 
   /// Encodes a table.
   public static byte[] encode(Table table) {
-    Out out = new Out().number(table.id()).text(table.name()).space(table.space());
-    out.list(
-        table.columns(),
-        c ->
-            out.text(c.name())
-                .type(c.type())
-                .flag(c.notNull())
-                .optional(c.defaultSql())
-                .flag(c.autoIncrement())
-                .number(c.slot())
-                .optional(c.missing()));
-    out.number(table.slots()).list(table.indexes(), index -> write(out, index));
-    out.list(table.checks(), check -> out.text(check.name()).text(check.sql()));
-    out.list(
-        table.foreignKeys(),
-        k ->
-            out.text(k.name())
-                .list(k.columns(), out::number)
-                .number(k.parentId())
-                .number(k.parentIndexId())
-                .text(k.onDelete().name())
-                .text(k.onUpdate().name()));
-    TimeSeries series = table.series();
-    if (series != null) {
-      out.number(series.slot())
-          .bytes
-          .writeBytes(
-              ByteBuffer.allocate(16)
-                  .putLong(series.ttlSeconds())
-                  .putLong(series.maxBytes())
-                  .array());
-    }
-    return out.bytes.toByteArray();
+    return TableCodec.encode(table);
   }
 
   /// Encodes a view.
@@ -94,31 +56,9 @@ public final class CatalogCodec {
     return Map.entry(object, users);
   }
 
-  private static void write(Out out, Index index) {
-    out.number(index.id()).text(index.name()).space(index.space()).text(index.kind());
-    out.text(index.role().name())
-        .list(index.columns(), out::number)
-        .list(index.descending(), out::flag);
-    out.list(
-        new TreeMap<>(index.options()).entrySet(), e -> out.text(e.getKey()).text(e.getValue()));
-    out.flag(index.ready());
-  }
-
   /// Decodes a table.
   public static Table table(byte[] bytes) {
-    In in = new In(ByteBuffer.wrap(bytes));
-    return new Table(
-        in.number(),
-        in.text(),
-        in.space(),
-        in.list(in::column),
-        in.number(),
-        in.list(in::index),
-        in.list(() -> new Check(in.text(), in.text())),
-        in.list(in::foreignKey),
-        in.bytes.hasRemaining()
-            ? new TimeSeries(in.number(), in.bytes.getLong(), in.bytes.getLong())
-            : null);
+    return TableCodec.decode(bytes);
   }
 
   /// Decodes a view.
@@ -153,16 +93,8 @@ public final class CatalogCodec {
       return this;
     }
 
-    Out optional(@Nullable String value) {
-      return value == null ? flag(false) : flag(true).text(value);
-    }
-
     Out type(SqlType type) {
       return text(type.kind().name()).number(type.precision()).number(type.scale());
-    }
-
-    Out space(Space space) {
-      return number(space.id()).number(space.engine().code() | (space.columnar() ? COLUMNAR : 0));
     }
 
     <T> Out list(Collection<T> items, Consumer<T> writer) {
@@ -187,50 +119,8 @@ public final class CatalogCodec {
       return new String(utf8, UTF_8);
     }
 
-    @Nullable String optional() {
-      return flag() ? text() : null;
-    }
-
     SqlType type() {
       return new SqlType(SqlType.Kind.valueOf(text()), number(), number());
-    }
-
-    Space space() {
-      int id = number();
-      int code = number();
-      return new Space(id, EngineKind.ofCode(code & ~COLUMNAR), (code & COLUMNAR) != 0);
-    }
-
-    Column column() {
-      return new Column(text(), type(), flag(), optional(), flag(), number(), optional());
-    }
-
-    Index index() {
-      return new Index(
-          number(),
-          text(),
-          space(),
-          text(),
-          Index.Role.valueOf(text()),
-          list(this::number),
-          list(this::flag),
-          options(),
-          flag());
-    }
-
-    Map<String, String> options() {
-      return list(() -> Map.entry(text(), text())).stream()
-          .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    ForeignKey foreignKey() {
-      return new ForeignKey(
-          text(),
-          list(this::number),
-          number(),
-          number(),
-          ForeignKey.Action.valueOf(text()),
-          ForeignKey.Action.valueOf(text()));
     }
 
     <T> List<T> list(Supplier<T> reader) {

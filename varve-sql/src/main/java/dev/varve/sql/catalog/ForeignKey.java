@@ -1,17 +1,24 @@
 package dev.varve.sql.catalog;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// A reference to a unique index of a parent table.
 ///
 /// @param columns positions in the child table, in the order of the parent index's columns
+/// @param matchFull whether the columns must be all null or all not null
+/// @param resetOnDelete the columns that `ON DELETE SET ...` changes; empty for all
 public record ForeignKey(
     String name,
     List<Integer> columns,
     int parentId,
     int parentIndexId,
     Action onDelete,
-    Action onUpdate) {
+    Action onUpdate,
+    boolean matchFull,
+    List<Integer> resetOnDelete,
+    Deferral deferral,
+    Validity validity) {
   /// The effect on child rows when their parent key is removed.
   public enum Action {
     NO_ACTION,
@@ -26,8 +33,48 @@ public record ForeignKey(
     }
   }
 
-  /// Returns a copy with other column positions.
-  public ForeignKey withColumns(List<Integer> value) {
-    return new ForeignKey(name, value, parentId, parentIndexId, onDelete, onUpdate);
+  /// Returns a copy whose column positions are mapped.
+  public ForeignKey withPositions(UnaryOperator<List<Integer>> map) {
+    return new ForeignKey(
+        name,
+        map.apply(columns),
+        parentId,
+        parentIndexId,
+        onDelete,
+        onUpdate,
+        matchFull,
+        map.apply(resetOnDelete),
+        deferral,
+        validity);
+  }
+
+  /// Returns a copy with another name.
+  public ForeignKey withName(String value) {
+    return new ForeignKey(
+        value,
+        columns,
+        parentId,
+        parentIndexId,
+        onDelete,
+        onUpdate,
+        matchFull,
+        resetOnDelete,
+        deferral,
+        validity);
+  }
+
+  /// Returns a copy that is checked at another time or for other rows.
+  public ForeignKey withChecking(Deferral when, Validity rows) {
+    return new ForeignKey(
+        name,
+        columns,
+        parentId,
+        parentIndexId,
+        onDelete,
+        onUpdate,
+        matchFull,
+        resetOnDelete,
+        when,
+        rows);
   }
 }

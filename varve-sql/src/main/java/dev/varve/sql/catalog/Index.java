@@ -1,12 +1,15 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
 
 /// An index. The primary key is the index whose space holds the rows.
 ///
 /// @param kind [#ORDERED] or the name of a registered index kind
-/// @param columns positions in the table
+/// @param columns positions in the table, or [#EXPRESSION]
 /// @param ready false during an online build, when writers maintain the index but queries ignore it
 public record Index(
     int id,
@@ -17,15 +20,88 @@ public record Index(
     List<Integer> columns,
     List<Boolean> descending,
     Map<String, String> options,
-    boolean ready) {
+    boolean ready,
+    IndexShape shape,
+    Origin origin,
+    Deferral deferral) {
   /// The kind of the built-in index.
   public static final String ORDERED = "btree";
+
+  /// Stands in [#columns] for a part of the key that is computed.
+  public static final int EXPRESSION = -2;
+
+  /// The statement or clause that declared an index.
+  public enum Origin {
+    /// A release, which did not record it. A unique index then also counts as a constraint.
+    UNKNOWN,
+    /// `CREATE INDEX`.
+    INDEX,
+    /// `UNIQUE`.
+    UNIQUE,
+    /// `PRIMARY KEY`. The role is `UNIQUE` if the rows cannot be stored by this key, because it is
+    /// deferrable or belongs to a time series.
+    PRIMARY_KEY
+  }
 
   /// The constraint that an index enforces.
   public enum Role {
     PRIMARY,
     UNIQUE,
     PLAIN
+  }
+
+  /// Creates an index on columns, for all rows.
+  public Index(
+      int id,
+      String name,
+      Space space,
+      String kind,
+      Role role,
+      List<Integer> columns,
+      List<Boolean> descending,
+      Map<String, String> options,
+      boolean ready) {
+    this(
+        id,
+        name,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        IndexShape.PLAIN,
+        role == Role.PRIMARY ? Origin.PRIMARY_KEY : Origin.UNKNOWN,
+        Deferral.NOT_DEFERRABLE);
+  }
+
+  /// Returns whether the index has an expression or a predicate.
+  public boolean isComputed() {
+    return shape.predicate() != null || !shape.expressions().isEmpty();
+  }
+
+  /// Returns whether, between any two statements, all rows without nulls differ in the columns.
+  public boolean isKey() {
+    return unique() && !isComputed() && !deferral.deferrable();
+  }
+
+  /// Returns whether the index is listed as a primary key or unique constraint.
+  public boolean isConstraint() {
+    return unique() && origin != Origin.INDEX;
+  }
+
+  /// Returns the type of a part of the key.
+  public SqlType type(Table table, int part) {
+    int column = columns.get(part);
+    return column == EXPRESSION
+        ? requireNonNull(shape.expressions().get(part)).type()
+        : table.columns().get(column).type();
+  }
+
+  /// Returns whether nulls come first in a part of the key.
+  public boolean nullsFirst(int part) {
+    return descending.get(part) != shape.nullsLow().contains(part);
   }
 
   /// Returns whether rows without nulls must differ in the columns.
@@ -50,21 +126,31 @@ public record Index(
 
   /// Returns a copy with another name.
   public Index withName(String value) {
-    return new Index(id, value, space, kind, role, columns, descending, options, ready);
+    return new Index(
+        id, value, space, kind, role, columns, descending, options, ready, shape, origin, deferral);
   }
 
   /// Returns a copy stored elsewhere.
   public Index withSpace(Space value) {
-    return new Index(id, name, value, kind, role, columns, descending, options, ready);
+    return new Index(
+        id, name, value, kind, role, columns, descending, options, ready, shape, origin, deferral);
   }
 
   /// Returns a copy with other column positions.
   public Index withColumns(List<Integer> value) {
-    return new Index(id, name, space, kind, role, value, descending, options, ready);
+    return new Index(
+        id, name, space, kind, role, value, descending, options, ready, shape, origin, deferral);
   }
 
   /// Returns a copy that queries may or may not use.
   public Index withReady(boolean value) {
-    return new Index(id, name, space, kind, role, columns, descending, options, value);
+    return new Index(
+        id, name, space, kind, role, columns, descending, options, value, shape, origin, deferral);
+  }
+
+  /// Returns a copy with other optional clauses.
+  public Index withShape(IndexShape value) {
+    return new Index(
+        id, name, space, kind, role, columns, descending, options, ready, value, origin, deferral);
   }
 }

@@ -144,7 +144,7 @@ final class AlterTable {
     TableDraft rest = reloaded().draft;
     rest.columns.remove(position);
     rest.indexes.replaceAll(index -> index.withColumns(shift.apply(index.columns())));
-    rest.foreignKeys.replaceAll(key -> key.withColumns(shift.apply(key.columns())));
+    rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
     rest.save();
   }
 

@@ -6,11 +6,13 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Casts;
@@ -359,7 +361,11 @@ final class TableDraft {
             parent.id(),
             index.id(),
             ForeignKey.Action.valueOf(spec.onDelete().name()),
-            ForeignKey.Action.valueOf(spec.onUpdate().name()));
+            ForeignKey.Action.valueOf(spec.onUpdate().name()),
+            false,
+            List.of(),
+            Deferral.NOT_DEFERRABLE,
+            Validity.VALID);
     requireMatchingTypes(build(), key, parent);
     foreignKeys.add(key);
   }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// counters.
 record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final byte[] HEADER = {'h'};
 
   /// Checks the format and returns the last id in use.
@@ -33,7 +33,7 @@ record CatalogRecords(Keyspace keyspace) {
     }
     ByteBuffer in = ByteBuffer.wrap(header);
     int format = in.getInt();
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "the tables have format "

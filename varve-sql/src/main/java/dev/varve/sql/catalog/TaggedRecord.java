@@ -1,0 +1,305 @@
+package dev.varve.sql.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The encoding of catalog records: numbered fields, described in `docs/format/sql.md`.
+///
+/// A new field takes an unused tag and needs no new format. Zero, false, null and empty lists are
+/// not written, so a record that does not use the field stays as it was. Decoding fails if the
+/// decoder leaves a field unread, unless its tag is at least [#IGNORABLE]. Tags are never reused.
+public final class TaggedRecord {
+  /// The first tag of the fields that a reader may drop without changing any result.
+  public static final int IGNORABLE = 1000;
+
+  /// No record of a release starts with this byte.
+  private static final int MARKER = 0xff;
+
+  private static final int VERSION = 1;
+
+  private TaggedRecord() {}
+
+  /// Returns whether the bytes are a tagged record, as opposed to one that a release wrote.
+  public static boolean isTagged(byte[] bytes) {
+    return bytes.length > 0 && (bytes[0] & 0xff) == MARKER;
+  }
+
+  /// Encodes the fields that `fields` writes.
+  public static byte[] encode(Consumer<Writer> fields) {
+    Writer out = new Writer();
+    out.bytes.write(MARKER);
+    out.bytes.write(VERSION);
+    fields.accept(out);
+    return out.bytes.toByteArray();
+  }
+
+  /// Decodes a record. `decoder` must ask for every field that it knows.
+  public static <T> T decode(byte[] bytes, Function<Reader, T> decoder) {
+    if (!isTagged(bytes) || bytes.length < 2) {
+      throw corrupt("it has no header");
+    }
+    if (bytes[1] != VERSION) {
+      throw unknown("version " + (bytes[1] & 0xff));
+    }
+    try {
+      return read(ByteBuffer.wrap(bytes, 2, bytes.length - 2), decoder);
+    } catch (BufferUnderflowException _) {
+      throw corrupt("a field is cut short");
+    }
+  }
+
+  private static <T> T read(ByteBuffer bytes, Function<Reader, T> decoder) {
+    Reader in = new Reader(bytes);
+    T result = decoder.apply(in);
+    for (long tag : in.unread.keySet()) {
+      if (tag < IGNORABLE) {
+        throw unknown("field " + tag);
+      }
+    }
+    return result;
+  }
+
+  private static SqlException corrupt(String problem) {
+    return new SqlException(SqlState.DATA_CORRUPTED, "a catalog record is corrupt: " + problem);
+  }
+
+  private static SqlException unknown(String what) {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED,
+        "a catalog record has " + what + ", which this release does not know; upgrade Varve");
+  }
+
+  /// Writes fields. A list repeats its tag.
+  public static final class Writer {
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    private Writer() {}
+
+    private void varint(long value) {
+      long rest = value;
+      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+        bytes.write((int) (rest & 0x7f) | 0x80);
+      }
+      bytes.write((int) rest);
+    }
+
+    /// Writes bytes, unless they are null.
+    public Writer bytes(int tag, byte @Nullable [] value) {
+      if (value != null) {
+        varint(tag);
+        varint(value.length);
+        bytes.writeBytes(value);
+      }
+      return this;
+    }
+
+    /// Writes a number, unless it is 0.
+    public Writer number(int tag, long value) {
+      return value == 0 ? this : numbers(tag, List.of(value));
+    }
+
+    /// Writes a list of `Integer` or `Long`.
+    public Writer numbers(int tag, Collection<? extends Number> values) {
+      for (Number value : values) {
+        Writer payload = new Writer();
+        payload.varint((value.longValue() << 1) ^ (value.longValue() >> 63));
+        bytes(tag, payload.bytes.toByteArray());
+      }
+      return this;
+    }
+
+    /// Writes a flag, if it is set.
+    public Writer flag(int tag, boolean value) {
+      return value ? bytes(tag, new byte[0]) : this;
+    }
+
+    /// Writes text, unless it is null.
+    public Writer text(int tag, @Nullable String value) {
+      return value == null ? this : bytes(tag, ValueCodec.toBytes(value));
+    }
+
+    /// Writes a list of text.
+    public Writer texts(int tag, Collection<String> values) {
+      values.forEach(value -> text(tag, value));
+      return this;
+    }
+
+    /// Writes the name of a constant, unless it is `absent`.
+    public <E extends Enum<E>> Writer choice(int tag, E value, E absent) {
+      return value == absent ? this : text(tag, value.name());
+    }
+
+    /// Writes a nested record, unless it is null.
+    public <T> Writer record(int tag, @Nullable T value, BiConsumer<Writer, T> fields) {
+      if (value == null) {
+        return this;
+      }
+      Writer nested = new Writer();
+      fields.accept(nested, value);
+      return bytes(tag, nested.bytes.toByteArray());
+    }
+
+    /// Writes a list of nested records.
+    public <T> Writer records(int tag, Collection<T> values, BiConsumer<Writer, T> fields) {
+      values.forEach(value -> record(tag, value, fields));
+      return this;
+    }
+
+    /// Writes a type.
+    public Writer type(int tag, SqlType type) {
+      return record(
+          tag,
+          type,
+          (out, t) -> out.text(1, t.kind().name()).number(2, t.precision()).number(3, t.scale()));
+    }
+  }
+
+  /// Reads fields, each once and in any order.
+  public static final class Reader {
+    private final Map<Long, List<ByteBuffer>> unread = new TreeMap<>();
+
+    private Reader(ByteBuffer bytes) {
+      while (bytes.hasRemaining()) {
+        long tag = varint(bytes);
+        long length = varint(bytes);
+        if (length < 0 || length > bytes.remaining()) {
+          throw corrupt("field " + tag + " is cut short");
+        }
+        unread
+            .computeIfAbsent(tag, _ -> new ArrayList<>())
+            .add(bytes.slice(bytes.position(), (int) length));
+        bytes.position(bytes.position() + (int) length);
+      }
+    }
+
+    private static long varint(ByteBuffer bytes) {
+      long value = 0;
+      for (int shift = 0; shift < Long.SIZE; shift += 7) {
+        byte next = bytes.get();
+        value |= (next & 0x7fL) << shift;
+        if (next >= 0) {
+          return value;
+        }
+      }
+      throw corrupt("a number is too long");
+    }
+
+    private static byte[] array(ByteBuffer payload) {
+      byte[] bytes = new byte[payload.remaining()];
+      payload.get(bytes);
+      return bytes;
+    }
+
+    private <T> List<T> all(int tag, Function<ByteBuffer, T> decoder) {
+      List<ByteBuffer> found = unread.remove((long) tag);
+      return found == null ? List.of() : List.copyOf(found.stream().map(decoder).toList());
+    }
+
+    private static <T> @Nullable T single(int tag, List<T> values) {
+      if (values.size() > 1) {
+        throw corrupt("field " + tag + " is repeated");
+      }
+      return values.isEmpty() ? null : values.getFirst();
+    }
+
+    private static <T> T required(int tag, @Nullable T value) {
+      if (value == null) {
+        throw corrupt("field " + tag + " is missing");
+      }
+      return value;
+    }
+
+    /// Returns bytes, or null.
+    public byte @Nullable [] bytes(int tag) {
+      return single(tag, all(tag, Reader::array));
+    }
+
+    /// Returns a number, or 0.
+    public long number(int tag) {
+      Long value = single(tag, numbers(tag));
+      return value == null ? 0 : value;
+    }
+
+    /// Returns a number that was written as an `int`, or 0.
+    public int integer(int tag) {
+      return (int) number(tag);
+    }
+
+    /// Returns a list of numbers.
+    public List<Long> numbers(int tag) {
+      return all(tag, Reader::varint).stream().map(n -> (n >>> 1) ^ -(n & 1)).toList();
+    }
+
+    /// Returns a list of numbers that were written as `Integer`.
+    public List<Integer> integers(int tag) {
+      return numbers(tag).stream().map(Long::intValue).toList();
+    }
+
+    /// Returns whether a flag is set.
+    public boolean flag(int tag) {
+      return bytes(tag) != null;
+    }
+
+    /// Returns text that must be present.
+    public String text(int tag) {
+      return required(tag, optionalText(tag));
+    }
+
+    /// Returns text, or null.
+    public @Nullable String optionalText(int tag) {
+      return single(tag, texts(tag));
+    }
+
+    /// Returns a list of text.
+    public List<String> texts(int tag) {
+      return all(tag, payload -> new String(array(payload), UTF_8));
+    }
+
+    /// Returns a constant, or `absent`. An unknown name is rejected like an unknown field.
+    public <E extends Enum<E>> E choice(int tag, E absent) {
+      String name = optionalText(tag);
+      try {
+        return name == null ? absent : Enum.valueOf(absent.getDeclaringClass(), name);
+      } catch (IllegalArgumentException _) {
+        throw unknown("the value " + name + " in field " + tag);
+      }
+    }
+
+    /// Returns a nested record that must be present.
+    public <T> T record(int tag, Function<Reader, T> decoder) {
+      return required(tag, optionalRecord(tag, decoder));
+    }
+
+    /// Returns a nested record, or null.
+    public <T> @Nullable T optionalRecord(int tag, Function<Reader, T> decoder) {
+      return single(tag, records(tag, decoder));
+    }
+
+    /// Returns a list of nested records.
+    public <T> List<T> records(int tag, Function<Reader, T> decoder) {
+      return all(tag, payload -> read(payload, decoder));
+    }
+
+    /// Returns a type.
+    public SqlType type(int tag) {
+      return record(
+          tag, in -> new SqlType(in.choice(1, SqlType.Kind.NULL), in.integer(2), in.integer(3)));
+    }
+  }
+}
