@@ -151,7 +151,7 @@ class VectorTest {
     sql.rejects("NaN", "SELECT id FROM t ORDER BY v <-> ? LIMIT 1", new float[] {1, Float.NaN});
     sql.rejects("VECTOR(384)", "CREATE VECTOR INDEX ON t (tag)");
     sql.rejects("from 2 to 128", "CREATE VECTOR INDEX ON t (v) WITH (m = 1)");
-    sql.rejects("from 1 to 10000", "SET ef_search = many");
+    sql.rejects("from 0 to 10000", "SET ef_search = many");
     sql.run("DROP INDEX i");
     sql.rejects(
         "needs a column with a vector index", "SELECT id FROM t WHERE KNN_SEARCH(v, [1, 1], 1)");

@@ -20,6 +20,7 @@ class ArchitectureTest {
       List.of(
           "type",
           "syntax",
+          "setting",
           "catalog",
           "function",
           "storage",

@@ -1,6 +1,5 @@
 package dev.varve.server.pg;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.ExternalSession;
@@ -11,6 +10,9 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Setting.Trait;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
@@ -35,17 +37,6 @@ final class Backend {
   private static final System.Logger LOG = System.getLogger(Backend.class.getName());
   private static final Object[] NO_VALUES = {};
   private static final int SMALL_TEXT_BYTES = 16 << 10;
-  private static final List<String> REPORTED =
-      List.of(
-          "application_name",
-          "client_encoding",
-          "DateStyle",
-          "IntervalStyle",
-          "TimeZone",
-          "integer_datetimes",
-          "server_encoding",
-          "server_version",
-          "standard_conforming_strings");
 
   private final Service service;
   private final ExternalSession session;
@@ -56,8 +47,7 @@ final class Backend {
   private final Map<String, Portal> portals = new HashMap<>();
   private final Map<String, String> reported = new HashMap<>();
   private final Templates templates = new Templates();
-  private int reportedVersion = -1;
-  private boolean implicit;
+  private Settings.@Nullable Mark reportedSettings;
   private boolean failed;
 
   /// Whether messages are ignored until the next Sync.
@@ -121,7 +111,7 @@ final class Backend {
       case 'H' -> out.flush();
       case 'S' -> {
         skipping = false;
-        commitImplicit();
+        client.commitImplicit();
       }
       // The rest of a COPY that has failed.
       case 'd', 'c', 'f' -> {}
@@ -144,6 +134,7 @@ final class Backend {
     if (error.state() == SqlState.INTERNAL_ERROR) {
       LOG.log(System.Logger.Level.ERROR, "A statement failed unexpectedly", error);
     }
+    sendNotices();
     int position = offset + error.position();
     out.error(
         "ERROR",
@@ -151,10 +142,7 @@ final class Backend {
         error.position() < 0 || position > text.length()
             ? 0
             : text.codePointCount(0, position) + 1);
-    if (implicit) {
-      implicit = false;
-      client.rollback();
-    }
+    client.fail();
     failed = client.inTransaction();
   }
 
@@ -164,34 +152,42 @@ final class Backend {
     if (!open) {
       closePortals();
     }
-    if (reportedVersion != client.configuration().version()) {
+    if (reportedSettings != client.settings().mark()) {
       report();
     }
     out.begin('Z').int8(failed ? 'E' : open ? 'T' : 'I').end();
     out.flush();
   }
 
-  /// A multi-host connection string finds the leader by the last two.
+  /// A multi-host connection string finds the leader by `in_hot_standby` and
+  /// `default_transaction_read_only`.
   private void report() {
-    reportedVersion = client.configuration().version();
-    Map<String, String> settings = client.settings();
+    Settings settings = client.settings();
+    reportedSettings = settings.mark();
     boolean follower = !client.isLeader();
-    REPORTED.forEach(name -> report(name, requireNonNull(settings.get(name))));
+    for (var setting : SettingTable.all()) {
+      if (setting.is(Trait.REPORTED)) {
+        boolean forced = follower && setting == SettingTable.DEFAULT_READ_ONLY;
+        report(setting.name(), forced ? "on" : settings.show(setting));
+      }
+    }
     report("session_authorization", client.user());
     report("in_hot_standby", follower ? "on" : "off");
-    report(
-        "default_transaction_read_only",
-        follower
-                || requireNonNull(settings.get("default_transaction_read_only"))
-                    .matches("(?i)on|true")
-            ? "on"
-            : "off");
   }
 
   private void report(String name, String value) {
     if (!value.equals(reported.put(name, value))) {
       out.begin('S').string(name).string(value).end();
     }
+  }
+
+  private void sendNotices() {
+    client.takeNotices().forEach(out::notice);
+  }
+
+  private void complete(String tag) {
+    sendNotices();
+    out.begin('C').string(tag).end();
   }
 
   private void holdText() {
@@ -277,9 +273,9 @@ final class Backend {
       tag = runWithoutRows(command, values, last);
     }
     if (last) {
-      commitImplicit();
+      client.commitImplicit();
     }
-    out.begin('C').string(tag).end();
+    complete(tag);
     out.flushIfFull();
   }
 
@@ -305,31 +301,16 @@ final class Backend {
   /// @param last whether the implicit transaction would end after this statement
   private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
     Statement statement = command.statement();
-    boolean local = statement instanceof Statement.SetOption set && set.local();
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement instanceof Statement.Dml && command.returnsRows();
-    if (returning
-        || (!last
-            && (local
-                || statement instanceof Statement.SetTransaction
-                || !(statement instanceof Statement.Control)))) {
-      beginImplicit();
+    // A node without a session can still answer statements about settings.
+    boolean control = statement instanceof Statement.Control;
+    boolean grouped =
+        !last && !(control && (statement instanceof Statement.Discard || !client.isLeader()));
+    if (returning || grouped) {
+      client.beginImplicit();
     }
     return client.execute(command, values);
-  }
-
-  private void beginImplicit() {
-    if (!client.inTransaction()) {
-      client.begin();
-      implicit = true;
-    }
-  }
-
-  private void commitImplicit() {
-    if (implicit) {
-      implicit = false;
-      client.commit();
-    }
   }
 
   /// Returns the statement's tag.
@@ -339,15 +320,16 @@ final class Backend {
     long count = 0;
     switch (statement) {
       case Statement.Copy copy -> {
-        beginImplicit();
+        client.beginImplicit();
         count =
             new Copy(client, in, out, service.config().number(Setting.MAX_REQUEST), session::charge)
                 .run(copy);
       }
       case Statement.Deallocate deallocate -> deallocate(deallocate.name());
-      case Statement.Commit _ when failed -> {
-        client.rollback();
-        statement = new Statement.Rollback(null);
+      case Statement.Commit commit when failed -> {
+        Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
+        client.execute(rollback, NO_VALUES).close();
+        statement = rollback.statement();
       }
       default -> {
         try (SqlResult result = start(command, values, last)) {
@@ -358,12 +340,9 @@ final class Backend {
     if (statement instanceof Statement.Discard) {
       deallocate(null);
     }
-    if (statement instanceof Statement.Begin
-        || statement instanceof Statement.Commit
-        || statement instanceof Statement.Rollback) {
-      implicit &= statement instanceof Statement.Rollback rollback && rollback.savepoint() != null;
+    if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
       failed = false;
-      if (!client.inTransaction()) {
+      if (!(statement instanceof Statement.Rollback rollback && rollback.savepoint() != null)) {
         closePortals();
       }
     }
@@ -493,8 +472,7 @@ final class Backend {
         throw new SqlException(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the portal has already run");
       }
-      String tag = runWithoutRows(command, portal.values, last);
-      out.begin('C').string(tag).end();
+      complete(runWithoutRows(command, portal.values, last));
       return;
     }
     if (first) {
@@ -506,7 +484,7 @@ final class Backend {
       out.begin('s').end();
     } else {
       portal.close();
-      out.begin('C').string(portal.tag.apply(count)).end();
+      complete(portal.tag.apply(count));
     }
   }
 

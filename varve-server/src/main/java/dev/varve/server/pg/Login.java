@@ -9,7 +9,7 @@ import dev.varve.server.auth.Scram;
 import dev.varve.server.auth.User;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.ExternalSession;
-import dev.varve.server.sql.Settings;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -112,6 +112,8 @@ final class Login {
           switch (name) {
             case "user", "database" -> {}
             case "options" -> applyOptions(value.strip(), settings);
+            // Drivers send their own zone, and then follow the one that the server reports.
+            case "TimeZone", "timezone" -> {}
             default -> settings.start(name, value);
           }
         });

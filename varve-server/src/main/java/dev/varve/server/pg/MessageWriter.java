@@ -3,7 +3,9 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.sql.TextSize;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -112,14 +114,14 @@ final class MessageWriter {
   /// Adds an error. `position` counts characters from 1, and is 0 if it is unknown.
   void error(String severity, SqlException error, int position) {
     String reason = error.reason();
-    begin('E')
-        .int8('S')
-        .string(severity)
-        .int8('V')
-        .string(severity)
-        .int8('C')
-        .string(error.state().code());
-    int8('M').string(reason.substring(0, Math.min(reason.length(), ERROR_CHARS_MAX)));
+    beginReport('E', severity, error.state(), reason);
+    reportField('D', error.detail());
+    reportField('H', error.hint());
+    reportField('s', error.schema());
+    reportField('t', error.table());
+    reportField('c', error.column());
+    reportField('d', error.dataType());
+    reportField('n', error.constraint());
     if (position > 0) {
       int8('P').string(Integer.toString(position));
     }
@@ -128,6 +130,27 @@ final class MessageWriter {
       int8('R').string("RevalidateCachedQuery");
     }
     int8(0).end();
+  }
+
+  void notice(Notice notice) {
+    beginReport('N', notice.level().name(), notice.state(), notice.message());
+    reportField('D', notice.detail());
+    int8(0).end();
+  }
+
+  private void beginReport(char type, String severity, SqlState state, String message) {
+    begin(type);
+    reportField('S', severity);
+    reportField('V', severity);
+    reportField('C', state.code());
+    reportField('M', message);
+  }
+
+  private void reportField(char code, @Nullable String text) {
+    if (text != null) {
+      int limit = code == 'M' ? ERROR_CHARS_MAX : ERROR_CHARS_MAX / 2;
+      int8(code).string(text.substring(0, Math.min(text.length(), limit)));
+    }
   }
 
   /// Sends the error that ends the connection.

@@ -9,6 +9,7 @@ import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.session.Failures;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.FilterInputStream;
@@ -109,7 +110,7 @@ final class PgConnection {
 
   private void startWaiting() {
     SqlClient open = client;
-    long limit = open == null ? 0 : open.configuration().idleTimeoutMillis();
+    long limit = open == null ? 0 : open.settings().get(SettingTable.IDLE_IN_TRANSACTION_TIMEOUT);
     transactionTimeoutMillis = limit > 0 && requireNonNull(open).inTransaction() ? limit : 0;
     waitingSince = System.nanoTime();
   }
@@ -183,7 +184,7 @@ final class PgConnection {
       login.authenticate(session, service.config(), certificateHash());
       try (SqlClient opened = service.sql().connect(session.principal())) {
         client = opened;
-        login.configure(opened.configuration());
+        login.configure(opened.settings());
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
         out.guard(
             () -> confirm(opened),

@@ -1,14 +1,16 @@
 package dev.varve.server.sql;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Grants;
-import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SettingStatements;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -17,9 +19,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -38,7 +38,7 @@ public final class SqlClient implements Caller, AutoCloseable {
 
   private final SqlService service;
   private final Principal principal;
-  private final Settings settings = new Settings(this::apply);
+  private final Settings settings = new Settings();
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 
@@ -72,11 +72,6 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   @Override
-  public Map<String, String> settings() {
-    return settings.values();
-  }
-
-  @Override
   public void checkReturned(@Nullable Object[] row) {
     returnedRowCheck.accept(row);
   }
@@ -87,7 +82,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Returns the settings, for changing and reporting them.
-  public Settings configuration() {
+  public Settings settings() {
     return settings;
   }
 
@@ -109,10 +104,9 @@ public final class SqlClient implements Caller, AutoCloseable {
     }
     if (session == null) {
       SqlService.Tables opened = service.tables();
-      session = opened.database().session();
+      session = opened.database().session(settings);
       tables = opened;
       session.caller(this);
-      Settings.OF_SESSION.forEach(name -> apply(name, requireNonNull(settings().get(name))));
     }
     return session;
   }
@@ -122,23 +116,6 @@ public final class SqlClient implements Caller, AutoCloseable {
     return tables != null && !tables.isCurrent()
         ? ReplicatedStorage.deposed()
         : new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection");
-  }
-
-  private void apply(String name, String value) {
-    if (session == null && !service.isLeader()) {
-      return;
-    }
-    session()
-        .execute(
-            switch (name) {
-              case "default_transaction_isolation" ->
-                  "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL " + value;
-              case "default_transaction_read_only" ->
-                  "SET SESSION CHARACTERISTICS AS TRANSACTION READ "
-                      + (value.matches("(?i)on|true") ? "ONLY" : "WRITE");
-              default -> "SET " + name + " = '" + value.replace("'", "''") + "'";
-            })
-        .close();
   }
 
   /// Parses one statement, or finds it among those used recently.
@@ -254,45 +231,41 @@ public final class SqlClient implements Caller, AutoCloseable {
     if (shown != null) {
       return shown;
     }
-    switch (control) {
-      case Statement.SetOption set when set.value() == null && set.name().text().equals("all") ->
-          settings.resetAll();
-      case Statement.SetOption set -> settings.set(set.name().text(), set.value(), set.local());
-      case Statement.Discard _ -> discard();
-      case Statement.Show _ -> {
-        return run(command, NO_VALUES);
+    if (session == null && !isLeader()) {
+      SqlResult result = withoutSession(control);
+      if (result != null) {
+        return result;
       }
-      case Statement.Commit _ -> commit();
-      case Statement.Rollback rollback when rollback.savepoint() == null -> rollback();
-      default -> session().execute(command, NO_VALUES, cancellation, null).close();
     }
-    if (!inTransaction()) {
-      settings.endTransaction();
+    if (command.returnsRows()) {
+      return run(command, NO_VALUES);
     }
-    return SqlResult.of(List.of(), List.of());
+    return session().execute(command, NO_VALUES, cancellation, null);
   }
 
-  private void discard() {
-    if (inTransaction()) {
-      throw new SqlException(
-          SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run in a transaction");
+  /// Returns null if the statement needs a session.
+  private @Nullable SqlResult withoutSession(Statement.Control control) {
+    if (control instanceof Statement.Discard) {
+      settings.resetAll();
     }
-    settings.resetAll();
-    Settings.OF_SESSION.forEach(name -> apply(name, requireNonNull(settings().get(name))));
+    SqlResult result =
+        control instanceof Statement.Discard
+                || control instanceof Statement.Commit
+                || control instanceof Statement.Rollback
+            ? SqlResult.of(List.of(), List.of())
+            : new SettingStatements(settings, user()).execute(control);
+    settings.commit();
+    return result;
   }
 
-  /// Returns null if the subject is one of the SQL session's own.
+  /// Returns null if the subject is not a setting.
   private @Nullable SqlResult show(Statement.Show show) {
-    String name = show.subject().text();
-    String value =
-        name.equals("transaction_read_only")
-            ? (!isLeader() || session().readOnly() ? "on" : "off")
-            : settings().get(name);
-    return value == null
-        ? null
-        : SqlResult.of(
-            List.of(new ResultColumn(name, SqlType.TEXT, "", false)),
-            Collections.singletonList(new Object[] {value}));
+    Settings shown = settings;
+    if (show.subject().text().equals("transaction_read_only") && !isLeader()) {
+      shown = new Settings();
+      shown.set(SettingTable.TRANSACTION_READ_ONLY, true, true);
+    }
+    return new SettingStatements(shown, user()).execute(show);
   }
 
   /// Defaults and queries may hold data, so only `GRANT` and `REVOKE` are logged in full.
@@ -319,36 +292,35 @@ public final class SqlClient implements Caller, AutoCloseable {
     }
   }
 
-  /// Starts a transaction.
-  public void begin() {
-    session().begin();
+  /// Starts a transaction for the statements of one request, unless one is open.
+  public void beginImplicit() {
+    session().beginImplicit();
   }
 
-  /// Commits the open transaction, if any. The transaction ends even if this fails.
-  public void commit() {
-    if (session != null) {
+  /// Commits the transaction of [#beginImplicit], if it is still open. It ends even if this fails.
+  public void commitImplicit() {
+    if (inTransaction()) {
       try {
-        session().commit();
-        unconfirmed &= !changed;
+        session().endImplicit(true);
+        unconfirmed &= !changed || inTransaction();
       } finally {
-        endTransaction();
+        changed = false;
       }
     }
   }
 
-  /// Rolls back the open transaction, if any.
-  public void rollback() {
+  /// After an error, rolls back an implicit transaction and aborts an explicit one.
+  public void fail() {
+    changed = false;
     if (session != null) {
-      session.rollback();
-      endTransaction();
+      session.endImplicit(false);
+      session.abort();
     }
   }
 
-  private void endTransaction() {
-    changed = false;
-    if (!isBroken()) {
-      settings.endTransaction();
-    }
+  /// Removes and returns the notices of the last statement.
+  public List<Notice> takeNotices() {
+    return session == null ? List.of() : session.takeNotices();
   }
 
   /// Returns whether a transaction is open.

@@ -16,13 +16,13 @@ public final class Tags {
       case Statement.Update _ -> "UPDATE";
       case Statement.Delete _ -> "DELETE";
       case Statement.Explain _ -> "EXPLAIN";
-      case Statement.Begin _ -> "BEGIN";
+      case Statement.Begin begin -> begin.start() ? "START TRANSACTION" : "BEGIN";
       case Statement.Commit _ -> "COMMIT";
       case Statement.Rollback _ -> "ROLLBACK";
       case Statement.Savepoint _ -> "SAVEPOINT";
       case Statement.Release _ -> "RELEASE";
-      case Statement.SetTransaction _ -> "SET";
-      case Statement.SetOption set -> set.value() == null ? "RESET" : "SET";
+      case Statement.SetTransaction _, Statement.SetOption _ -> "SET";
+      case Statement.Reset _ -> "RESET";
       case Statement.Show _ -> "SHOW";
       case Statement.Copy _ -> "COPY";
       case Statement.Deallocate deallocate ->

@@ -263,7 +263,7 @@ final class PgJdbcTest {
           "57014", state(connection, "SELECT count(*) FROM generate_series(1, 1000000000000)"));
       run(connection, "ROLLBACK");
       assertEquals(
-          "60s,a",
+          "1min,",
           run(
               connection,
               "SELECT current_setting('statement_timeout'), current_setting('my.tenant')"));
@@ -271,7 +271,7 @@ final class PgJdbcTest {
       assertEquals("25006", state(connection, "CREATE TABLE t (n INT)"));
       run(connection, "DISCARD ALL");
       run(connection, "CREATE TABLE t (n INT)");
-      assertEquals("42704", state(connection, "SHOW my.tenant"));
+      assertEquals("42704", state(connection, "SHOW my.other"));
       assertEquals("22023", state(connection, "SET TIME ZONE 'Asia/Tokyo'"));
     }
   }

@@ -81,7 +81,9 @@ final class ProtocolTest {
       StringJoiner replies = new StringJoiner(" ");
       while (in.hasRemaining()) {
         char type = (char) in.get();
-        byte[] body = new byte[type == 'N' ? 0 : in.getInt() - 4];
+        // The refusal of TLS is a lone N, and a notice has a length.
+        boolean lone = type == 'N' && (!in.hasRemaining() || in.get(in.position()) != 0);
+        byte[] body = new byte[lone ? 0 : in.getInt() - 4];
         in.get(body);
         String text = new String(body, UTF_8);
         assertFalse(text.contains("CXX000"), text);

@@ -1,6 +1,5 @@
 package dev.varve.sql.catalog;
 
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The user on whose behalf a session runs statements.
@@ -17,11 +16,6 @@ public interface Caller {
         public boolean isAdministrator() {
           return true;
         }
-
-        @Override
-        public Map<String, String> settings() {
-          return Map.of();
-        }
       };
 
   /// Returns the user's name.
@@ -29,9 +23,6 @@ public interface Caller {
 
   /// Returns whether the user needs no privileges.
   boolean isAdministrator();
-
-  /// Returns the connection's settings, for `current_setting` and `pg_settings`.
-  Map<String, String> settings();
 
   /// Throws if the caller could not deliver a row of `RETURNING`. The statement then fails before
   /// its changes commit.

@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -119,7 +120,7 @@ public final class PgCatalog {
     define(
         "pg_settings",
         "name setting",
-        rows -> rows.caller.settings().forEach((name, value) -> rows.add(name, value)));
+        rows -> rows.settings.showAll().forEach((name, value) -> rows.add(name, value)));
     // Varve has no such objects, but tools join these tables.
     define("pg_description", "#objoid #classoid #objsubid description", _ -> {});
     define("pg_collation", "#oid collname", _ -> {});
@@ -128,13 +129,13 @@ public final class PgCatalog {
   }
 
   private final PgObjects objects;
-  private final Caller caller;
+  private final Settings settings;
   private final List<@Nullable Object> constants;
   private final List<Object[]> rows = new ArrayList<>();
 
-  private PgCatalog(PgObjects objects, Caller caller, List<@Nullable Object> constants) {
+  private PgCatalog(PgObjects objects, Settings settings, List<@Nullable Object> constants) {
     this.objects = objects;
-    this.caller = caller;
+    this.settings = settings;
     this.constants = constants;
   }
 
@@ -174,9 +175,9 @@ public final class PgCatalog {
   }
 
   /// Computes the rows of a table.
-  public static List<Object[]> rows(Schema schema, Caller caller, Table table) {
+  public static List<Object[]> rows(Schema schema, Settings settings, Table table) {
     Definition definition = requireNonNull(DEFINITIONS.get(table.name()));
-    PgCatalog result = new PgCatalog(schema.pgObjects(), caller, definition.constants());
+    PgCatalog result = new PgCatalog(schema.pgObjects(), settings, definition.constants());
     definition.fill().accept(result);
     return result.rows;
   }

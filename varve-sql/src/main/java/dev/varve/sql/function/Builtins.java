@@ -34,6 +34,7 @@ final class Builtins {
     GeometryFunctions.addTo(this);
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
+    SessionFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

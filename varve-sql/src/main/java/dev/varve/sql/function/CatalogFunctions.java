@@ -25,7 +25,6 @@ final class CatalogFunctions {
   static void addTo(Builtins table) {
     table.add("version() text", _ -> "PostgreSQL 15.0 (Varve)");
     table.add("current_user session_user() text", a -> a.context().caller().user(), STABLE);
-    table.add("current_setting(text, boolean?) text", CatalogFunctions::setting, STABLE);
     table.add("pg_is_in_recovery() boolean", _ -> false);
     table.add("quote_ident(text) text", a -> Parser.quote(a.text(0)));
     table.add(
@@ -136,14 +135,5 @@ final class CatalogFunctions {
           SqlState.UNDEFINED_TABLE, "relation " + Names.quote(a.text(0)) + " does not exist");
     }
     return oid;
-  }
-
-  private static @Nullable Object setting(Arguments a) {
-    String value = a.context().caller().settings().get(a.text(0));
-    if (value == null && !(a.count() > 1 && (Boolean) a.get(1))) {
-      throw new SqlException(
-          SqlState.UNDEFINED_OBJECT, "unknown setting " + Names.quote(a.text(0)));
-    }
-    return value;
   }
 }

@@ -2,6 +2,8 @@ package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.Settings;
 import java.time.Instant;
 
 /// The state of the running statement that a function may use.
@@ -25,6 +27,14 @@ public interface FunctionContext {
   /// Returns the schema that the statement sees.
   Schema schema();
 
-  /// Returns the session's user and settings.
+  /// Returns the session's user.
   Caller caller();
+
+  /// Returns the session's settings.
+  default Settings settings() {
+    return new Settings();
+  }
+
+  /// Sends a notice or a warning to the client.
+  default void notice(Notice notice) {}
 }

@@ -1,6 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.session.Failures;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.sql.SQLDataException;
@@ -11,8 +12,11 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLWarning;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Converts errors to the `SQLException` subclass for their SQLSTATE.
 final class Errors {
@@ -38,6 +42,20 @@ final class Errors {
 
   static SQLException of(SqlState state, String message) {
     return of(new SqlException(state, message));
+  }
+
+  /// Adds notices to a chain of warnings, and returns its head.
+  static @Nullable SQLWarning append(@Nullable SQLWarning chain, List<Notice> notices) {
+    SQLWarning head = chain;
+    for (Notice notice : notices) {
+      SQLWarning warning = new SQLWarning(notice.message(), notice.state().code());
+      if (head == null) {
+        head = warning;
+      } else {
+        head.setNextWarning(warning);
+      }
+    }
+    return head;
   }
 
   static SQLException invalid(String message) {

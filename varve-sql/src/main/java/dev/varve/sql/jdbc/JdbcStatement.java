@@ -28,7 +28,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Executes SQL text and holds its results. The text may contain several statements.
+/// Executes SQL text and holds its results. The text may contain several statements, which in
+/// auto-commit mode commit together.
 class JdbcStatement extends Unwrappable implements Statement {
   private static final Object[] NO_VALUES = {};
 
@@ -40,6 +41,7 @@ class JdbcStatement extends Unwrappable implements Statement {
   private volatile Cancellation cancellation = new Cancellation(0);
   private @Nullable JdbcResultSet resultSet;
   private GeneratedKeys.@Nullable Collector generated;
+  private @Nullable SQLWarning warnings;
   private long updateCount = -1;
   private long maxRows;
   private int timeoutSeconds;
@@ -64,6 +66,7 @@ class JdbcStatement extends Unwrappable implements Statement {
   final Cancellation start() throws SQLException {
     requireOpen();
     discard();
+    warnings = null;
     cancellation = new Cancellation(timeoutSeconds * 1000L);
     return cancellation;
   }
@@ -111,7 +114,13 @@ class JdbcStatement extends Unwrappable implements Statement {
     } catch (RuntimeException e) {
       discard();
       throw Errors.of(e);
+    } finally {
+      collectWarnings();
     }
+  }
+
+  private void collectWarnings() {
+    warnings = Errors.append(warnings, session.takeNotices());
   }
 
   static void requireRows(Command command) throws SQLException {
@@ -184,8 +193,17 @@ class JdbcStatement extends Unwrappable implements Statement {
       run(Errors.call(() -> check.apply(session.prepare(sql))), NO_VALUES, keys);
       return;
     }
-    for (Splitter script = new Splitter(sql); script.hasNext(); ) {
-      run(Errors.call(() -> session.prepare(script.next())), NO_VALUES, keys);
+    try {
+      for (Splitter script = new Splitter(sql); script.hasNext(); ) {
+        Errors.run(session::beginImplicit);
+        run(Errors.call(() -> session.prepare(script.next())), NO_VALUES, keys);
+      }
+      Errors.run(() -> session.endImplicit(true));
+    } catch (SQLException e) {
+      discard();
+      throw e;
+    } finally {
+      session.endImplicit(false);
     }
   }
 
@@ -224,6 +242,8 @@ class JdbcStatement extends Unwrappable implements Statement {
     try (SqlResult result =
         session.execute(requireUpdate(session.prepare(sql)), NO_VALUES, cancellation, null)) {
       return result.updateCount();
+    } finally {
+      collectWarnings();
     }
   }
 
@@ -461,11 +481,13 @@ class JdbcStatement extends Unwrappable implements Statement {
 
   @Override
   public @Nullable SQLWarning getWarnings() {
-    return null;
+    return warnings;
   }
 
   @Override
-  public void clearWarnings() {}
+  public void clearWarnings() {
+    warnings = null;
+  }
 
   @Override
   public int getResultSetConcurrency() {

@@ -1,17 +1,14 @@
 package dev.varve.sql.session;
 
-import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
 import dev.varve.sql.plan.ResultColumn;
-import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
-import dev.varve.sql.type.Interval;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -19,47 +16,27 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Executes transaction control, `SET`, `SHOW` and `DESCRIBE`.
 record Controls(Session session) {
-  private static final List<String> SETTINGS =
-      List.of("statement_timeout", "lock_timeout", "ef_search");
-  private static final List<String> SUBJECTS =
-      List.of(
-          "tables",
-          "views",
-          "indexes",
-          "columns",
-          "statement_timeout",
-          "lock_timeout",
-          "ef_search",
-          "transaction_isolation");
-
   SqlResult execute(Statement.Control control) {
+    Transactions transactions = session.transactions;
     switch (control) {
-      case Statement.Begin begin -> {
-        session.begin();
-        session.configure(isolation(begin.isolation()), begin.readOnly());
-      }
-      case Statement.SetTransaction set when set.session() ->
-          session.modes(isolation(set.isolation()), set.readOnly());
-      case Statement.SetTransaction set ->
-          session.configure(isolation(set.isolation()), set.readOnly());
-      case Statement.Commit _ -> session.commit();
-      case Statement.Rollback rollback ->
-          Optional.ofNullable(rollback.savepoint())
-              .map(Name::text)
-              .ifPresentOrElse(session::rollbackTo, session::rollback);
-      case Statement.Savepoint savepoint -> session.savepoint(savepoint.name().text());
-      case Statement.Release release -> session.release(release.name().text());
-      case Statement.SetOption option when option.local() -> throw needsServer("SET LOCAL");
-      case Statement.SetOption option -> set(option.name(), option.value());
+      case Statement.Begin begin -> begin(begin);
+      case Statement.Commit commit -> end(transactions::commit, commit.chain());
+      case Statement.Rollback(Name savepoint, _) when savepoint != null ->
+          transactions.rollbackTo(savepoint.text());
+      case Statement.Rollback rollback -> end(transactions::rollback, rollback.chain());
+      case Statement.Savepoint savepoint -> transactions.savepoint(savepoint.name().text());
+      case Statement.Release release -> transactions.release(release.name().text());
+      case Statement.SetTransaction set when set.session() -> settings().execute(set);
+      case Statement.SetTransaction set -> set(set, "SET TRANSACTION");
+      case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
+      case Statement.Reset reset -> set(reset, null);
       case Statement.Copy _ -> throw needsServer("COPY");
       case Statement.Deallocate _ -> throw needsServer("DEALLOCATE");
-      case Statement.Discard _ -> throw needsServer("DISCARD");
+      case Statement.Discard _ -> discard();
       case Statement.Show show -> {
         return show(show);
       }
@@ -67,50 +44,56 @@ record Controls(Session session) {
     return FixedResult.count(0);
   }
 
-  private static @Nullable Isolation isolation(@Nullable String name) {
-    return name == null ? null : Isolation.valueOf(name.toUpperCase(Locale.ROOT).replace(' ', '_'));
+  private SettingStatements settings() {
+    return new SettingStatements(session.settings(), session.interrupts.caller().user());
+  }
+
+  private void begin(Statement.Begin begin) {
+    Transactions transactions = session.transactions;
+    if (transactions.open() != null && !transactions.implicit) {
+      warn(SqlState.ACTIVE_SQL_TRANSACTION, "there is already a transaction in progress");
+    }
+    transactions.begin();
+    settings().apply(begin.modes());
+    transactions.implicit = false;
+  }
+
+  private void end(Runnable end, boolean chain) {
+    Transactions transactions = session.transactions;
+    if (chain) {
+      transactions.chain(end);
+      return;
+    }
+    if (transactions.current() == null || transactions.implicit) {
+      warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
+    }
+    end.run();
+  }
+
+  /// @param local the statement's name if it lasts only for a transaction
+  private void set(Statement statement, @Nullable String local) {
+    if (session.transactions.current() == null && local != null) {
+      warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, local + " has no effect outside a transaction");
+    }
+    settings().execute(statement);
+  }
+
+  private void discard() {
+    if (session.transactions.open() != null) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run in a transaction");
+    }
+    session.settings().resetAll();
+  }
+
+  private void warn(SqlState state, String message) {
+    session.interrupts.notices().add(Notice.warning(state, message));
   }
 
   private static SqlException needsServer(String statement) {
     return new SqlException(
         SqlState.FEATURE_NOT_SUPPORTED,
         statement + " needs a connection through the PostgreSQL protocol");
-  }
-
-  private void set(Name name, @Nullable String given) {
-    if (given == null && name.text().equals("all")) {
-      SETTINGS.forEach(each -> set(new Name(each, name.position()), null));
-      return;
-    }
-    String value =
-        given != null
-            ? given
-            : name.text().equals("lock_timeout")
-                ? Long.toString(Interrupts.LOCK_TIMEOUT_MILLIS)
-                : "0";
-    switch (name.text()) {
-      case "statement_timeout" -> session.interrupts.statementTimeoutMillis(millis(value));
-      case "lock_timeout" -> session.interrupts.lockTimeoutMillis(millis(value));
-      case "ef_search" -> session.interrupts.efSearch(candidates(value));
-      default -> throw unknown(name, SETTINGS);
-    }
-  }
-
-  private static int candidates(String value) {
-    if (!value.matches("\\d{1,4}|10000")) {
-      throw new SqlException(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "ef_search must be from 1 to 10000, or 0 for each index's own value");
-    }
-    return Integer.parseInt(value);
-  }
-
-  private static long millis(String value) {
-    Interval time = Interval.parse(value.matches("[\\d.]+") ? value + "ms" : value);
-    if (time.wholeDays() < 0) {
-      throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "a timeout cannot be negative");
-    }
-    return time.wholeDays() * 86_400_000 + Math.ceilDiv(time.microsOfDay(), 1000);
   }
 
   private SqlResult show(Statement.Show show) {
@@ -131,13 +114,10 @@ record Controls(Session session) {
               show.table() == null ? null : table(show).name());
       case "columns" -> describe(show);
       case "create table" -> single("statement", TableText.of(session.schema(), table(show)));
-      case "statement_timeout" ->
-          single(subject, session.interrupts.statementTimeoutMillis() + "ms");
-      case "lock_timeout" -> single(subject, session.interrupts.lockTimeoutMillis() + "ms");
-      case "ef_search" -> single(subject, Integer.toString(session.interrupts.efSearch()));
-      case "transaction_isolation" ->
-          single(subject, session.isolation().name().toLowerCase(Locale.ROOT).replace('_', ' '));
-      default -> throw unknown(show.subject(), SUBJECTS);
+      default -> {
+        SqlResult setting = settings().execute(show);
+        yield setting != null ? setting : single(subject, session.settings().show(subject));
+      }
     };
   }
 
@@ -181,15 +161,5 @@ record Controls(Session session) {
     return Arrays.stream(names)
         .map(name -> new ResultColumn(name, SqlType.TEXT, "", true))
         .toList();
-  }
-
-  private static SqlException unknown(Name name, List<String> known) {
-    return new SqlException(
-            SqlState.UNDEFINED_OBJECT,
-            "unknown name "
-                + Names.quote(name.text())
-                + "; expected one of "
-                + String.join(", ", known))
-        .at(name.position());
   }
 }

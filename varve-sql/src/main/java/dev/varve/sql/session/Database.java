@@ -8,6 +8,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SchemaEditor;
@@ -113,11 +114,16 @@ public final class Database implements AutoCloseable {
   }
 
   /// Opens a session in auto-commit mode.
-  public synchronized Session session() {
+  public Session session() {
+    return session(new Settings());
+  }
+
+  /// Opens a session that takes over the given settings.
+  public synchronized Session session(Settings settings) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
-    Session session = new Session(shared.tables, shared.functions, sessions::remove);
+    Session session = new Session(shared.tables, shared.functions, settings, sessions::remove);
     sessions.add(session);
     return session;
   }

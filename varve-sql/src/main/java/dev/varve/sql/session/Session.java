@@ -9,6 +9,9 @@ import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlMemory;
@@ -17,13 +20,11 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
@@ -45,9 +46,8 @@ public final class Session implements AutoCloseable {
   /// The cursors and buffers of an open result, beyond those that its operators charge.
   private static final int RESULT_BYTES = 4096;
 
-  private record Savepoint(String name, SqlTransaction.Mark mark) {}
-
-  final Interrupts interrupts = new Interrupts();
+  final Interrupts interrupts;
+  final Transactions transactions;
   final Deque<StreamingResult> results = new ArrayDeque<>();
 
   private final SqlStore store;
@@ -55,16 +55,14 @@ public final class Session implements AutoCloseable {
   private final Consumer<Session> onClose;
   private final Commands commands;
   private final SqlMemory.Account memory;
-  private final List<Savepoint> savepoints = new ArrayList<>();
-  private @Nullable SqlTransaction transaction;
-  private Isolation isolation = Isolation.READ_COMMITTED;
-  private boolean readOnly;
-  private boolean autoCommit = true;
   private long lastInsertId;
   private long held;
   private volatile boolean closed;
 
-  Session(SqlStore store, FunctionRegistry functions, Consumer<Session> onClose) {
+  Session(
+      SqlStore store, FunctionRegistry functions, Settings settings, Consumer<Session> onClose) {
+    interrupts = new Interrupts(settings);
+    transactions = new Transactions(store, interrupts, results);
     this.store = store;
     this.functions = functions;
     this.onClose = onClose;
@@ -108,6 +106,7 @@ public final class Session implements AutoCloseable {
 
   /// Leaves a transaction without statements untouched, so that it can still change its modes.
   private Description plan(Command command, List<SqlType> declared) {
+    SqlTransaction transaction = transactions.open();
     if (transaction != null && transaction.isStarted()) {
       return run(context -> command.describe(context, functions, declared));
     }
@@ -199,7 +198,7 @@ public final class Session implements AutoCloseable {
 
   /// Runs an action in the open transaction. In auto-commit mode it gets a transaction of its own.
   public synchronized void atomically(Runnable action) {
-    if (current() != null) {
+    if (transactions.current() != null) {
       action.run();
       return;
     }
@@ -214,6 +213,7 @@ public final class Session implements AutoCloseable {
 
   private <T> T guarded(String sql, Cancellation cancellation, Supplier<T> action) {
     requireOpen();
+    transactions.settle();
     interrupts.enter(cancellation);
     try {
       return action.get();
@@ -221,6 +221,7 @@ public final class Session implements AutoCloseable {
       store.observeAll(interrupts);
       throw Failures.translate(e).in(sql);
     } finally {
+      transactions.settle();
       interrupts.exit();
     }
   }
@@ -235,6 +236,7 @@ public final class Session implements AutoCloseable {
           SqlState.UNDEFINED_PARAMETER,
           "expected " + command.parameterCount() + " parameter values, found " + values.length);
     }
+    interrupts.notices().clear();
     if (!command.isPlanned()) {
       return runUnplanned(command.statement());
     }
@@ -268,7 +270,9 @@ public final class Session implements AutoCloseable {
       }
       return result;
     }
-    if (statement instanceof Ddl.CreateIndex create && current() == null && !readOnly) {
+    if (statement instanceof Ddl.CreateIndex create
+        && transactions.current() == null
+        && !readOnly()) {
       new OnlineIndexBuild(store, functions, interrupts).run(create);
       return FixedResult.count(0);
     }
@@ -299,173 +303,121 @@ public final class Session implements AutoCloseable {
   }
 
   private <T> T run(Function<StatementContext, T> body) {
-    SqlTransaction open = current();
-    if (open != null) {
-      return open.run(lastInsertId, body);
-    }
-    try (SqlTransaction own = store.begin(isolation, readOnly, interrupts)) {
-      T result = own.run(lastInsertId, body);
-      finish(own);
-      return result;
-    }
+    return transactions.run(lastInsertId, body);
   }
 
-  private @Nullable SqlTransaction current() {
-    if (transaction == null && !autoCommit) {
-      begin();
-    }
-    return transaction;
+  /// Returns the session's settings. Only the thread that runs its statements may use them.
+  public Settings settings() {
+    return interrupts.settings();
   }
 
-  private SqlTransaction requireTransaction() {
-    SqlTransaction open = current();
-    if (open == null) {
-      throw new SqlException(
-          SqlState.NO_ACTIVE_SQL_TRANSACTION,
-          "there is no transaction in progress; use BEGIN first");
-    }
-    return open;
+  /// Removes and returns the notices and warnings of the last statement.
+  public synchronized List<Notice> takeNotices() {
+    return interrupts.notices().take();
   }
 
   /// Starts a transaction, unless one is open.
   public synchronized void begin() {
     requireOpen();
-    if (transaction == null) {
-      transaction = store.begin(isolation, readOnly, interrupts);
+    transactions.begin();
+  }
+
+  /// Starts a transaction for the statements of one request, unless they would run in one anyway.
+  /// [#endImplicit] ends it, unless one of those statements is `BEGIN`, `COMMIT` or `ROLLBACK`.
+  public synchronized void beginImplicit() {
+    requireOpen();
+    if (transactions.current() == null) {
+      transactions.begin();
+      transactions.implicit = true;
     }
   }
 
-  /// Changes the modes of the open transaction; null keeps a mode.
-  void configure(@Nullable Isolation level, @Nullable Boolean onlyReads) {
-    SqlTransaction old = requireTransaction();
-    Isolation newLevel = level == null ? old.isolation() : level.effective();
-    boolean newReadOnly = onlyReads == null ? old.isReadOnly() : onlyReads;
-    if (newLevel != old.isolation() || newReadOnly != old.isReadOnly()) {
-      if (old.isStarted()) {
-        throw new SqlException(
-            SqlState.ACTIVE_SQL_TRANSACTION,
-            "a transaction's modes cannot change after its first statement");
-      }
-      transaction = store.begin(newLevel, newReadOnly, interrupts);
+  /// Commits or rolls back the transaction of [#beginImplicit], if it is still open.
+  public synchronized void endImplicit(boolean commit) {
+    if (transactions.implicit && commit) {
+      commit();
+    } else if (transactions.implicit) {
+      rollback();
     }
   }
 
   /// Commits the open transaction, if any. The transaction ends even if this fails.
   public synchronized void commit() {
     requireOpen();
-    SqlTransaction ending = detach();
-    if (ending != null) {
-      finish(ending);
-    }
-  }
-
-  private void finish(SqlTransaction ending) {
-    try {
-      ending.commit();
-    } catch (RuntimeException | OutOfMemoryError e) {
-      store.observeAll(interrupts);
-      closeResults(ending, null);
-      throw Failures.translate(e);
-    }
+    transactions.commit();
   }
 
   /// Rolls back the open transaction, if any, and closes its results.
   public synchronized void rollback() {
-    try (SqlTransaction ending = detach()) {
-      if (ending != null) {
-        closeResults(ending, null);
-      }
-    }
+    transactions.rollback();
   }
 
-  private @Nullable SqlTransaction detach() {
-    SqlTransaction ending = transaction;
-    transaction = null;
-    savepoints.clear();
-    return ending;
-  }
-
-  private void closeResults(SqlTransaction owner, SqlTransaction.@Nullable Mark after) {
-    results.stream()
-        .filter(result -> result.context().isAfter(owner, after))
-        .toList()
-        .forEach(SqlResult::close);
+  /// Undoes the open transaction's work since its last savepoint, or else all of it, and releases
+  /// the locks of that work. The caller must roll back before it runs other statements.
+  public synchronized void abort() {
+    transactions.abort();
   }
 
   /// Sets a savepoint, which hides any earlier one of the same name.
   public synchronized void savepoint(String name) {
-    savepoints.add(new Savepoint(name, requireTransaction().mark()));
+    requireOpen();
+    transactions.savepoint(name);
   }
 
   /// Undoes everything after a savepoint, which stays.
   public synchronized void rollbackTo(String name) {
-    savepoints.subList(find(name) + 1, savepoints.size()).clear();
-    closeResults(requireTransaction(), savepoints.getLast().mark());
-    requireTransaction().rollbackTo(savepoints.getLast().mark());
+    transactions.rollbackTo(name);
   }
 
   /// Forgets a savepoint and all later ones.
   public synchronized void release(String name) {
-    savepoints.subList(find(name), savepoints.size()).clear();
-  }
-
-  private int find(String name) {
-    for (int i = savepoints.size() - 1; i >= 0; i--) {
-      if (savepoints.get(i).name().equals(name)) {
-        return i;
-      }
-    }
-    throw new SqlException(
-        SqlState.INVALID_SAVEPOINT_SPECIFICATION,
-        "savepoint " + Names.quote(name) + " does not exist");
+    transactions.release(name);
   }
 
   /// Returns whether a transaction is open.
   public synchronized boolean inTransaction() {
-    return transaction != null;
+    return transactions.open() != null;
   }
 
   /// Returns whether the open transaction uses so much memory that a bulk load should commit.
   public synchronized boolean isTransactionLarge() {
+    SqlTransaction transaction = transactions.open();
     return transaction != null && transaction.isLarge();
   }
 
   /// Returns whether a statement outside `BEGIN` commits by itself.
   public synchronized boolean autoCommit() {
-    return autoCommit;
+    return transactions.autoCommit;
   }
 
   /// Sets auto-commit mode. A change commits the open transaction.
   public synchronized void autoCommit(boolean value) {
-    if (value != autoCommit) {
+    if (value != transactions.autoCommit) {
       commit();
-      autoCommit = value;
+      transactions.autoCommit = value;
     }
   }
 
   /// Returns the level of the open transaction, or else of the next.
   public synchronized Isolation isolation() {
-    return transaction != null ? transaction.isolation() : isolation;
+    return settings().get(SettingTable.TRANSACTION_ISOLATION).effective();
   }
 
   /// Returns whether the open transaction, or else the next, rejects writes.
   public synchronized boolean readOnly() {
-    return transaction != null ? transaction.isReadOnly() : readOnly;
+    return transactions.readOnly();
   }
 
   /// Sets the modes of all transactions, including one that has not run a statement yet. Null keeps
   /// a mode.
   public synchronized void modes(@Nullable Isolation level, @Nullable Boolean onlyReads) {
-    if (transaction != null) {
-      configure(level, onlyReads);
-    }
-    isolation = level == null ? isolation : level.effective();
-    readOnly = onlyReads == null ? readOnly : onlyReads;
+    transactions.modes(level, onlyReads);
   }
 
   /// Returns the schema that the next statement would see.
   public synchronized Schema schema() {
     requireOpen();
+    SqlTransaction transaction = transactions.open();
     return transaction != null ? transaction.schema() : store.schema();
   }
 

@@ -1,22 +1,21 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.setting.Notices;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One session's user, timeouts and search effort, and the execution to which they currently apply.
+/// One session's user, settings and notices, and the execution to which its timeouts apply.
 ///
 /// @threads [#cancel] from any thread, the rest from the session's
 public final class Interrupts {
-  /// The default of `lock_timeout`.
-  public static final long LOCK_TIMEOUT_MILLIS = 10_000;
-
+  private final Settings settings;
+  private final Notices notices;
   private volatile Cancellation current = new Cancellation(0);
-  private long statementTimeoutMillis;
-  private long lockTimeoutMillis = LOCK_TIMEOUT_MILLIS;
-  private int efSearch;
   private long limit;
   private long start;
 
@@ -35,8 +34,16 @@ public final class Interrupts {
   /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
   boolean working;
 
+  /// Creates the state of an idle session with the default settings.
+  public Interrupts() {
+    this(new Settings());
+  }
+
   /// Creates the state of an idle session.
-  public Interrupts() {}
+  public Interrupts(Settings settings) {
+    this.settings = settings;
+    notices = new Notices(settings);
+  }
 
   /// Starts or resumes an execution's clock.
   public void enter(Cancellation execution) {
@@ -48,7 +55,7 @@ public final class Interrupts {
     limit =
         execution.timeoutNanos() != 0
             ? execution.timeoutNanos()
-            : TimeUnit.MILLISECONDS.toNanos(statementTimeoutMillis);
+            : TimeUnit.MILLISECONDS.toNanos(settings.get(SettingTable.STATEMENT_TIMEOUT));
     start = limit == 0 ? 0 : System.nanoTime() - execution.spentNanos;
   }
 
@@ -71,34 +78,14 @@ public final class Interrupts {
     current.cancel();
   }
 
-  /// Returns the default timeout; 0 means no limit.
-  public long statementTimeoutMillis() {
-    return statementTimeoutMillis;
+  /// Returns the session's settings.
+  public Settings settings() {
+    return settings;
   }
 
-  /// Sets the default timeout.
-  public void statementTimeoutMillis(long millis) {
-    statementTimeoutMillis = millis;
-  }
-
-  /// Returns the longest wait for one lock; 0 means no limit.
-  public long lockTimeoutMillis() {
-    return lockTimeoutMillis;
-  }
-
-  /// Sets the longest wait for one lock.
-  public void lockTimeoutMillis(long millis) {
-    lockTimeoutMillis = millis;
-  }
-
-  /// Returns the number of candidates that a vector search keeps; 0 leaves it to the index.
-  public int efSearch() {
-    return efSearch;
-  }
-
-  /// Sets the number of candidates that a vector search keeps.
-  public void efSearch(int candidates) {
-    efSearch = candidates;
+  /// Returns the notices for the session's client.
+  public Notices notices() {
+    return notices;
   }
 
   /// Returns the session's user.

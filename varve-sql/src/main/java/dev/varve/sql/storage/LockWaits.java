@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Map;
@@ -20,7 +21,7 @@ final class LockWaits {
       Object monitor,
       long start,
       Supplier<@Nullable SqlTransaction> holder) {
-    long timeout = waiter.interrupts.lockTimeoutMillis();
+    long timeout = waiter.interrupts.settings().get(SettingTable.LOCK_TIMEOUT);
     boolean working = waiter.interrupts.working;
     waiter.interrupts.working = false;
     try {

@@ -7,6 +7,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
@@ -147,6 +148,7 @@ public final class SqlTransaction implements AutoCloseable {
     if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
       // The locks are kept, so the same rows cannot cause another restart.
       undo(start);
+      interrupts.notices().clear();
       return true;
     }
     if (code.startsWith("40")) {
@@ -235,7 +237,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   private void requireWritable() {
     requireOpen();
-    if (readOnly) {
+    if (readOnly || interrupts.settings().get(SettingTable.TRANSACTION_READ_ONLY)) {
       throw new SqlException(
           SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
     }
@@ -267,11 +269,11 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
   TableRows rows(Table table, Schema schema) {
+    requireWritable();
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
       return known;
     }
-    requireWritable();
     requireStored(table);
     WriteSet writes = writes(state(table.space()));
     Schema latest = store.schema();

@@ -13,6 +13,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -65,6 +68,16 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   @Override
   public Caller caller() {
     return transaction.interrupts.caller();
+  }
+
+  @Override
+  public Settings settings() {
+    return transaction.interrupts.settings();
+  }
+
+  @Override
+  public void notice(Notice notice) {
+    transaction.interrupts.notices().add(notice);
   }
 
   @Override
@@ -162,7 +175,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       RowCodec codec = new RowCodec();
       List<byte[]> rows =
           (table.name().startsWith(PgCatalog.PREFIX)
-                  ? PgCatalog.rows(schema, caller(), table)
+                  ? PgCatalog.rows(schema, settings(), table)
                   : InformationSchema.rows(schema, table))
               .stream().map(row -> codec.encode(table, row)).toList();
       return cursor(table, new Entries.Listed(rows, row -> row), columns);
@@ -247,7 +260,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
 
   /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
   public int efSearch() {
-    return transaction.interrupts.efSearch();
+    return settings().get(SettingTable.EF_SEARCH);
   }
 
   /// Reads rows whose keys came from an index.

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Turns SQL text into syntax trees. Every failure is an `SqlException`.
 public final class Parser {
@@ -117,7 +116,7 @@ public final class Parser {
       return new Statement.Explain(queryOrDml(), analyze);
     }
     Statement statement = new DdlParser(in, queries).statement();
-    statement = statement == null ? control() : statement;
+    statement = statement == null ? new SessionParser(in).statement() : statement;
     statement = statement == null ? new ServerParser(in, queries).statement() : statement;
     return statement == null ? queryOrDml() : statement;
   }
@@ -204,116 +203,5 @@ public final class Parser {
 
   private List<Query.Item> returning() {
     return in.accept("returning") ? in.list(queries::item) : List.of();
-  }
-
-  private @Nullable Statement control() {
-    if (transactionCommand("begin") || in.accept("start", "transaction")) {
-      Statement.SetTransaction modes = modes(false);
-      return new Statement.Begin(modes.isolation(), modes.readOnly());
-    }
-    if (transactionCommand("commit", "end")) {
-      return new Statement.Commit();
-    }
-    if (transactionCommand("rollback", "abort")) {
-      return new Statement.Rollback(in.accept("to") ? savepoint() : null);
-    }
-    if (in.at("savepoint")) {
-      return new Statement.Savepoint(savepoint());
-    }
-    if (in.accept("release")) {
-      return new Statement.Release(savepoint());
-    }
-    if (in.acceptAny("describe", "desc")) {
-      return new Statement.Show(new Name("columns", 0), in.tableName());
-    }
-    if (in.accept("show")) {
-      return show();
-    }
-    if (in.accept("reset")) {
-      return new Statement.SetOption(setting(), null, false);
-    }
-    return in.accept("set") ? set() : null;
-  }
-
-  private boolean transactionCommand(String... words) {
-    if (!in.acceptAny(words)) {
-      return false;
-    }
-    in.acceptAny("transaction", "work");
-    return true;
-  }
-
-  private Name savepoint() {
-    in.accept("savepoint");
-    return in.name();
-  }
-
-  private Statement show() {
-    int at = in.position();
-    if (in.accept("create", "table")) {
-      return new Statement.Show(new Name("create table", at), in.tableName());
-    }
-    if (in.accept("transaction", "isolation")) {
-      in.expect("level");
-      return new Statement.Show(new Name("transaction_isolation", at), null);
-    }
-    return new Statement.Show(setting(), in.acceptAny("from", "on", "in") ? in.tableName() : null);
-  }
-
-  private Statement set() {
-    if (in.accept("transaction")) {
-      return modes(false);
-    }
-    if (in.accept("session") && in.accept("characteristics")) {
-      in.expect("as", "transaction");
-      return modes(true);
-    }
-    boolean local = in.accept("local");
-    boolean zone = in.at("time");
-    Name name = setting();
-    if (!zone && !in.accept("to")) {
-      in.expect("=");
-    }
-    return new Statement.SetOption(
-        name, in.accept("default") ? null : String.join(", ", in.list(in::optionValue)), local);
-  }
-
-  private Name setting() {
-    int at = in.position();
-    if (in.accept("time", "zone")) {
-      return new Name("timezone", at);
-    }
-    String name = in.label().text();
-    return new Name(in.accept(".") ? name + "." + in.label().text() : name, at);
-  }
-
-  private Statement.SetTransaction modes(boolean session) {
-    String isolation = null;
-    Boolean readOnly = null;
-    while (true) {
-      if (in.accept("isolation", "level")) {
-        isolation = isolation();
-      } else if (in.accept("read", "only")) {
-        readOnly = true;
-      } else if (in.accept("read", "write")) {
-        readOnly = false;
-      } else if (!in.accept("deferrable") && !in.accept("not", "deferrable")) {
-        return new Statement.SetTransaction(isolation, readOnly, session);
-      }
-      in.accept(",");
-    }
-  }
-
-  private String isolation() {
-    String twoWords = in.peek().text() + " " + in.peek(1).text();
-    if (in.accept("read", "committed")
-        || in.accept("read", "uncommitted")
-        || in.accept("repeatable", "read")) {
-      return twoWords;
-    }
-    if (in.at("snapshot") || in.at("serializable")) {
-      return in.next().text();
-    }
-    throw in.expected("READ COMMITTED, REPEATABLE READ, SNAPSHOT or SERIALIZABLE");
   }
 }

@@ -66,19 +66,20 @@ public sealed interface Statement
   /// A statement about the session or its transaction.
   sealed interface Control extends Statement {}
 
-  /// `BEGIN`. The isolation is `read uncommitted`, `read committed`, `repeatable read`, `snapshot`
-  /// or `serializable`; null means not given.
-  record Begin(@Nullable String isolation, @Nullable Boolean readOnly) implements Control {}
+  /// A mode of a transaction, as the setting and the value that it stands for.
+  record Mode(String setting, String value) {}
+
+  /// `BEGIN`, or if `start` is set `START TRANSACTION`.
+  record Begin(List<Mode> modes, boolean start) implements Control {}
 
   /// `SET TRANSACTION`, or `SET SESSION CHARACTERISTICS AS TRANSACTION`.
-  record SetTransaction(@Nullable String isolation, @Nullable Boolean readOnly, boolean session)
-      implements Control {}
+  record SetTransaction(List<Mode> modes, boolean session) implements Control {}
 
-  /// `COMMIT` or `END`.
-  record Commit() implements Control {}
+  /// `COMMIT [AND CHAIN]` or `END`.
+  record Commit(boolean chain) implements Control {}
 
-  /// `ROLLBACK [TO SAVEPOINT name]`.
-  record Rollback(@Nullable Name savepoint) implements Control {}
+  /// `ROLLBACK [TO SAVEPOINT name | AND CHAIN]`.
+  record Rollback(@Nullable Name savepoint, boolean chain) implements Control {}
 
   /// `SAVEPOINT name`.
   record Savepoint(Name name) implements Control {}
@@ -86,9 +87,11 @@ public sealed interface Statement
   /// `RELEASE SAVEPOINT name`.
   record Release(Name name) implements Control {}
 
-  /// `SET [LOCAL] name = value`. The value is null for `DEFAULT` and for `RESET name`, where the
-  /// name may be `all`.
-  record SetOption(Name name, @Nullable String value, boolean local) implements Control {}
+  /// `SET [LOCAL] name = values`. The values are null for `DEFAULT`.
+  record SetOption(Name name, @Nullable List<String> values, boolean local) implements Control {}
+
+  /// `RESET name`, or `RESET ALL` without a name.
+  record Reset(@Nullable Name name) implements Control {}
 
   /// `DEALLOCATE name`, or `DEALLOCATE ALL` without a name.
   record Deallocate(@Nullable Name name) implements Control {}

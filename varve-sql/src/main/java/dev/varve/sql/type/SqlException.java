@@ -2,13 +2,21 @@ package dev.varve.sql.type;
 
 import org.jspecify.annotations.Nullable;
 
-/// A failed statement: its SQLSTATE and, where known, the position in its text.
+/// A failed statement: its SQLSTATE and, where known, the position in its text and the objects that
+/// it concerns. A `SQLException` of the JDBC driver has it as its cause.
 public final class SqlException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final SqlState state;
   private int position = -1;
   private String location = "";
+  private @Nullable String detail;
+  private @Nullable String hint;
+  private @Nullable String schema;
+  private @Nullable String table;
+  private @Nullable String column;
+  private @Nullable String constraint;
+  private @Nullable String dataType;
 
   /// Creates an error without a position.
   public SqlException(SqlState state, String message) {
@@ -46,6 +54,79 @@ public final class SqlException extends RuntimeException {
       int column = position - sql.lastIndexOf('\n', position - 1);
       location = " (line " + line + ", column " + column + ")";
     }
+    return this;
+  }
+
+  /// Returns further facts about the failure, or null.
+  public @Nullable String detail() {
+    return detail;
+  }
+
+  /// Returns advice on how to avoid the failure, or null.
+  public @Nullable String hint() {
+    return hint;
+  }
+
+  /// Returns the schema of the table or type concerned, or null.
+  public @Nullable String schema() {
+    return schema;
+  }
+
+  /// Returns the name of the table concerned, or null.
+  public @Nullable String table() {
+    return table;
+  }
+
+  /// Returns the name of the column concerned, or null.
+  public @Nullable String column() {
+    return column;
+  }
+
+  /// Returns the name of the violated constraint, or null.
+  public @Nullable String constraint() {
+    return constraint;
+  }
+
+  /// Returns the name of the type concerned, or null.
+  public @Nullable String dataType() {
+    return dataType;
+  }
+
+  /// Sets [#detail].
+  public SqlException withDetail(String value) {
+    detail = value;
+    return this;
+  }
+
+  /// Sets [#hint].
+  public SqlException withHint(String value) {
+    hint = value;
+    return this;
+  }
+
+  /// Sets [#column].
+  public SqlException withColumn(String value) {
+    column = value;
+    return this;
+  }
+
+  /// Sets [#constraint].
+  public SqlException withConstraint(String value) {
+    constraint = value;
+    return this;
+  }
+
+  /// Sets [#schema] and [#table].
+  public SqlException withTable(String schemaName, String name) {
+    schema = schemaName;
+    table = name;
+    return this;
+  }
+
+  /// Sets [#schema] and [#dataType].
+  public SqlException withDataType(String schemaName, String name) {
+    schema = schemaName;
+    dataType = name;
     return this;
   }
 

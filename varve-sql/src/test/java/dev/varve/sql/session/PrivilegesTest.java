@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.sql.catalog.Caller;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,11 +20,6 @@ class PrivilegesTest {
     @Override
     public boolean isAdministrator() {
       return false;
-    }
-
-    @Override
-    public Map<String, String> settings() {
-      return Map.of();
     }
   }
 

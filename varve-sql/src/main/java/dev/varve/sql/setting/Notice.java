@@ -1,0 +1,37 @@
+package dev.varve.sql.setting;
+
+import dev.varve.sql.type.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/// A message to the client that does not make its statement fail.
+public record Notice(Level level, SqlState state, String message, @Nullable String detail) {
+  /// The severities that `client_min_messages` knows, in ascending order.
+  public enum Level {
+    DEBUG5,
+    DEBUG4,
+    DEBUG3,
+    DEBUG2,
+    DEBUG1,
+    DEBUG,
+    LOG,
+    INFO,
+    NOTICE,
+    WARNING,
+    ERROR
+  }
+
+  /// Returns a notice, such as that `IF EXISTS` skipped an object.
+  public static Notice of(String message) {
+    return of(SqlState.SUCCESSFUL_COMPLETION, message);
+  }
+
+  /// Returns a notice with a SQLSTATE.
+  public static Notice of(SqlState state, String message) {
+    return new Notice(Level.NOTICE, state, message, null);
+  }
+
+  /// Returns a warning of a likely mistake.
+  public static Notice warning(SqlState state, String message) {
+    return new Notice(Level.WARNING, state, message, null);
+  }
+}

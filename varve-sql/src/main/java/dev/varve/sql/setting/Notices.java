@@ -1,0 +1,43 @@
+package dev.varve.sql.setting;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The notices of a session's current statement.
+///
+/// @threads the session's
+public final class Notices {
+  /// Further notices of one statement are dropped.
+  private static final int COUNT_MAX = 1000;
+
+  private final Settings settings;
+  private final List<Notice> pending = new ArrayList<>();
+
+  /// Creates an empty list that follows `client_min_messages`.
+  public Notices(Settings settings) {
+    this.settings = settings;
+  }
+
+  /// Adds a notice if the client wants it.
+  public void add(Notice notice) {
+    if (pending.size() < COUNT_MAX
+        && notice.level().compareTo(settings.get(SettingTable.CLIENT_MIN_MESSAGES)) >= 0) {
+      pending.add(notice);
+    }
+  }
+
+  /// Removes and returns all notices.
+  public List<Notice> take() {
+    if (pending.isEmpty()) {
+      return List.of();
+    }
+    List<Notice> taken = List.copyOf(pending);
+    pending.clear();
+    return taken;
+  }
+
+  /// Drops all notices.
+  public void clear() {
+    pending.clear();
+  }
+}

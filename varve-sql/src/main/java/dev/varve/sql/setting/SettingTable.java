@@ -1,0 +1,171 @@
+package dev.varve.sql.setting;
+
+import static dev.varve.sql.setting.Formats.COST;
+import static dev.varve.sql.setting.Formats.FLAG;
+import static dev.varve.sql.setting.Formats.ISOLATION;
+import static dev.varve.sql.setting.Formats.KILOBYTES;
+import static dev.varve.sql.setting.Formats.MILLISECONDS;
+import static dev.varve.sql.setting.Formats.TEXT;
+import static dev.varve.sql.setting.Formats.always;
+import static dev.varve.sql.setting.Formats.integer;
+import static dev.varve.sql.setting.Formats.oneOf;
+import static dev.varve.sql.setting.Setting.Trait.LIST;
+import static dev.varve.sql.setting.Setting.Trait.NAME_LIST;
+import static dev.varve.sql.setting.Setting.Trait.READ_ONLY;
+import static dev.varve.sql.setting.Setting.Trait.REPORTED;
+import static dev.varve.sql.setting.Setting.Trait.TRANSACTION_MODE;
+
+import dev.varve.kv.Isolation;
+import dev.varve.sql.setting.Setting.Format;
+import dev.varve.sql.setting.Setting.Trait;
+import dev.varve.sql.syntax.Parser;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Every setting, under PostgreSQL's name. A new one is a constant here; a statement reads it with
+/// `context.settings().get(CONSTANT)`, which is an array access.
+public final class SettingTable {
+  private static final Map<String, Setting<?>> BY_NAME =
+      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /// The longest time for one statement, in milliseconds; 0 means no limit.
+  public static final Setting<Long> STATEMENT_TIMEOUT = add("statement_timeout", 0L, MILLISECONDS);
+
+  /// The longest wait for one lock.
+  public static final Setting<Long> LOCK_TIMEOUT = add("lock_timeout", 10_000L, MILLISECONDS);
+
+  /// How long a server lets an open transaction wait for its client.
+  public static final Setting<Long> IDLE_IN_TRANSACTION_TIMEOUT =
+      add("idle_in_transaction_session_timeout", 0L, MILLISECONDS);
+
+  /// The number of candidates that a vector search keeps; 0 leaves it to the index.
+  public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
+
+  /// The least severe notices that the client receives.
+  public static final Setting<Notice.Level> CLIENT_MIN_MESSAGES =
+      add("client_min_messages", Notice.Level.NOTICE, oneOf(Notice.Level.class));
+
+  /// The isolation level of new transactions.
+  public static final Setting<Isolation> DEFAULT_ISOLATION =
+      add("default_transaction_isolation", Isolation.READ_COMMITTED, ISOLATION);
+
+  /// Whether new transactions reject writes.
+  public static final Setting<Boolean> DEFAULT_READ_ONLY =
+      add("default_transaction_read_only", false, FLAG, REPORTED);
+
+  /// The default of [#TRANSACTION_DEFERRABLE].
+  public static final Setting<Boolean> DEFAULT_DEFERRABLE =
+      add("default_transaction_deferrable", false, FLAG);
+
+  /// The isolation level of the open transaction, or else of the next.
+  public static final Setting<Isolation> TRANSACTION_ISOLATION =
+      add("transaction_isolation", Isolation.READ_COMMITTED, ISOLATION, TRANSACTION_MODE);
+
+  /// Whether the open transaction, or else the next, rejects writes.
+  public static final Setting<Boolean> TRANSACTION_READ_ONLY =
+      add("transaction_read_only", false, FLAG, TRANSACTION_MODE);
+
+  /// Asks that a read-only transaction never fail to serialize, which none does in any case.
+  public static final Setting<Boolean> TRANSACTION_DEFERRABLE =
+      add("transaction_deferrable", false, FLAG, TRANSACTION_MODE);
+
+  static {
+    add("application_name", "", TEXT, REPORTED);
+
+    fixed("TimeZone", "UTC", "(etc/)?(utc|gmt)|z|(interval ')?[+-]?00?(:00)?'?", REPORTED);
+
+    fixed("DateStyle", "ISO, MDY", "iso(, ?[dmy]{3})?", REPORTED, LIST);
+
+    fixed("IntervalStyle", "postgres", "postgres", REPORTED);
+
+    fixed("extra_float_digits", "1", "[123]");
+
+    fixed("bytea_output", "hex", "hex");
+
+    fixed("search_path", "public", "(.*, ?)?\"?public\"?(,.*)?", NAME_LIST);
+
+    fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?", REPORTED);
+    fixed("standard_conforming_strings", "on", "on|true", REPORTED);
+    fixed("default_tablespace", "", "|pg_default");
+    fixed("default_table_access_method", "heap", "heap");
+    fixed("default_with_oids", "off", "off|false");
+    fixed("session_replication_role", "origin", "origin");
+    fixed("transaction_timeout", "0", "0");
+    fixed("idle_session_timeout", "0", "0");
+    for (String category : new String[] {"messages", "monetary", "numeric", "time"}) {
+      fixed("lc_" + category, "C", "c(\\.utf-?8)?|posix");
+    }
+
+    add("server_version", "15.0", TEXT, READ_ONLY, REPORTED);
+    add("server_version_num", 150_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
+    add("server_encoding", "UTF8", TEXT, READ_ONLY, REPORTED);
+    add("integer_datetimes", true, FLAG, READ_ONLY, REPORTED);
+    add("max_identifier_length", Parser.MAX_NAME_LENGTH, integer(0, 1000), READ_ONLY);
+    add("max_index_keys", 32, integer(0, 1000), READ_ONLY);
+
+    // Hints: these are checked and remembered, and nothing reads them.
+    hints(
+        true,
+        FLAG,
+        """
+        enable_bitmapscan enable_gathermerge enable_hashagg enable_hashjoin enable_incremental_sort
+        enable_indexonlyscan enable_indexscan enable_material enable_memoize enable_mergejoin
+        enable_nestloop enable_parallel_append enable_parallel_hash enable_presorted_aggregate
+        enable_seqscan enable_sort enable_tidscan geqo jit parallel_leader_participation
+        check_function_bodies row_security escape_string_warning synchronize_seqscans\
+        """);
+    hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");
+    hints(0L, KILOBYTES, "min_parallel_table_scan_size min_parallel_index_scan_size");
+    hints(
+        1.0,
+        COST,
+        """
+        seq_page_cost random_page_cost cpu_tuple_cost cpu_index_tuple_cost cpu_operator_cost
+        parallel_setup_cost parallel_tuple_cost jit_above_cost hash_mem_multiplier\
+        """);
+    hints(
+        0,
+        integer(0, 1024),
+        "max_parallel_workers max_parallel_workers_per_gather max_parallel_maintenance_workers");
+    hints(8, integer(1, Integer.MAX_VALUE), "from_collapse_limit join_collapse_limit");
+    hints(12, integer(2, Integer.MAX_VALUE), "geqo_threshold");
+    hints(100, integer(1, 10_000), "default_statistics_target");
+    hints("auto", oneOf("auto", "force_generic_plan", "force_custom_plan"), "plan_cache_mode");
+    hints("content", oneOf("content", "document"), "xmloption");
+  }
+
+  private SettingTable() {}
+
+  private static <T> Setting<T> add(String name, T initial, Format<T> format, Trait... traits) {
+    Setting<T> setting = new Setting<>(BY_NAME.size(), name, initial, format, Set.of(traits));
+    if (BY_NAME.put(name, setting) != null) {
+      throw new IllegalStateException("two settings are named " + name);
+    }
+    return setting;
+  }
+
+  /// Adds a setting that has only one value.
+  private static void fixed(String name, String value, String spellings, Trait... traits) {
+    add(name, value, always(value, spellings), traits);
+  }
+
+  private static <T> void hints(T initial, Format<T> format, String names) {
+    for (String name : names.split("\\s+", -1)) {
+      add(name, initial, format);
+    }
+  }
+
+  /// Returns the setting with this name, in any case, or null.
+  public static @Nullable Setting<?> find(String name) {
+    return BY_NAME.get(name);
+  }
+
+  /// Returns all settings in the order of their names.
+  public static Collection<Setting<?>> all() {
+    return Collections.unmodifiableCollection(BY_NAME.values());
+  }
+}

@@ -1,0 +1,282 @@
+package dev.varve.sql.setting;
+
+import static dev.varve.sql.setting.SettingTable.DEFAULT_DEFERRABLE;
+import static dev.varve.sql.setting.SettingTable.DEFAULT_ISOLATION;
+import static dev.varve.sql.setting.SettingTable.DEFAULT_READ_ONLY;
+import static dev.varve.sql.setting.SettingTable.TRANSACTION_DEFERRABLE;
+import static dev.varve.sql.setting.SettingTable.TRANSACTION_ISOLATION;
+import static dev.varve.sql.setting.SettingTable.TRANSACTION_READ_ONLY;
+
+import dev.varve.sql.setting.Setting.Trait;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The values of one session's settings. Changes belong to the transaction: the session calls
+/// [#commit] or [#rollback] when one ends.
+///
+/// A name with a dot is a *custom* setting, which holds any text for the application.
+///
+/// @threads the session's
+public final class Settings {
+  private static final int CUSTOM_COUNT_MAX = 256;
+  private static final int LENGTH_MAX = 4096;
+
+  /// A value for every setting. It is immutable, so a savepoint only keeps a reference.
+  private static final class Snapshot {
+    static final Snapshot DEFAULTS = defaults();
+
+    final Object[] slots;
+    final Map<String, String> custom;
+
+    Snapshot(Object[] slots, Map<String, String> custom) {
+      this.slots = slots;
+      this.custom = custom;
+    }
+
+    private static Snapshot defaults() {
+      Object[] slots = new Object[SettingTable.all().size()];
+      SettingTable.all().forEach(setting -> slots[setting.slot] = setting.initial);
+      return new Snapshot(slots, Map.of());
+    }
+
+    @SuppressWarnings("unchecked") // `with` is the only writer of a slot.
+    <T> T get(Setting<T> setting) {
+      return (T) slots[setting.slot];
+    }
+
+    <T> Snapshot with(Setting<T> setting, T value) {
+      if (value.equals(slots[setting.slot])) {
+        return this;
+      }
+      Object[] changed = slots.clone();
+      changed[setting.slot] = value;
+      return new Snapshot(changed, custom);
+    }
+
+    Snapshot withCustom(String name, String value) {
+      Map<String, String> changed = new HashMap<>(custom);
+      changed.compute(name, (_, _) -> value.isEmpty() ? null : value);
+      return new Snapshot(slots, changed);
+    }
+
+    Snapshot withModesOf(Snapshot other) {
+      return with(TRANSACTION_ISOLATION, other.get(TRANSACTION_ISOLATION))
+          .with(TRANSACTION_READ_ONLY, other.get(TRANSACTION_READ_ONLY))
+          .with(TRANSACTION_DEFERRABLE, other.get(TRANSACTION_DEFERRABLE));
+    }
+
+    Snapshot withDefaultModes() {
+      return with(TRANSACTION_ISOLATION, get(DEFAULT_ISOLATION))
+          .with(TRANSACTION_READ_ONLY, get(DEFAULT_READ_ONLY))
+          .with(TRANSACTION_DEFERRABLE, get(DEFAULT_DEFERRABLE));
+    }
+  }
+
+  /// A state to which the settings can be rolled back.
+  public static final class Mark {
+    private final Snapshot current;
+
+    /// The values after a commit, which leaves out the local changes.
+    private final Snapshot lasting;
+
+    private Mark(Snapshot current, Snapshot lasting) {
+      this.current = current;
+      this.lasting = lasting;
+    }
+  }
+
+  /// Custom settings that were ever set. As in PostgreSQL, they are then empty rather than unknown.
+  private final Set<String> customNames = new HashSet<>();
+
+  /// The values to which `RESET` returns.
+  private Snapshot initial = Snapshot.DEFAULTS;
+
+  private Mark committed = new Mark(initial, initial);
+  private Mark state = committed;
+  private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
+
+  /// Creates the default settings.
+  public Settings() {}
+
+  /// Returns a setting's value.
+  public <T> T get(Setting<T> setting) {
+    return state.current.get(setting);
+  }
+
+  /// Returns a setting's value as text.
+  public <T> String show(Setting<T> setting) {
+    return setting.show(get(setting));
+  }
+
+  /// Returns a setting's value as text, or null if there is no such setting.
+  public @Nullable String find(String name) {
+    Setting<?> setting = SettingTable.find(name);
+    if (setting != null) {
+      return show(setting);
+    }
+    String key = name.toLowerCase(Locale.ROOT);
+    return state.current.custom.getOrDefault(key, customNames.contains(key) ? "" : null);
+  }
+
+  /// Like [#find], but throws for an unknown name.
+  public String show(String name) {
+    String value = find(name);
+    if (value == null) {
+      throw unknown(name);
+    }
+    return value;
+  }
+
+  /// Returns the values of all settings other than the custom ones, in the order of their names.
+  public Map<String, String> showAll() {
+    Map<String, String> values = new LinkedHashMap<>();
+    SettingTable.all().forEach(setting -> values.put(setting.name(), show(setting)));
+    return values;
+  }
+
+  /// Changes a setting, if `local` only until the transaction ends.
+  public <T> void set(Setting<T> setting, T value, boolean local) {
+    boolean mode = setting.is(Trait.TRANSACTION_MODE);
+    if (mode) {
+      modeCheck.accept(setting, value);
+    }
+    state =
+        new Mark(
+            state.current.with(setting, value),
+            local || mode ? state.lasting : state.lasting.with(setting, value).withDefaultModes());
+  }
+
+  /// Changes a setting to the values of a `SET` statement.
+  public void set(String name, List<String> values, boolean local) {
+    Setting<?> setting = SettingTable.find(name);
+    set(name, setting == null ? String.join(", ", values) : setting.join(values), local);
+  }
+
+  /// Changes a setting to a value given as text; null restores its initial value.
+  public void set(String name, @Nullable String text, boolean local) {
+    if (text != null && text.length() > LENGTH_MAX) {
+      throw limitExceeded();
+    }
+    Setting<?> setting = SettingTable.find(name);
+    if (setting != null) {
+      parseAndSet(setting, text, local);
+      return;
+    }
+    String key = declare(name);
+    String value = text != null ? text : initial.custom.getOrDefault(key, "");
+    state =
+        new Mark(
+            state.current.withCustom(key, value),
+            local ? state.lasting : state.lasting.withCustom(key, value));
+  }
+
+  private <T> void parseAndSet(Setting<T> setting, @Nullable String text, boolean local) {
+    if (setting.is(Trait.READ_ONLY)) {
+      throw new SqlException(
+          SqlState.CANT_CHANGE_RUNTIME_PARAM, setting.name() + " cannot be changed");
+    }
+    if (text == null && setting.is(Trait.TRANSACTION_MODE)) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, setting.name() + " cannot be reset");
+    }
+    set(setting, text == null ? initial.get(setting) : setting.parse(text, get(setting)), local);
+  }
+
+  private String declare(String name) {
+    if (!name.contains(".")) {
+      throw unknown(name);
+    }
+    String key = name.toLowerCase(Locale.ROOT);
+    if (!customNames.contains(key)) {
+      if (customNames.size() == CUSTOM_COUNT_MAX) {
+        customNames.removeIf(
+            each ->
+                !state.current.custom.containsKey(each) && !state.lasting.custom.containsKey(each));
+      }
+      if (customNames.size() == CUSTOM_COUNT_MAX || key.length() > LENGTH_MAX) {
+        throw limitExceeded();
+      }
+      if (key.startsWith(".") || key.endsWith(".") || key.contains("..")) {
+        throw new SqlException(SqlState.INVALID_NAME, "invalid setting name " + Names.quote(name));
+      }
+      customNames.add(key);
+    }
+    return key;
+  }
+
+  /// Applies a parameter of the login, which also becomes the value that `RESET` restores.
+  public void start(String name, String text) {
+    set(name, text, false);
+    commit();
+    initial = state.current;
+  }
+
+  /// Changes a setting in a way that a rollback of the open transaction does not undo.
+  public <T> void setPermanently(Setting<T> setting, T value) {
+    set(setting, value, false);
+    Snapshot changed = committed.lasting.with(setting, value).withDefaultModes();
+    committed = new Mark(changed, changed);
+  }
+
+  /// Restores the initial values, except for the modes of the open transaction.
+  public void resetAll() {
+    state = new Mark(initial.withModesOf(state.current), initial);
+  }
+
+  /// Sets a check that runs before a mode of the transaction changes, and may throw.
+  public void checkModesWith(BiConsumer<Setting<?>, Object> check) {
+    modeCheck = check;
+  }
+
+  /// Returns the current state. It is the same object until something is set.
+  public Mark mark() {
+    return state;
+  }
+
+  /// Undoes the changes after a mark.
+  public void rollbackTo(Mark mark) {
+    state = mark;
+  }
+
+  /// Undoes only the later changes of the transaction's modes.
+  public void restoreModes(Mark mark) {
+    state = new Mark(state.current.withModesOf(mark.current), state.lasting);
+  }
+
+  /// Keeps the transaction's changes, except for the local ones.
+  public void commit() {
+    if (state != committed) {
+      committed = new Mark(state.lasting, state.lasting);
+      state = committed;
+    }
+  }
+
+  /// Undoes the transaction's changes.
+  public void rollback() {
+    state = committed;
+  }
+
+  private static SqlException limitExceeded() {
+    return new SqlException(
+        SqlState.PROGRAM_LIMIT_EXCEEDED,
+        "a session has at most %d custom settings, and a value at most %d characters"
+            .formatted(CUSTOM_COUNT_MAX, LENGTH_MAX));
+  }
+
+  private static SqlException unknown(String name) {
+    return new SqlException(
+        SqlState.UNDEFINED_OBJECT,
+        "unknown setting "
+            + Names.quote(name)
+            + Names.suggest(name, SettingTable.all().stream().map(Setting::name).toList()));
+  }
+}
