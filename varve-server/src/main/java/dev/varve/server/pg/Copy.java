@@ -37,7 +37,7 @@ record Copy(
             : "SELECT "
                 + (copy.columns().isEmpty() ? "*" : list(copy.columns().stream().map(Name::text)))
                 + " FROM "
-                + Parser.quote(requireNonNull(copy.table()).text()));
+                + requireNonNull(copy.table()).sql());
   }
 
   private static String list(Stream<String> names) {
@@ -55,7 +55,7 @@ record Copy(
     List<ResultColumn> columns = client.describe(query(copy), List.of()).columns();
     String into =
         "INSERT INTO "
-            + Parser.quote(requireNonNull(copy.table()).text())
+            + requireNonNull(copy.table()).sql()
             + " ("
             + list(columns.stream().map(ResultColumn::name))
             + ") VALUES ("

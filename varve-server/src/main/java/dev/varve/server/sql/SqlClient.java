@@ -1,6 +1,5 @@
 package dev.varve.server.sql;
 
-
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.session.Command;
@@ -287,7 +286,7 @@ public final class SqlClient implements Caller, AutoCloseable {
               ? command.sql()
               : Tags.of(ddl)
                   + " "
-                  + names.stream().map(Name::text).collect(Collectors.joining(", ")),
+                  + names.stream().map(Name::qualified).collect(Collectors.joining(", ")),
           outcome);
     }
   }

@@ -1,105 +1,63 @@
 package dev.varve.sql.catalog;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The privileges that users hold on each object. Every change creates a new instance.
-///
-/// @param byObject maps a key from [#key] or [#SCHEMA], and then a user, to the privileges
-public record Grants(Map<String, Map<String, Set<Privilege>>> byObject) {
-  /// The key of the schema.
-  public static final String SCHEMA = "s";
-
+/// The privileges that users hold on one entry. Every change creates a new instance.
+public record Grants(Map<String, Set<Privilege>> byUser) {
   /// The user that stands for everyone.
   public static final String PUBLIC = "";
 
   /// No privileges.
   public static final Grants NONE = new Grants(Map.of());
 
-  /// Returns a table's key, which survives a rename.
-  public static String key(Table table) {
-    return "t" + table.id();
-  }
-
-  /// Returns a view's key.
-  public static String key(View view) {
-    return "v" + view.name();
-  }
-
-  /// Returns the privileges on an object by user.
-  public Map<String, Set<Privilege>> on(String object) {
-    return byObject.getOrDefault(object, Map.of());
+  /// Returns a user's own privileges.
+  public Set<Privilege> of(String user) {
+    return byUser.getOrDefault(user, Set.of());
   }
 
   /// Returns whether a user holds a privilege directly, as the owner or through `PUBLIC`.
-  public boolean allows(String object, String user, Privilege privilege) {
-    Set<Privilege> own = on(object).getOrDefault(user, Set.of());
-    return own.contains(privilege)
-        || own.contains(Privilege.OWNER)
-        || on(object).getOrDefault(PUBLIC, Set.of()).contains(privilege);
+  public boolean allows(String user, Privilege privilege) {
+    return of(user).contains(privilege)
+        || of(user).contains(Privilege.OWNER)
+        || of(PUBLIC).contains(privilege);
   }
 
-  /// Returns the owner, or null if an administrator created the object.
-  public @Nullable String owner(String object) {
-    return on(object).entrySet().stream()
+  /// Returns the owner, or null if the object belongs to the administrators.
+  public @Nullable String owner() {
+    return byUser.entrySet().stream()
         .filter(entry -> entry.getValue().contains(Privilege.OWNER))
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(null);
   }
 
+  /// Replaces the owner; null stands for the administrators.
+  public Grants withOwner(@Nullable String user) {
+    String old = owner();
+    Grants rest = old == null ? this : change(old, Set.of(Privilege.OWNER), true);
+    return user == null ? rest : rest.change(user, Set.of(Privilege.OWNER), false);
+  }
+
   /// Grants or revokes privileges.
-  public Grants change(String object, String user, Set<Privilege> privileges, boolean revoke) {
-    Set<Privilege> held = new TreeSet<>(on(object).getOrDefault(user, Set.of()));
+  public Grants change(String user, Set<Privilege> privileges, boolean revoke) {
+    Set<Privilege> held = new TreeSet<>(of(user));
     if (revoke) {
       held.removeAll(privileges);
     } else {
       held.addAll(privileges);
     }
-    Map<String, Set<Privilege>> users = new TreeMap<>(on(object));
+    Map<String, Set<Privilege>> users = new TreeMap<>(byUser);
     users.put(user, held);
     users.values().removeIf(Set::isEmpty);
-    return replace(object, users);
+    return new Grants(users);
   }
 
-  /// Returns whether a user holds any privilege directly or owns anything.
-  public boolean mentions(String user) {
-    return byObject.values().stream().anyMatch(users -> users.containsKey(user));
-  }
-
-  /// Moves all that a user holds to a name that cannot log in. Dropping it instead would make the
-  /// user's views read with an administrator's privileges.
-  public Grants retire(String user) {
-    int number = 1;
-    while (mentions(retired(user, number))) {
-      number++;
-    }
-    Grants result = this;
-    for (String object : byObject.keySet()) {
-      Set<Privilege> held = on(object).getOrDefault(user, Set.of());
-      result =
-          result
-              .change(object, user, held, true)
-              .change(object, retired(user, number), held, false);
-    }
-    return result;
-  }
-
-  private static String retired(String user, int number) {
-    return user + " (deleted " + number + ")";
-  }
-
-  /// Replaces all privileges on an object.
-  public Grants replace(String object, Map<String, Set<Privilege>> users) {
-    if (users.equals(on(object))) {
-      return this;
-    }
-    Map<String, Map<String, Set<Privilege>>> all = new HashMap<>(byObject);
-    all.compute(object, (_, _) -> users.isEmpty() ? null : users);
-    return new Grants(all);
+  /// Moves all that one user holds to another.
+  public Grants move(String from, String to) {
+    return change(from, of(from), true).change(to, of(from), false);
   }
 }

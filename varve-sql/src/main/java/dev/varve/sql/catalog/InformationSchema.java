@@ -41,7 +41,7 @@ public final class InformationSchema {
     define(
         "views",
         TABLE + "view_definition",
-        rows -> rows.schema.views().forEach(v -> rows.add(v.name(), v.sql())));
+        rows -> rows.schema.views().forEach(v -> rows.add(v.name(), v.query().sql())));
     define(
         "columns",
         TABLE
@@ -138,7 +138,7 @@ public final class InformationSchema {
 
   private void columns() {
     tables.forEach(t -> columnsOf(t.name(), t.columns()));
-    schema.views().forEach(v -> columnsOf(v.name(), v.asColumns()));
+    schema.views().forEach(v -> columnsOf(v.name(), v.columns()));
   }
 
   private void columnsOf(String table, List<Column> columns) {

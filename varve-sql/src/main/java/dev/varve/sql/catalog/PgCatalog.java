@@ -99,7 +99,8 @@ public final class PgCatalog {
     define(
         "pg_views",
         "viewname definition schemaname=public",
-        rows -> rows.objects.schema.views().forEach(view -> rows.add(view.name(), view.sql())));
+        rows ->
+            rows.objects.schema.views().forEach(view -> rows.add(view.name(), view.query().sql())));
     define(
         "pg_indexes",
         "tablename indexname indexdef schemaname=public",
@@ -224,10 +225,10 @@ public final class PgCatalog {
 
   private @Nullable String privileges(PgObjects.Relation relation) {
     StringJoiner items = new StringJoiner(",", "{", "}").setEmptyValue("");
-    objects
-        .schema
+    relation
+        .entry()
         .grants()
-        .on(relation.grantKey())
+        .byUser()
         .forEach(
             (user, held) -> {
               StringBuilder item = new StringBuilder(user).append('=');

@@ -18,14 +18,13 @@ public final class PgObjects {
 
   private static final long FIRST_RELATION = 16_384;
   private static final long FIRST_CONSTRAINT = 1L << 29;
-  private static final long FIRST_VIEW = 1L << 30;
 
   /// A row of `pg_class`. `table` is set for tables and indexes.
   public record Relation(
       long oid,
       String name,
       List<Column> columns,
-      String grantKey,
+      Entry entry,
       @Nullable Table table,
       @Nullable Index index,
       @Nullable View view) {}
@@ -52,14 +51,20 @@ public final class PgObjects {
     for (Table table : schema.tables()) {
       add(
           new Relation(
-              oid(table), table.name(), table.columns(), Grants.key(table), table, null, null));
+              oid(table),
+              table.name(),
+              table.columns(),
+              schema.entry(table.id()),
+              table,
+              null,
+              null));
       for (Index index : table.indexes()) {
         add(
             new Relation(
                 oid(index),
                 index.name(),
                 index.columns().stream().map(table.columns()::get).toList(),
-                Grants.key(table),
+                schema.entry(table.id()),
                 table,
                 index,
                 null));
@@ -67,19 +72,16 @@ public final class PgObjects {
       addConstraints(table);
     }
     for (View view : schema.views()) {
-      // A view has no id. Its name keeps the identifier the same across schema changes.
-      long oid = FIRST_VIEW + (view.name().hashCode() & (FIRST_CONSTRAINT - 1));
-      while (relations.containsKey(oid)) {
-        oid++;
-      }
-      add(new Relation(oid, view.name(), view.asColumns(), Grants.key(view), null, null, view));
+      add(
+          new Relation(
+              oid(view), view.name(), view.columns(), schema.entry(view.id()), null, null, view));
     }
   }
 
   private void add(Relation relation) {
     relations.put(relation.oid, relation);
     byName.put(relation.name, relation);
-    String owner = schema.grants().owner(relation.grantKey);
+    String owner = relation.entry.grants().owner();
     if (owner != null && !roles.contains(owner)) {
       roles.add(owner);
     }
@@ -153,8 +155,8 @@ public final class PgObjects {
         .collect(Collectors.joining(", ", "(", ")"));
   }
 
-  static long oid(Table table) {
-    return FIRST_RELATION + 2L * table.id();
+  static long oid(Definition definition) {
+    return FIRST_RELATION + 2L * definition.id();
   }
 
   static long oid(Index index) {
@@ -162,7 +164,7 @@ public final class PgObjects {
   }
 
   long owner(Relation relation) {
-    String owner = schema.grants().owner(relation.grantKey);
+    String owner = relation.entry.grants().owner();
     return DEFAULT_ROLE + (owner == null ? 0 : roles.indexOf(owner));
   }
 

@@ -1,6 +1,6 @@
 package dev.varve.sql.catalog;
 
-/// A right on a table, a view or the schema. Names are stored.
+/// A right on a table, a view or a schema. Names are stored.
 public enum Privilege {
   INSERT('a'),
   SELECT('r'),
@@ -8,10 +8,12 @@ public enum Privilege {
   DELETE('d'),
   TRUNCATE('D'),
   REFERENCES('x'),
-  /// On the schema: the right to create tables and views.
+  /// On a schema: the right to name its objects.
+  USAGE('U'),
+  /// On a schema: the right to create objects in it.
   CREATE('C'),
-  /// Held by a table's or view's creator. It implies all others, and allows `ALTER`, `DROP`,
-  /// `CREATE INDEX` and `GRANT`.
+  /// Held by an object's creator. It implies all others, and allows `ALTER`, `DROP`, `CREATE INDEX`
+  /// and `GRANT`.
   OWNER('*');
 
   /// The letter in `pg_class.relacl`.

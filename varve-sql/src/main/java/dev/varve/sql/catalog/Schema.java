@@ -1,76 +1,43 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All tables and views at one point in time. Every change creates a new instance.
+/// A [Catalog] as one session sees it: names are resolved along its search path, and other
+/// sessions' temporary objects are hidden. Every change creates a new instance.
 public final class Schema {
   /// A foreign key and the table that declares it.
   public record Reference(Table child, ForeignKey key) {}
 
-  private final Map<String, Table> tables = new HashMap<>();
-  private final Map<Integer, Table> byId = new HashMap<>();
-  private final Map<String, View> views = new TreeMap<>();
-  private final Map<Integer, List<Reference>> references = new HashMap<>();
-
-  private final Grants grants;
+  private final Catalog catalog;
+  private final SearchPath path;
+  private volatile @Nullable List<Namespace> searched;
   private volatile @Nullable PgObjects pgObjects;
 
-  /// Creates a schema of these objects.
-  public Schema(Collection<Table> allTables, Collection<View> allViews, Grants grants) {
-    this.grants = grants;
-    for (Table table : allTables) {
-      tables.put(table.name(), table);
-      byId.put(table.id(), table);
-      for (ForeignKey key : table.foreignKeys()) {
-        references
-            .computeIfAbsent(key.parentId(), _ -> new ArrayList<>())
-            .add(new Reference(table, key));
-      }
-    }
-    allViews.forEach(view -> views.put(view.name(), view));
+  /// Creates a view of a catalog.
+  public Schema(Catalog catalog, SearchPath path) {
+    this.catalog = catalog;
+    this.path = path;
   }
 
-  /// Returns the stored tables in no particular order.
-  public Collection<Table> tables() {
-    return Collections.unmodifiableCollection(byId.values());
+  /// Returns the entries of all sessions.
+  public Catalog catalog() {
+    return catalog;
   }
 
-  /// Returns the views, sorted by name.
-  public Collection<View> views() {
-    return Collections.unmodifiableCollection(views.values());
-  }
-
-  /// Returns the table with this name, or null.
-  public @Nullable Table findTable(String name) {
-    if (name.startsWith(InformationSchema.PREFIX)) {
-      return InformationSchema.find(name);
-    }
-    Table table = tables.get(name);
-    return table == null && name.startsWith("pg_") ? PgCatalog.find(name) : table;
-  }
-
-  /// Returns the privileges.
-  public Grants grants() {
-    return grants;
-  }
-
-  /// Returns the key in [#grants] of the table or view with this name.
-  public String grantKey(String relation) {
-    View view = views.get(relation);
-    return view != null ? Grants.key(view) : Grants.key(table(relation));
+  /// Returns the search path.
+  public SearchPath path() {
+    return path;
   }
 
   /// Returns the objects as `pg_catalog` shows them.
@@ -83,89 +50,285 @@ public final class Schema {
     return known;
   }
 
-  /// Replaces the privileges.
-  public Schema with(Grants changed) {
-    return new Schema(tables(), views(), changed);
+  /// Returns the visible entries in order of creation.
+  public List<Entry> entries() {
+    return catalog.entries().stream().filter(this::isVisible).toList();
+  }
+
+  /// Returns whether an entry is permanent or belongs to this session.
+  public boolean isVisible(Entry entry) {
+    Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);
+    return !home.isTemporary() || home.id() == path.temporary();
+  }
+
+  /// Returns the stored tables, including those that hold materialized views.
+  public List<Table> tables() {
+    return all(Table.class);
+  }
+
+  /// Returns the views.
+  public List<View> views() {
+    return all(View.class);
+  }
+
+  /// Returns the visible definitions of a class.
+  public <T extends Definition> List<T> all(Class<T> kind) {
+    return entries().stream()
+        .map(Entry::definition)
+        .filter(kind::isInstance)
+        .map(kind::cast)
+        .toList();
+  }
+
+  /// Returns the entry with this id.
+  public Entry entry(int id) {
+    Entry entry = catalog.find(id);
+    if (entry == null) {
+      throw new SqlException(SqlState.UNDEFINED_TABLE, "the table was dropped");
+    }
+    return entry;
+  }
+
+  /// Returns the schema that holds an entry other than a schema.
+  public Namespace namespace(Entry entry) {
+    return namespace(entry.namespace());
+  }
+
+  /// Returns the schema with this id.
+  public Namespace namespace(int id) {
+    for (Namespace system : Namespace.SYSTEM) {
+      if (system.id() == id) {
+        return system;
+      }
+    }
+    return (Namespace) entry(id).definition();
+  }
+
+  /// Returns the name of the schema that holds a stored object.
+  public String schemaName(Definition member) {
+    return namespace(entry(member.id())).name();
+  }
+
+  /// Returns whether an entry lasts only as long as its session.
+  public boolean isTemporary(Entry entry) {
+    return entry.namespace() != Namespace.ROOT && namespace(entry).isTemporary();
+  }
+
+  /// Returns the schema with this name, or null.
+  public @Nullable Namespace findNamespace(String name) {
+    for (Namespace system : Namespace.SYSTEM) {
+      if (system.name().equals(name)) {
+        return system;
+      }
+    }
+    Entry entry =
+        name.equals(Namespace.TEMPORARY)
+            ? catalog.find(path.temporary())
+            : catalog.find(new Catalog.Key(Namespace.ROOT, false, name));
+    return entry != null && isVisible(entry) ? (Namespace) entry.definition() : null;
+  }
+
+  /// Returns the schema with this name, or throws an error that suggests a similar name.
+  public Namespace namespace(String name, int position) {
+    Namespace found = findNamespace(name);
+    if (found == null) {
+      List<String> known = all(Namespace.class).stream().map(Namespace::name).toList();
+      throw new SqlException(
+              SqlState.INVALID_SCHEMA_NAME,
+              "schema " + Names.quote(name) + " does not exist" + Names.suggest(name, known))
+          .at(position);
+    }
+    return found;
+  }
+
+  /// Returns the schemas of the search path that exist. The implicit ones are the temporary schema
+  /// and `pg_catalog`, which come first unless the path places them.
+  public List<Namespace> searchedSchemas(boolean implicit) {
+    List<String> names = new ArrayList<>(path.names());
+    for (String first : List.of(Namespace.PG_CATALOG.name(), Namespace.TEMPORARY)) {
+      if (implicit && !names.contains(first)) {
+        names.addFirst(first);
+      }
+    }
+    List<Namespace> found = new ArrayList<>();
+    for (String name : names) {
+      Namespace namespace = findNamespace(name);
+      if (namespace != null && !found.contains(namespace)) {
+        found.add(namespace);
+      }
+    }
+    return found;
+  }
+
+  private List<Namespace> candidates(Name name) {
+    if (name.schema() != null) {
+      Namespace namespace = findNamespace(name.schema());
+      return namespace == null ? List.of() : List.of(namespace);
+    }
+    List<Namespace> known = searched;
+    if (known == null) {
+      known = searchedSchemas(true);
+      searched = known;
+    }
+    return known;
+  }
+
+  /// Returns the entry that occupies a name among relations or types, or null. An index's name
+  /// yields its table. A user's table hides a system table of the same name.
+  public @Nullable Entry findOccupant(boolean type, Name name) {
+    Entry system = null;
+    for (Namespace namespace : candidates(name)) {
+      Entry entry = catalog.find(new Catalog.Key(namespace.id(), type, name.text()));
+      if (entry != null) {
+        return entry;
+      }
+      if (system == null && !type && namespace.isSystem()) {
+        system = findSystemTable(namespace, name.text());
+      }
+    }
+    return system;
+  }
+
+  private static @Nullable Entry findSystemTable(Namespace namespace, String name) {
+    Table table =
+        namespace.equals(Namespace.PG_CATALOG)
+            ? PgCatalog.find(PgCatalog.PREFIX + name)
+            : InformationSchema.find(InformationSchema.PREFIX + name);
+    return table == null ? null : new Entry(table, namespace.id());
+  }
+
+  /// Returns the table, view, sequence or composite type with this name, or null.
+  public @Nullable Entry findRelation(Name name) {
+    Entry entry = findOccupant(false, name);
+    return entry != null && (entry.id() == 0 || entry.name().equals(name.text())) ? entry : null;
+  }
+
+  /// Like [#findRelation], but throws an error that suggests a similar name.
+  public Entry relation(Name name) {
+    Entry entry = findRelation(name);
+    if (entry != null) {
+      return entry;
+    }
+    if (findIndexOwner(name) != null) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, Names.quote(name.text()) + " is an index")
+          .at(name.position());
+    }
+    throw new SqlException(
+            SqlState.UNDEFINED_TABLE,
+            "table " + Names.quote(name.qualified()) + " does not exist" + suggest(name))
+        .at(name.position());
+  }
+
+  private String suggest(Name name) {
+    Set<String> known = new TreeSet<>(InformationSchema.names());
+    for (Entry entry : entries()) {
+      if (entry.kind().isRelation()) {
+        String qualified = namespace(entry).name() + "." + entry.name();
+        if (entry.name().equals(name.text())) {
+          return "; did you mean " + qualifiedName(entry) + "?";
+        }
+        known.add(name.schema() == null && isOnPath(entry) ? entry.name() : qualified);
+      }
+    }
+    return Names.suggest(name.qualified(), known);
+  }
+
+  /// Returns whether an entry's name alone finds it.
+  public boolean isOnPath(Entry entry) {
+    Entry found = findOccupant(!entry.kind().isRelation(), new Name(entry.name(), 0));
+    return entry.namespace() == Namespace.ROOT || (found != null && found.id() == entry.id());
+  }
+
+  /// Returns an entry's name as SQL text, with its schema if the search path would not find it.
+  public String displayName(Entry entry) {
+    return isOnPath(entry) ? Parser.quote(entry.name()) : qualifiedName(entry);
+  }
+
+  /// Returns an entry's schema and name as SQL text.
+  public String qualifiedName(Entry entry) {
+    return Parser.quote(namespace(entry).name()) + "." + Parser.quote(entry.name());
+  }
+
+  /// Returns the table with this name, or null.
+  public @Nullable Table findTable(Name name) {
+    Entry entry = findRelation(name);
+    return entry != null && entry.definition() instanceof Table table ? table : null;
+  }
+
+  /// Returns the table with this exact name on the search path, or null.
+  public @Nullable Table findTable(String name) {
+    return findTable(new Name(name, 0));
   }
 
   /// Returns the table with this id, or null.
   public @Nullable Table findTable(int id) {
-    return byId.get(id);
+    Entry entry = catalog.find(id);
+    return entry != null && entry.definition() instanceof Table table ? table : null;
   }
 
   /// Returns the view with this name, or null.
+  public @Nullable View findView(Name name) {
+    Entry entry = findRelation(name);
+    return entry != null && entry.definition() instanceof View view ? view : null;
+  }
+
+  /// Returns the view with this exact name on the search path, or null.
   public @Nullable View findView(String name) {
-    return views.get(name);
+    return findView(new Name(name, 0));
   }
 
   /// Returns the table that has an index with this name, or null.
+  public @Nullable Table findIndexOwner(Name name) {
+    Entry entry = findOccupant(false, name);
+    return entry == null || entry.id() == 0 || entry.name().equals(name.text())
+        ? null
+        : (Table) entry.definition();
+  }
+
+  /// Returns the table that has an index with this exact name on the search path, or null.
   public @Nullable Table findIndexOwner(String name) {
-    for (Table table : byId.values()) {
-      for (Index index : table.indexes()) {
-        if (index.name().equals(name)) {
-          return table;
-        }
-      }
-    }
-    return null;
+    return findIndexOwner(new Name(name, 0));
   }
 
   /// Returns the table with this name, or throws an error that suggests a similar name.
-  public Table table(String name) {
-    Table table = findTable(name);
-    if (table != null) {
+  public Table table(Name name) {
+    Entry entry = relation(name);
+    if (entry.definition() instanceof Table table) {
       return table;
     }
-    if (views.containsKey(name)) {
-      throw new SqlException(
-          SqlState.WRONG_OBJECT_TYPE, Names.quote(name) + " is a view, not a table");
-    }
-    Set<String> known = new TreeSet<>(tables.keySet());
-    known.addAll(views.keySet());
-    known.addAll(InformationSchema.names());
     throw new SqlException(
-        SqlState.UNDEFINED_TABLE,
-        "table " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
+            SqlState.WRONG_OBJECT_TYPE,
+            Names.quote(name.text()) + " is a " + entry.kind().noun() + ", not a table")
+        .at(name.position());
+  }
+
+  /// Returns the table with this exact name on the search path.
+  public Table table(String name) {
+    return table(new Name(name, -1));
   }
 
   /// Returns the table with this id.
   public Table table(int id) {
-    Table table = byId.get(id);
-    if (table == null) {
-      throw new SqlException(SqlState.UNDEFINED_TABLE, "the table was dropped");
-    }
-    return table;
+    return (Table) entry(id).definition();
   }
 
   /// Returns the foreign keys that refer to a table.
   public List<Reference> referencesTo(Table parent) {
-    return references.getOrDefault(parent.id(), List.of());
+    return catalog.referencesTo(parent.id());
   }
 
-  /// Adds a table or replaces the one with its id.
-  public Schema with(Table table) {
-    return new Schema(Stream.concat(others(table), Stream.of(table)).toList(), views(), grants);
+  /// Adds an entry or replaces the one with its id.
+  public Schema with(Entry entry) {
+    return new Schema(catalog.with(entry.id(), entry), path);
   }
 
-  /// Adds a view or replaces the one with its name.
-  public Schema with(View view) {
-    return new Schema(tables(), Stream.concat(views().stream(), Stream.of(view)).toList(), grants);
+  /// Replaces the definition of an existing entry.
+  public Schema with(Definition definition) {
+    return with(requireNonNull(catalog.find(definition.id())).with(definition));
   }
 
-  /// Removes a table.
-  public Schema without(Table table) {
-    return new Schema(others(table).toList(), views(), grants.replace(Grants.key(table), Map.of()));
-  }
-
-  /// Removes a view.
-  public Schema without(View view) {
-    return new Schema(
-        tables(),
-        views().stream().filter(v -> !v.name().equals(view.name())).toList(),
-        grants.replace(Grants.key(view), Map.of()));
-  }
-
-  private Stream<Table> others(Table table) {
-    return tables().stream().filter(t -> t.id() != table.id());
+  /// Removes an entry, regardless of what depends on it.
+  public Schema without(int id) {
+    return new Schema(catalog.with(id, null), path);
   }
 }

@@ -24,7 +24,8 @@ public record Table(
     List<Index> indexes,
     List<Check> checks,
     List<ForeignKey> foreignKeys,
-    @Nullable TimeSeries series) {
+    @Nullable TimeSeries series)
+    implements Definition {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
 
@@ -129,7 +130,13 @@ public record Table(
         SqlState.UNDEFINED_OBJECT, "the index on " + Names.quote(name) + " was dropped");
   }
 
+  @Override
+  public EntryKind kind() {
+    return EntryKind.TABLE;
+  }
+
   /// Returns the spaces of the rows and of all indexes.
+  @Override
   public List<Space> spaces() {
     return Stream.concat(Stream.of(space), indexes.stream().map(Index::space)).distinct().toList();
   }

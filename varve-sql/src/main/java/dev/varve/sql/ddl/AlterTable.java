@@ -35,9 +35,18 @@ final class AlterTable {
   }
 
   void apply(Ddl.Change change) {
+    Dependents dependents = new Dependents(ddl);
+    if (change instanceof Ddl.DropColumn || change instanceof Ddl.SetType) {
+      dependents.refine(table.id());
+    }
+    dependents.alter(
+        table, change instanceof Ddl.DropColumn drop && drop.cascade(), () -> run(change));
+  }
+
+  private void run(Ddl.Change change) {
     switch (change) {
       case Ddl.RenameTo rename -> {
-        draft.name = ddl.newName(rename.name());
+        draft.name = ddl.newName(draft.namespace, rename.name());
         draft.save();
       }
       case Ddl.RenameColumn rename -> renameColumn(rename);
@@ -53,7 +62,6 @@ final class AlterTable {
       case Ddl.SetType set -> setType(set);
       case Ddl.SetOptions set -> setOptions(set.options());
     }
-    new Views(ddl).recheck(table.name(), change instanceof Ddl.DropColumn drop && drop.cascade());
   }
 
   private AlterTable reloaded() {

@@ -1,6 +1,15 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Definition;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.PgCatalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
@@ -18,6 +27,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Name resolution and compilation for one DDL statement.
 record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegistry functions) {
@@ -25,34 +35,99 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
     return editor.schema();
   }
 
-  Table put(Table table) {
-    editor.set(schema().with(table));
+  /// Replaces an entry.
+  void put(Entry entry) {
+    editor.set(schema().with(entry));
+  }
+
+  /// Replaces a table, or adds it to a schema.
+  Table put(int namespace, Table table) {
+    Entry old = schema().catalog().find(table.id());
+    if (old == null) {
+      add(namespace, table);
+    } else {
+      put(old.with(table));
+    }
     return table;
   }
 
+  /// Adds an entry, which the caller owns.
+  Entry add(int namespace, Definition definition) {
+    Caller caller = statement.caller();
+    Entry entry =
+        new Entry(definition, namespace)
+            .with(Grants.NONE.withOwner(caller.isAdministrator() ? null : caller.user()));
+    put(entry);
+    return entry;
+  }
+
   Table lock(Name name) {
-    return at(name.position(), () -> editor.lock(schema().table(name.text())));
+    return at(name.position(), () -> editor.lock(schema().table(name)));
   }
 
-  /// Tables, views and indexes share one namespace.
-  boolean exists(String name) {
-    return schema().findTable(name) != null
-        || schema().findView(name) != null
-        || schema().findIndexOwner(name) != null;
+  /// Returns whether the search path or the name's own schema has a relation or an index of this
+  /// name, for `IF EXISTS`.
+  boolean exists(Name name) {
+    return schema().findOccupant(false, name) != null;
   }
 
-  String newName(Name name) {
-    if (exists(name.text())) {
+  /// Returns the id of the schema in which the caller creates an object of this name.
+  int home(Name name) {
+    List<Namespace> path = schema().searchedSchemas(false);
+    if (name.schema() == null && path.isEmpty()) {
+      throw new SqlException(
+              SqlState.INVALID_SCHEMA_NAME,
+              "no schema has been selected to create in; name one, or set search_path")
+          .at(name.position());
+    }
+    Namespace home =
+        name.schema() == null
+            ? path.getFirst()
+            : schema().namespace(name.schema(), name.position());
+    Privileges.requireCreate(statement, home);
+    return home.id();
+  }
+
+  /// Returns the relation, or the table of the index, that has a name in a schema; or null.
+  @Nullable Entry occupant(int namespace, String name) {
+    return schema().catalog().find(new Catalog.Key(namespace, false, name));
+  }
+
+  /// Returns whether a relation or an index has a name in a schema, for `IF NOT EXISTS`.
+  boolean isTaken(int namespace, String name) {
+    return occupant(namespace, name) != null;
+  }
+
+  /// Checks that a name is free for a relation or an index.
+  String newName(int namespace, Name name) {
+    if (isTaken(namespace, name.text())
+        || (name.text().startsWith("pg_")
+            && schema().findTable(new Name("pg_catalog", name.text(), 0)) != null)) {
       throw error(SqlState.DUPLICATE_TABLE, "a table, view or index named", name, "already exists");
     }
-    if (name.text().contains(".")) {
-      throw error(
-          SqlState.INVALID_SCHEMA_NAME,
-          "the name",
-          name,
-          "cannot contain a dot; the only schema is public");
+    if (schema().catalog().find(new Catalog.Key(namespace, true, name.text())) != null) {
+      throw error(SqlState.DUPLICATE_OBJECT, "type", name, "already exists");
+    }
+    if (name.text().startsWith(PgCatalog.PREFIX)
+        || name.text().startsWith(InformationSchema.PREFIX)) {
+      throw error(SqlState.RESERVED_NAME, "the name", name, "is reserved for system tables");
     }
     return name.text();
+  }
+
+  /// Returns an entry's kind and name for a message.
+  String describe(Entry entry) {
+    String name =
+        schema().isOnPath(entry) ? Names.quote(entry.name()) : schema().qualifiedName(entry);
+    return entry.kind().noun() + " " + name;
+  }
+
+  static void requireKind(Entry entry, Name name, EntryKind kind) {
+    if (entry.kind() != kind || (entry.id() != 0 && !entry.name().equals(name.text()))) {
+      throw new SqlException(
+              SqlState.WRONG_OBJECT_TYPE, Names.quote(name.text()) + " is not a " + kind.noun())
+          .at(name.position());
+    }
   }
 
   SqlType type(TypeName name) {
@@ -78,7 +153,7 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
   }
 
   static SqlException error(SqlState state, String subject, Name name, String problem) {
-    return new SqlException(state, subject + " " + Names.quote(name.text()) + " " + problem)
+    return new SqlException(state, subject + " " + Names.quote(name.qualified()) + " " + problem)
         .at(name.position());
   }
 

@@ -4,6 +4,7 @@ import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
@@ -32,39 +33,22 @@ import java.util.function.Consumer;
 public final class DdlExecutor {
   private final DdlContext ddl;
 
-  /// Takes the catalog lock.
+  /// Fails in a read-only transaction.
   public DdlExecutor(StatementContext context, FunctionRegistry functions) {
     ddl = new DdlContext(context, new SchemaEditor(context), functions);
   }
 
-  /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted. A caller
-  /// without the privilege does not get the catalog lock.
+  /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
   public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
-    Privileges.check(context, functions, statement);
     return new DdlExecutor(context, functions).execute(statement);
   }
 
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
     Privileges.check(ddl.statement(), ddl.functions(), statement);
-    String created =
-        switch (statement) {
-          case Ddl.CreateTable create -> create.name().text();
-          case Ddl.CreateView create -> create.name().text();
-          default -> null;
-        };
-    boolean existed = created != null && ddl.exists(created);
-    long count = apply(statement);
-    if (created != null && !existed) {
-      new GrantChange(ddl).recordOwner(created);
-    }
-    return count;
-  }
-
-  private long apply(Ddl statement) {
     switch (statement) {
       case Ddl.CreateTable create -> {
-        return create.ifNotExists() && ddl.exists(create.name().text()) ? 0 : createTable(create);
+        return createTable(create);
       }
       case Ddl.CreateIndex create ->
           addIndex(create, true)
@@ -76,13 +60,17 @@ public final class DdlExecutor {
       case Ddl.Truncate truncate -> truncate(truncate);
       // Every commit updates the statistics, so only the name is left to check.
       case Ddl.Analyze analyze ->
-          Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name.text()));
+          Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name));
     }
     return 0;
   }
 
   private long createTable(Ddl.CreateTable create) {
-    String name = ddl.newName(create.name());
+    int namespace = ddl.home(create.name());
+    if (create.ifNotExists() && ddl.isTaken(namespace, create.name().text())) {
+      return 0;
+    }
+    String name = ddl.newName(namespace, create.name());
     Space space =
         ddl.editor()
             .newSpace(
@@ -90,7 +78,9 @@ public final class DdlExecutor {
                 create.options().containsKey("timeseries"));
     TableDraft draft =
         new TableDraft(
-            ddl, new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
+            ddl,
+            namespace,
+            new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
     create.columns().forEach(draft::addColumn);
     draft.applyAutoIncrement(create.options());
     if (create.asQuery() != null) {
@@ -133,7 +123,11 @@ public final class DdlExecutor {
 
   /// Adds an empty index as its table's last. Returns nothing if `IF NOT EXISTS` applies.
   Optional<Table> addIndex(Ddl.CreateIndex create, boolean ready) {
-    if (create.ifNotExists() && create.name() != null && ddl.exists(create.name().text())) {
+    Table table = ddl.schema().table(create.table());
+    if (create.ifNotExists()
+        && create.name() != null
+        && !table.isVirtual()
+        && ddl.isTaken(ddl.schema().entry(table.id()).namespace(), create.name().text())) {
       return Optional.empty();
     }
     TableDraft draft = new TableDraft(ddl, ddl.lock(create.table()));
@@ -152,23 +146,16 @@ public final class DdlExecutor {
   }
 
   private void drop(Ddl.Drop drop) {
-    List<String> names = drop.names().stream().map(Name::text).toList();
+    List<Entry> targets = new ArrayList<>();
     for (Name name : drop.names()) {
-      if (drop.ifExists() && !ddl.exists(name.text())) {
-        continue;
-      }
-      switch (drop.kind()) {
-        case TABLE -> {
-          Table table = ddl.lock(name);
-          ddl.dropReferences(
-              table, reference -> !names.contains(reference.child().name()), drop.cascade());
-          ddl.editor().set(ddl.schema().without(table));
-        }
-        case VIEW -> ddl.editor().set(ddl.schema().without(view(name)));
-        case INDEX -> dropIndex(name, drop.cascade());
+      if (drop.kind() != Ddl.ObjectKind.INDEX) {
+        Optional.ofNullable(new Targets(ddl).owned(drop.kind(), name, drop.ifExists()))
+            .ifPresent(targets::add);
+      } else if (!drop.ifExists() || ddl.exists(name)) {
+        dropIndex(name, drop.cascade());
       }
     }
-    names.forEach(name -> new Views(ddl).recheck(name, drop.cascade()));
+    new Drops(ddl, drop.cascade()).drop(targets);
   }
 
   private void dropIndex(Name name, boolean cascade) {
@@ -190,15 +177,15 @@ public final class DdlExecutor {
 
   private void alter(Ddl.Alter alter) {
     Name name = alter.name();
-    if (alter.ifExists() && !ddl.exists(name.text())) {
+    if (alter.ifExists() && !ddl.exists(name)) {
       return;
     }
-    // As in PostgreSQL, ALTER TABLE also sets the options of a view.
-    if ((alter.kind() == Ddl.ObjectKind.VIEW || ddl.schema().findView(name.text()) != null)
-        && alter.changes().stream().allMatch(Ddl.SetOptions.class::isInstance)) {
-      for (Ddl.Change change : alter.changes()) {
-        new Views(ddl).setOptions(name, view(name), ((Ddl.SetOptions) change).options());
-      }
+    // As in PostgreSQL, ALTER TABLE also works on a view.
+    View view = ddl.schema().findView(name);
+    if (alter.kind() == Ddl.ObjectKind.VIEW
+        || (view != null && alter.kind() == Ddl.ObjectKind.TABLE)) {
+      int id = new Targets(ddl).owned(Ddl.ObjectKind.VIEW, name).id();
+      alter.changes().forEach(change -> new Views(ddl).alter(name, id, change));
       return;
     }
     if (alter.kind() == Ddl.ObjectKind.TABLE) {
@@ -207,15 +194,13 @@ public final class DdlExecutor {
       return;
     }
     Name to = ((Ddl.RenameTo) alter.changes().getFirst()).name();
-    if (alter.kind() == Ddl.ObjectKind.VIEW) {
-      new Views(ddl).rename(view(name), to);
-    } else {
-      editIndexes(
-          indexOwner(name).id(),
-          indexes ->
-              indexes.replaceAll(
-                  i -> i.name().equals(name.text()) ? i.withName(ddl.newName(to)) : i));
-    }
+    int id = indexOwner(name).id();
+    int namespace = ddl.schema().entry(id).namespace();
+    editIndexes(
+        id,
+        indexes ->
+            indexes.replaceAll(
+                i -> i.name().equals(name.text()) ? i.withName(ddl.newName(namespace, to)) : i));
   }
 
   private void truncate(Ddl.Truncate statement) {
@@ -223,8 +208,12 @@ public final class DdlExecutor {
         new ArrayList<>(statement.tables().stream().map(ddl::lock).distinct().toList());
     for (int i = 0; statement.cascade() && i < tables.size(); i++) {
       for (Schema.Reference reference : ddl.schema().referencesTo(tables.get(i))) {
-        Name child = new Name(reference.child().name(), statement.tables().getFirst().position());
-        if (tables.stream().noneMatch(table -> table.name().equals(child.text()))) {
+        Name child =
+            new Name(
+                ddl.schema().schemaName(reference.child()),
+                reference.child().name(),
+                statement.tables().getFirst().position());
+        if (!tables.contains(reference.child())) {
           Privileges.check(
               ddl.statement(), ddl.functions(), new Ddl.Truncate(List.of(child), false, false));
           tables.add(ddl.lock(child));
@@ -247,21 +236,8 @@ public final class DdlExecutor {
                 .saveEmpty(table.space().engine(), statement.restartIdentity()));
   }
 
-  private View view(Name name) {
-    View view = ddl.schema().findView(name.text());
-    if (view == null) {
-      throw error(
-          SqlState.UNDEFINED_TABLE,
-          "view",
-          name,
-          "does not exist"
-              + Names.suggest(name.text(), ddl.schema().views().stream().map(View::name).toList()));
-    }
-    return view;
-  }
-
   private Table indexOwner(Name name) {
-    Table table = ddl.schema().findIndexOwner(name.text());
+    Table table = ddl.schema().findIndexOwner(name);
     if (table == null) {
       List<String> known =
           ddl.schema().tables().stream()

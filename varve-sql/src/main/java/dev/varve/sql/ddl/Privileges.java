@@ -2,14 +2,17 @@ package dev.varve.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Use;
+import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Expr;
@@ -61,11 +64,59 @@ public final class Privileges {
     }
   }
 
+  /// Checks that the caller owns an entry.
+  static void requireOwner(StatementContext context, Entry entry) {
+    if (!context.caller().isAdministrator()) {
+      Privileges privileges = new Privileges(context);
+      privileges.require(privileges.user, Privilege.OWNER, entry);
+    }
+  }
+
+  /// Checks that the caller may create objects in a schema.
+  static void requireCreate(StatementContext context, Namespace namespace) {
+    if (namespace.isSystem()) {
+      throw denied("no objects can be created in the schema " + namespace.name());
+    }
+    if (!context.caller().isAdministrator() && !namespace.isTemporary()) {
+      Privileges privileges = new Privileges(context);
+      privileges.require(privileges.user, Privilege.CREATE, context.schema().entry(namespace.id()));
+    }
+  }
+
+  /// Returns whether a user holds any privilege directly or owns anything.
+  public static boolean mentions(Schema schema, String user) {
+    return schema.catalog().entries().stream().anyMatch(e -> !e.grants().of(user).isEmpty());
+  }
+
+  /// Moves all that a user holds to a name that cannot log in. Dropping it instead would make the
+  /// user's views read with an administrator's privileges.
+  public static void retire(SchemaEditor editor, String user) {
+    int number = 1;
+    while (mentions(editor.schema(), retired(user, number))) {
+      number++;
+    }
+    for (Entry entry : editor.schema().catalog().entries()) {
+      if (!entry.grants().of(user).isEmpty()) {
+        editor.set(
+            editor.schema().with(entry.with(entry.grants().move(user, retired(user, number)))));
+      }
+    }
+  }
+
+  private static String retired(String user, int number) {
+    return user + " (deleted " + number + ")";
+  }
+
   private void reads(Prepared plan, Privilege privilege) {
     for (Use use : plan.uses()) {
-      String reader =
-          use.through() == null ? user : latest.grants().owner(schema.grantKey(use.through()));
-      require(reader, privilege, use.relation());
+      Entry entry = schema.entry(use.relation());
+      if (use.through() == 0) {
+        requireUsage(entry);
+      }
+      require(
+          use.through() == 0 ? user : current(schema.entry(use.through())).grants().owner(),
+          privilege,
+          entry);
     }
   }
 
@@ -108,25 +159,17 @@ public final class Privileges {
         create(functions, create.asQuery());
         create.constraints().forEach(this::reference);
       }
-      case Ddl.CreateView create -> {
-        create(functions, create.query());
-        if (create.orReplace()) {
-          require(Privilege.OWNER, create.name());
-        }
-      }
+      case Ddl.CreateView create -> create(functions, create.query());
       case Ddl.CreateIndex create -> require(Privilege.OWNER, create.table());
-      case Ddl.Drop drop -> drop.names().forEach(name -> require(Privilege.OWNER, name));
+      case Ddl.Drop drop when drop.kind() == Ddl.ObjectKind.INDEX ->
+          drop.names().forEach(name -> require(Privilege.OWNER, name));
       case Ddl.Alter alter -> alter(alter);
       case Ddl.Truncate truncate ->
           truncate.tables().forEach(name -> require(Privilege.TRUNCATE, name));
-      case Ddl.Grant grant when grant.relations().isEmpty() ->
-          throw denied(
-              "only an administrator may change privileges on the schema or on all tables");
-      case Ddl.Grant grant -> grant.relations().forEach(name -> require(Privilege.OWNER, name));
-      // It takes the catalog lock, which an open transaction could hold against everyone.
       case Ddl.Analyze analyze when analyze.table() != null ->
           require(Privilege.OWNER, requireNonNull(analyze.table()));
-      case Ddl.Analyze _ -> create(functions, null);
+      // The other statements check each entry as they find it.
+      default -> {}
     }
   }
 
@@ -142,9 +185,6 @@ public final class Privileges {
   }
 
   private void create(FunctionRegistry functions, Ddl.@Nullable Source query) {
-    if (!latest.grants().allows(Grants.SCHEMA, user, Privilege.CREATE)) {
-      throw denied("user " + Names.quote(user) + " lacks CREATE on the schema public");
-    }
     if (query != null) {
       reads(
           DdlContext.at(
@@ -162,37 +202,47 @@ public final class Privileges {
     }
   }
 
+  /// Passes if the object does not exist, which the statement itself reports. An index belongs to
+  /// its table.
   private void require(Privilege privilege, Name relation) {
-    require(user, privilege, relation.text());
+    Entry entry = schema.findOccupant(false, relation);
+    if (entry != null && entry.id() != 0) {
+      requireUsage(entry);
+      require(user, privilege, entry);
+    }
   }
 
-  /// Passes if the object does not exist, which the statement itself reports. An index belongs to
-  /// its table. A null holder is an administrator.
-  private void require(@Nullable String holder, Privilege privilege, String name) {
-    View view = schema.findView(name);
-    Table table = view != null ? null : schema.findTable(name);
-    table = view == null && table == null ? schema.findIndexOwner(name) : table;
-    String key =
-        view != null
-            ? Grants.key(view)
-            : table != null && !table.isVirtual() ? Grants.key(table) : null;
-    // The latest grants say nothing about an object that no longer exists in this form.
-    if (view != null
-        ? latest.findView(name) != view
-        : key != null && latest.findTable(requireNonNull(table).id()) == null) {
-      throw new SqlException(
-          SqlState.SERIALIZATION_FAILURE,
-          Names.quote(name)
-              + " was dropped or replaced after this transaction's snapshot; the transaction was"
-              + " rolled back and can be retried");
+  private void requireUsage(Entry member) {
+    if (!schema.isTemporary(member)) {
+      require(user, Privilege.USAGE, schema.entry(member.namespace()));
     }
-    if (key != null && holder != null && !latest.grants().allows(key, holder, privilege)) {
+  }
+
+  /// A null holder is an administrator.
+  private void require(@Nullable String holder, Privilege privilege, Entry entry) {
+    Grants grants = current(entry).grants();
+    if (holder != null && !grants.allows(holder, privilege)) {
       throw denied(
           "user "
               + Names.quote(holder)
               + (privilege == Privilege.OWNER ? " does not own " : " lacks " + privilege + " on ")
-              + Names.quote(name));
+              + (entry.kind() == EntryKind.SCHEMA ? "the schema " : "")
+              + Names.quote(entry.name()));
     }
+  }
+
+  /// The latest grants say nothing about an object that no longer exists in this form.
+  private Entry current(Entry entry) {
+    Entry current = latest.catalog().find(entry.id());
+    if (current == null
+        || (entry.definition() instanceof View view && current.definition() != view)) {
+      throw new SqlException(
+          SqlState.SERIALIZATION_FAILURE,
+          Names.quote(entry.name())
+              + " was dropped or replaced after this transaction's snapshot; the transaction was"
+              + " rolled back and can be retried");
+    }
+    return current;
   }
 
   private static SqlException denied(String reason) {

@@ -42,6 +42,7 @@ final class TableDraft {
   final List<Index> indexes;
   final List<Check> checks;
   final List<ForeignKey> foreignKeys;
+  final int namespace;
   String name;
   @Nullable TimeSeries series;
 
@@ -51,7 +52,13 @@ final class TableDraft {
   private int slots;
 
   TableDraft(DdlContext ddl, Table table) {
+    this(ddl, ddl.schema().entry(table.id()).namespace(), table);
+  }
+
+  /// Starts a table that is not in the schema yet.
+  TableDraft(DdlContext ddl, int namespace, Table table) {
     this.ddl = ddl;
+    this.namespace = namespace;
     original = table;
     name = table.name();
     space = table.space();
@@ -70,7 +77,7 @@ final class TableDraft {
 
   Table save() {
     SeriesOptions.validate(this);
-    return ddl.put(build());
+    return ddl.put(namespace, build());
   }
 
   /// Saves the table with empty spaces for its rows and indexes.
@@ -273,7 +280,7 @@ final class TableDraft {
       Map<String, String> options) {
     List<Integer> positions = positions(parts.stream().map(Ddl.IndexColumn::name).toList());
     if (given != null) {
-      ddl.newName(given);
+      ddl.newName(namespace, given);
     }
     String indexName =
         switch (role) {
@@ -323,7 +330,7 @@ final class TableDraft {
   }
 
   private void addForeignKey(Ddl.ForeignKey spec) {
-    Table parent = spec.parent().text().equals(name) ? build() : ddl.lock(spec.parent());
+    Table parent = isSelf(spec.parent()) ? build() : ddl.lock(spec.parent());
     if (parent.series() != null) {
       throw error(
           SqlState.INVALID_FOREIGN_KEY,
@@ -336,7 +343,7 @@ final class TableDraft {
     List<Integer> targets =
         spec.parentColumns().isEmpty() && primary != null
             ? primary.columns()
-            : new TableDraft(ddl, parent).positions(spec.parentColumns());
+            : new TableDraft(ddl, namespace, parent).positions(spec.parentColumns());
     Index index =
         parent.readableIndexes().stream()
             .filter(
@@ -368,6 +375,13 @@ final class TableDraft {
             Validity.VALID);
     requireMatchingTypes(build(), key, parent);
     foreignKeys.add(key);
+  }
+
+  /// Returns whether a name means this table, which may not be in the schema yet.
+  private boolean isSelf(Name table) {
+    return table.text().equals(name)
+        && (table.schema() == null
+            || ddl.schema().namespace(table.schema(), table.position()).id() == namespace);
   }
 
   static void requireMatchingTypes(Table child, ForeignKey key, Table parent) {
@@ -410,7 +424,7 @@ final class TableDraft {
             + "_"
             + suffix;
     String candidate = base;
-    for (int n = 1; taken.contains(candidate) || ddl.exists(candidate); n++) {
+    for (int n = 1; taken.contains(candidate) || ddl.isTaken(namespace, candidate); n++) {
       candidate = base + n;
     }
     return candidate;

@@ -30,17 +30,15 @@ public final class TableText {
                 + (index.primary() ? "PRIMARY KEY " : "UNIQUE ")
                 + names(table, index.columns()));
       } else {
-        indexes.append('\n').append(index(table, index));
+        indexes.append('\n').append(index(schema, table, index));
       }
     }
     table
         .checks()
         .forEach(check -> parts.add(constraint(check.name()) + "CHECK (" + check.sql() + ")"));
-    table
-        .foreignKeys()
-        .forEach(key -> parts.add(foreignKey(table, key, schema.table(key.parentId()))));
+    table.foreignKeys().forEach(key -> parts.add(foreignKey(schema, table, key)));
     return "CREATE TABLE "
-        + Parser.quote(table.name())
+        + name(schema, table)
         + " (\n  "
         + String.join(",\n  ", parts)
         + "\n)"
@@ -59,18 +57,19 @@ public final class TableText {
         + (column.defaultSql() == null ? "" : " DEFAULT " + column.defaultSql());
   }
 
-  private static String foreignKey(Table table, ForeignKey key, Table parent) {
+  private static String foreignKey(Schema schema, Table table, ForeignKey key) {
+    Table parent = schema.table(key.parentId());
     return constraint(key.name())
         + "FOREIGN KEY %s REFERENCES %s %s ON DELETE %s ON UPDATE %s"
             .formatted(
                 names(table, key.columns()),
-                Parser.quote(parent.name()),
+                name(schema, parent),
                 names(parent, parent.index(key.parentIndexId()).columns()),
                 key.onDelete().sql(),
                 key.onUpdate().sql());
   }
 
-  private static String index(Table table, Index index) {
+  private static String index(Schema schema, Table table, Index index) {
     List<String> names = table.columnNames(index.columns());
     String columns =
         IntStream.range(0, names.size())
@@ -80,7 +79,7 @@ public final class TableText {
         .formatted(
             index.unique() ? "UNIQUE " : "",
             Parser.quote(index.name()),
-            Parser.quote(table.name()),
+            name(schema, table),
             Parser.quote(index.kind()),
             columns,
             options(index.options()));
@@ -93,6 +92,10 @@ public final class TableText {
             (name, value) ->
                 text.add(Parser.quote(name) + " = '" + value.replace("'", "''") + "'"));
     return text.toString();
+  }
+
+  private static String name(Schema schema, Table table) {
+    return table.isVirtual() ? table.name() : schema.displayName(schema.entry(table.id()));
   }
 
   private static String constraint(String name) {

@@ -1,81 +1,137 @@
 package dev.varve.sql.ddl;
 
+import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.Collections;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/// Creates and drops views, and rejects changes that would break one.
+/// Creates and alters views.
 record Views(DdlContext ddl) {
   void create(Ddl.CreateView create) {
-    String name = create.name().text();
-    boolean barrier = securityBarrier(create.name(), create.options(), false);
-    if (create.ifNotExists() && ddl.exists(name)) {
+    Name name = create.name();
+    boolean barrier = securityBarrier(name, create.options(), false);
+    int position = create.query().position();
+    Prepared plan = at(position, () -> ddl.prepare(create.query().text()));
+    StoredQuery query = at(position, () -> resolve(create.query().text()));
+    int namespace = ddl.home(name);
+    if (create.ifNotExists() && ddl.isTaken(namespace, name.text())) {
       return;
     }
-    if (!create.orReplace() || ddl.schema().findView(name) == null) {
-      ddl.newName(create.name());
+    List<Column> columns = columns(name, create.columns(), plan.columns());
+    Entry old = create.orReplace() ? ddl.occupant(namespace, name.text()) : null;
+    if (old == null) {
+      String text = ddl.newName(namespace, name);
+      ddl.add(namespace, new View(ddl.editor().newId(), text, columns, query, barrier));
+      return;
     }
-    Prepared query =
-        DdlContext.at(create.query().position(), () -> ddl.prepare(create.query().text()));
-    List<String> sources = query.columns().stream().map(ResultColumn::name).toList();
-    List<String> columns =
-        Stream.concat(
-                create.columns().stream().map(Name::text),
-                sources.stream().skip(create.columns().size()))
-            .toList();
-    if (columns.size() > sources.size()) {
-      throw error(
-          SqlState.SYNTAX_ERROR,
-          "view",
-          create.name(),
-          "names more columns than its query returns");
+    DdlContext.requireKind(old, name, EntryKind.VIEW);
+    Privileges.requireOwner(ddl.statement(), old);
+    if (plan.uses().stream().anyMatch(use -> use.relation() == old.id())) {
+      throw error(SqlState.INVALID_RECURSION, "view", name, "cannot refer to itself");
     }
-    if (Set.copyOf(columns).size() < columns.size()) {
-      throw error(
-          SqlState.DUPLICATE_COLUMN, "view", create.name(), "has two columns with the same name");
-    }
-    if (query.dependencies().contains(name)) {
-      throw error(SqlState.INVALID_RECURSION, "view", create.name(), "cannot refer to itself");
-    }
-    put(name, columns, ddl.functions().withPluginNotes(create.query().text()), barrier, query);
-    recheck(name, false);
+    List<Column> before = old.definition().columns();
+    View view = new View(old.id(), old.name(), withSlotsOf(before, columns), query, barrier);
+    new Dependents(ddl).refine(old.id());
+    new Dependents(ddl).requireCompatible(old, view.columns());
+    put(view);
   }
 
-  private void put(String name, List<String> columns, String sql, boolean barrier, Prepared query) {
-    List<ResultColumn> used = query.columns().subList(0, columns.size());
-    put(
-        new View(
-            name,
-            columns,
-            used.stream().map(ResultColumn::type).toList(),
-            sql,
-            List.copyOf(query.dependencies()),
-            sources(used),
-            barrier));
+  /// Records what the names in a query mean now.
+  StoredQuery resolve(String sql) {
+    return new Binder(ddl.schema(), ddl.functions(), List.of())
+        .resolve(ddl.functions().withPluginNotes(sql));
+  }
+
+  /// Finds out which columns a released view uses.
+  void makeExact(Entry entry) {
+    if (entry.definition() instanceof View view && !view.query().exact()) {
+      Schema schema = new Schema(ddl.schema().catalog(), SearchPath.SYSTEM);
+      put(view.withQuery(new Binder(schema, ddl.functions(), List.of()).refine(view.query())));
+    }
+  }
+
+  /// Names a query's result columns.
+  static List<Column> columns(Name relation, List<Name> given, List<ResultColumn> result) {
+    if (given.size() > result.size()) {
+      throw error(
+          SqlState.SYNTAX_ERROR, "view", relation, "names more columns than its query returns");
+    }
+    List<Column> columns = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (ResultColumn column : result) {
+      int i = columns.size();
+      String name = i < given.size() ? given.get(i).text() : column.name();
+      if (!names.add(name)) {
+        throw error(
+            SqlState.DUPLICATE_COLUMN, "view", relation, "has two columns with the same name");
+      }
+      columns.add(
+          new Column(name, column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type(), i));
+    }
+    return columns;
+  }
+
+  /// Other views know a column by its slot, which therefore follows the name.
+  private static List<Column> withSlotsOf(List<Column> old, List<Column> columns) {
+    int next = old.stream().mapToInt(Column::slot).max().orElse(-1) + 1;
+    List<Column> result = new ArrayList<>();
+    for (Column column : columns) {
+      Column same = old.stream().filter(c -> c.name().equals(column.name())).findAny().orElse(null);
+      result.add(new Column(column.name(), column.type(), same != null ? same.slot() : next++));
+    }
+    return result;
   }
 
   /// An unchanged view keeps its instance, by which [Privileges] recognizes it in a later schema.
   private void put(View view) {
-    if (!view.equals(ddl.schema().findView(view.name()))) {
+    if (!view.equals(ddl.schema().entry(view.id()).definition())) {
       ddl.editor().set(ddl.schema().with(view));
     }
   }
 
-  void setOptions(Name name, View view, Map<String, String> options) {
-    put(view.withSecurityBarrier(securityBarrier(name, options, view.securityBarrier())));
+  void alter(Name name, int id, Ddl.Change change) {
+    Entry entry = ddl.schema().entry(id);
+    View view = (View) entry.definition();
+    switch (change) {
+      case Ddl.SetOptions set ->
+          put(
+              view.withSecurityBarrier(
+                  securityBarrier(name, set.options(), view.securityBarrier())));
+      case Ddl.RenameTo rename -> put(view.withName(ddl.newName(entry.namespace(), rename.name())));
+      case Ddl.RenameColumn rename -> put(view.withColumns(renamed(view.columns(), rename)));
+      default -> throw error(SqlState.WRONG_OBJECT_TYPE, "view", name, "is not a table");
+    }
+  }
+
+  static List<Column> renamed(List<Column> columns, Ddl.RenameColumn rename) {
+    List<String> names = columns.stream().map(Column::name).toList();
+    if (!names.contains(rename.column().text())) {
+      throw error(SqlState.UNDEFINED_COLUMN, "column", rename.column(), "does not exist");
+    }
+    if (names.contains(rename.to().text())) {
+      throw error(SqlState.DUPLICATE_COLUMN, "column", rename.to(), "already exists");
+    }
+    return columns.stream()
+        .map(c -> c.name().equals(rename.column().text()) ? c.withName(rename.to().text()) : c)
+        .toList();
   }
 
   /// Checks the options, and returns the value of `security_barrier`.
@@ -107,56 +163,5 @@ record Views(DdlContext ddl) {
       throw error(SqlState.INVALID_PARAMETER_VALUE, "view option", option, "must be true or false");
     }
     return on;
-  }
-
-  private static List<String> sources(List<ResultColumn> columns) {
-    return columns.stream().map(c -> c.table() + "." + c.name()).toList();
-  }
-
-  void drop(View view, boolean cascade) {
-    ddl.editor().set(ddl.schema().without(view));
-    recheck(view.name(), cascade);
-  }
-
-  void rename(View view, Name to) {
-    put(view.withName(ddl.newName(to)));
-    Grants grants = ddl.schema().grants();
-    ddl.editor()
-        .set(
-            ddl.schema()
-                .with(
-                    grants.replace(ddl.schema().grantKey(to.text()), grants.on(Grants.key(view)))));
-    drop(view, false);
-  }
-
-  /// Plans the views that use a changed object again. A broken one is dropped, or is an error.
-  void recheck(String changed, boolean cascade) {
-    for (View view : ddl.schema().views()) {
-      if (view.dependencies().contains(changed)
-          && ddl.schema().findView(view.name()) != null
-          && !refresh(view)) {
-        if (!cascade) {
-          throw DdlContext.dependency(
-              "view " + Names.quote(view.name()), changed, "drop the view first");
-        }
-        drop(view, true);
-      }
-    }
-  }
-
-  private boolean refresh(View view) {
-    ddl.functions().requirePlugins(view.sql());
-    Prepared query;
-    try {
-      query = ddl.prepare(view.sql());
-    } catch (SqlException _) {
-      ddl.statement().checkCancelled();
-      return false;
-    }
-    if (Collections.indexOfSubList(sources(query.columns()), view.sources()) != 0) {
-      return false;
-    }
-    put(view.name(), view.columns(), view.sql(), view.securityBarrier(), query);
-    return true;
   }
 }

@@ -25,7 +25,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A planned query, `INSERT`, `UPDATE`, `DELETE` or `EXPLAIN`. It can run any number of times, with
@@ -48,7 +47,7 @@ public final class Prepared {
   private final @Nullable String reader;
   private final Command command;
   private final Statement.@Nullable Explain explain;
-  private final Set<String> dependencies;
+
   private final List<Use> uses;
   private final List<SqlType> parameterTypes;
   private final List<Size> sizes = new ArrayList<>();
@@ -64,7 +63,7 @@ public final class Prepared {
         optimizer.optimize(
             binder.bind(explain == null ? statement : explain.statement(), context::charge));
     bytes = BASE_BYTES + binder.bytes();
-    dependencies = binder.dependencies();
+
     uses = binder.uses();
     parameterTypes = binder.parameterTypes();
     estimates = explain == null ? new IdentityHashMap<>(0) : optimizer.estimatedRows();
@@ -119,11 +118,6 @@ public final class Prepared {
   /// Returns whether the statement changes or locks rows.
   public boolean writes() {
     return command.change() != null && (explain == null || explain.analyze());
-  }
-
-  /// Returns the tables and views that the statement uses, also through views.
-  public Set<String> dependencies() {
-    return dependencies;
   }
 
   /// Returns the tables and views in all `FROM` clauses.

@@ -5,7 +5,6 @@ import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
 import dev.varve.sql.catalog.PgObjects;
 import dev.varve.sql.catalog.PgType;
-import dev.varve.sql.catalog.View;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -56,7 +55,7 @@ final class CatalogFunctions {
         STABLE);
     table.add(
         "pg_get_viewdef(bigint, boolean?) text",
-        a -> relation(a).map(PgObjects.Relation::view).map(View::sql).orElse(null),
+        a -> relation(a).map(PgObjects.Relation::view).map(view -> view.query().sql()).orElse(null),
         STABLE);
     table.add("pg_get_expr(text, bigint, boolean?) text", a -> a.text(0));
     table.add("pg_table_is_visible pg_type_is_visible(bigint) boolean", _ -> true);
@@ -125,7 +124,9 @@ final class CatalogFunctions {
       return relation.oid();
     }
     // The catalog does not list its own tables.
-    return a.context().schema().findTable(name) == null ? null : Long.valueOf(0);
+    return a.context().schema().findTable(name.replaceFirst("^pg_catalog\\.", "")) == null
+        ? null
+        : Long.valueOf(0);
   }
 
   private static Object requireOid(Arguments a) {

@@ -47,7 +47,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
     Schema schema = connection.open().schema();
     return Stream.concat(
             schema.tables().stream().map(t -> new Relation(t.name(), "TABLE", t.columns())),
-            schema.views().stream().map(v -> new Relation(v.name(), "VIEW", v.asColumns())))
+            schema.views().stream().map(v -> new Relation(v.name(), "VIEW", v.columns())))
         .filter(r -> isPublic(schemaPattern) && like(pattern, r.name()))
         .toList();
   }

@@ -102,7 +102,7 @@ class JdbcStatement extends Unwrappable implements Statement {
     if (keys == null || !(command.statement() instanceof Dml dml)) {
       return null;
     }
-    Table table = session.schema().table(dml.target().name().text());
+    Table table = session.schema().table(dml.target().name());
     generated = new GeneratedKeys.Collector(table, keys.columns(table), new ArrayList<>());
     return generated.written();
   }

@@ -1,8 +1,7 @@
 package dev.varve.sql.plan;
 
-import org.jspecify.annotations.Nullable;
-
 /// A table or view that a statement reads.
 ///
-/// @param through the view whose query names it, or null if the statement does
-public record Use(String relation, @Nullable String through) {}
+/// @param relation the entry's id
+/// @param through the id of the view whose query names it, or 0 if the statement does
+public record Use(int relation, int through) {}

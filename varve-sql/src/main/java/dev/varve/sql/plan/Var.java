@@ -69,6 +69,11 @@ public final class Var implements Scalar {
     used = true;
   }
 
+  /// Forgets the mentions so far.
+  public void clearUsed() {
+    used = false;
+  }
+
   @Override
   public String toString() {
     return name;

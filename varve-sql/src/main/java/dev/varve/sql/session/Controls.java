@@ -122,8 +122,8 @@ record Controls(Session session) {
   }
 
   private SqlResult describe(Statement.Show show) {
-    View view = show.table() == null ? null : session.schema().findView(show.table().text());
-    List<Column> columns = view != null ? view.asColumns() : table(show).columns();
+    View view = show.table() == null ? null : session.schema().findView(show.table());
+    List<Column> columns = view != null ? view.columns() : table(show).columns();
     Index primary = view != null ? null : table(show).primaryKey();
     List<Object[]> rows = new ArrayList<>();
     for (Column c : columns) {
@@ -146,11 +146,7 @@ record Controls(Session session) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "expected FROM and a table name")
           .at(show.subject().position());
     }
-    try {
-      return session.schema().table(name.text());
-    } catch (SqlException e) {
-      throw e.at(name.position());
-    }
+    return session.schema().table(name);
   }
 
   private static SqlResult single(String column, String value) {

@@ -6,6 +6,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.ddl.OnlineIndexBuild;
+import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Settings;
@@ -137,9 +138,9 @@ public final class Database implements AutoCloseable {
   }
 
   /// Leaves a user's name without privileges or objects, so that a server can reuse it. They pass
-  /// to the name `USER (deleted N)`. If there are any, this waits for other changes of the schema.
+  /// to the name `USER (deleted N)`. If there are any, this waits for other changes of them.
   public void retire(String user) {
-    if (!shared.tables.schema().grants().mentions(user)) {
+    if (!Privileges.mentions(shared.tables.schema(), user)) {
       return;
     }
     try (SqlTransaction transaction =
@@ -147,8 +148,7 @@ public final class Database implements AutoCloseable {
       transaction.run(
           0,
           context -> {
-            SchemaEditor editor = new SchemaEditor(context);
-            editor.set(editor.schema().with(editor.schema().grants().retire(user)));
+            Privileges.retire(new SchemaEditor(context), user);
             return true;
           });
       transaction.commit();

@@ -418,7 +418,7 @@ public final class Session implements AutoCloseable {
   public synchronized Schema schema() {
     requireOpen();
     SqlTransaction transaction = transactions.open();
-    return transaction != null ? transaction.schema() : store.schema();
+    return transaction != null ? transaction.schema() : interrupts.schema(store.schema().catalog());
   }
 
   /// Cancels the running statement. Any thread may call this.

@@ -73,6 +73,10 @@ public final class SettingTable {
   public static final Setting<Boolean> TRANSACTION_DEFERRABLE =
       add("transaction_deferrable", false, FLAG, TRANSACTION_MODE);
 
+  /// The schemas in which names are looked up; the first that exists receives new objects.
+  public static final Setting<String> SEARCH_PATH =
+      add("search_path", "\"$user\", public", TEXT, NAME_LIST);
+
   static {
     add("application_name", "", TEXT, REPORTED);
 
@@ -85,8 +89,6 @@ public final class SettingTable {
     fixed("extra_float_digits", "1", "[123]");
 
     fixed("bytea_output", "hex", "hex");
-
-    fixed("search_path", "public", "(.*, ?)?\"?public\"?(,.*)?", NAME_LIST);
 
     fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?", REPORTED);
     fixed("standard_conforming_strings", "on", "on|true", REPORTED);

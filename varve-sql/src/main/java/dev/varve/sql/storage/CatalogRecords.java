@@ -3,23 +3,19 @@ package dev.varve.sql.storage;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.catalog.CatalogCodec;
-import dev.varve.sql.catalog.Grants;
-import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryCodec;
+import dev.varve.sql.catalog.ReleasedCatalog;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.catalog.View;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// Reads and writes the catalog keyspace: a header, tables, views, privileges and each table's
-/// counters.
+/// Reads and writes the catalog keyspace: a header, the entries and each table's counters.
 record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
   private static final int FORMAT = 2;
@@ -45,18 +41,22 @@ record CatalogRecords(Keyspace keyspace) {
     return in.getInt();
   }
 
-  Schema readSchema() {
-    return new Schema(
-        read('t', CatalogCodec::table),
-        read('v', CatalogCodec::view),
-        new Grants(
-            read('g', CatalogCodec::grants).stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+  /// @param ids allocates ids for the views of a released catalog
+  Catalog readCatalog(IntSupplier ids) {
+    return isReleased()
+        ? ReleasedCatalog.read(values('t'), values('v'), values('g'), ids)
+        : Catalog.of(values('e').stream().map(EntryCodec::decode).toList());
   }
 
-  private <T> List<T> read(char kind, Function<byte[], T> decoder) {
-    return keyspace.entries(KeyRange.prefix(new byte[] {(byte) kind}), Integer.MAX_VALUE).stream()
-        .map(entry -> decoder.apply(entry.value()))
+  /// A catalog without a header is read as an empty released one.
+  private boolean isReleased() {
+    byte[] header = keyspace.get(HEADER);
+    return header == null || ByteBuffer.wrap(header).getInt() < FORMAT;
+  }
+
+  private List<byte[]> values(char kind) {
+    return keyspace.entries(range(kind), Integer.MAX_VALUE).stream()
+        .map(entry -> entry.value())
         .toList();
   }
 
@@ -85,53 +85,32 @@ record CatalogRecords(Keyspace keyspace) {
     batch.delete(keyspace, key('c', space.id()));
   }
 
-  void putChanges(WriteBatch batch, Schema before, Schema after, int lastId) {
+  /// Writes a catalog's changes. The first change of a released catalog converts all of it.
+  void putChanges(WriteBatch batch, Catalog after, List<Catalog.Change> changes, int lastId) {
+    if (isReleased()) {
+      for (char kind : new char[] {'g', 't', 'v'}) {
+        batch.deleteRange(keyspace, range(kind));
+      }
+      after.entries().forEach(entry -> put(batch, entry.id(), entry));
+    } else {
+      changes.forEach(change -> put(batch, change.id(), change.after()));
+    }
     batch.put(keyspace, HEADER, ByteBuffer.allocate(8).putInt(FORMAT).putInt(lastId).array());
-    for (Table table : before.tables()) {
-      if (after.findTable(table.id()) == null) {
-        batch.delete(keyspace, key('t', table.id()));
-      }
-    }
-    for (Table table : after.tables()) {
-      if (before.findTable(table.id()) != table) {
-        batch.put(keyspace, key('t', table.id()), CatalogCodec.encode(table));
-      }
-    }
-    for (View view : before.views()) {
-      if (after.findView(view.name()) == null) {
-        batch.delete(keyspace, key(view));
-      }
-    }
-    for (View view : after.views()) {
-      if (before.findView(view.name()) != view) {
-        batch.put(keyspace, key(view), CatalogCodec.encode(view));
-      }
-    }
-    putGrants(batch, before.grants(), after.grants());
   }
 
-  private void putGrants(WriteBatch batch, Grants before, Grants after) {
-    for (String object : before.byObject().keySet()) {
-      if (after.on(object).isEmpty()) {
-        batch.delete(keyspace, ValueCodec.toBytes("g" + object));
-      }
+  private void put(WriteBatch batch, int id, @Nullable Entry entry) {
+    if (entry == null) {
+      batch.delete(keyspace, key('e', id));
+    } else {
+      batch.put(keyspace, key('e', id), EntryCodec.encode(entry));
     }
-    after
-        .byObject()
-        .forEach(
-            (object, users) -> {
-              if (!users.equals(before.on(object))) {
-                batch.put(
-                    keyspace, ValueCodec.toBytes("g" + object), CatalogCodec.encode(object, users));
-              }
-            });
+  }
+
+  private static KeyRange range(char kind) {
+    return KeyRange.prefix(new byte[] {(byte) kind});
   }
 
   private static byte[] key(char kind, int id) {
     return ByteBuffer.allocate(5).put((byte) kind).putInt(id).array();
-  }
-
-  private static byte[] key(View view) {
-    return ValueCodec.toBytes("v" + view.name());
   }
 }

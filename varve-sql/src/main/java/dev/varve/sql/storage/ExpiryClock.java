@@ -3,12 +3,13 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +77,16 @@ record ExpiryClock(long trusted, long jumped) {
 
   /// Adds to a schema change the clocks of its tables: the system clock where it sets a `TTL`, and
   /// the old state where it moves a table to new storage.
-  static void carryOver(SqlStore store, WriteBatch batch, Schema before, Schema after) {
-    for (Table table : after.tables()) {
+  static void carryOver(SqlStore store, WriteBatch batch, List<Catalog.Change> changes) {
+    for (Catalog.Change change : changes) {
+      if (change.after() == null || !(change.after().definition() instanceof Table table)) {
+        continue;
+      }
       TimeSeries series = table.series();
       if (series == null || series.ttlSeconds() == 0) {
         continue;
       }
-      Table old = before.findTable(table.id());
+      Table old = change.before() == null ? null : (Table) change.before().definition();
       byte @Nullable [] clock = null;
       if (old == null || setsTtl(requireNonNull(old.series()), series)) {
         clock = at(System.currentTimeMillis()).encode();

@@ -1,6 +1,8 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notices;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -20,6 +22,7 @@ public final class Interrupts {
   private long start;
 
   private Caller caller = Caller.EMBEDDED;
+  final SessionSchema names = new SessionSchema();
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
   long observed;
@@ -96,6 +99,11 @@ public final class Interrupts {
   /// Sets the session's user, and starts tracking which commits the session reads.
   public void caller(Caller value) {
     caller = value;
+  }
+
+  /// Returns the session's view of a catalog.
+  public Schema schema(Catalog catalog) {
+    return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller.user());
   }
 
   boolean tracksReads() {

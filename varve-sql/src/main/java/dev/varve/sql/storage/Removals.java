@@ -6,7 +6,9 @@ import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +25,12 @@ final class Removals {
 
   /// Returns whether a transaction may use the store's reserve. It may if it deletes rows and
   /// inserts none, or if it changes only the schema and adds no table.
-  static boolean mayUseReserve(
-      List<WriteSet.Node> written, Schema before, @Nullable Schema changed) {
-    if (changed != null && changed.tables().size() > before.tables().size()) {
+  static boolean mayUseReserve(List<WriteSet.Node> written, List<Catalog.Change> changes) {
+    int tables = 0;
+    for (Catalog.Change change : changes) {
+      tables += stored(change.after()) - stored(change.before());
+    }
+    if (tables > 0) {
       return false;
     }
     boolean deletes = false;
@@ -38,6 +43,10 @@ final class Removals {
       deletes |= rows < 0;
     }
     return deletes || written.isEmpty();
+  }
+
+  private static int stored(@Nullable Entry entry) {
+    return entry != null && entry.definition() instanceof Table ? 1 : 0;
   }
 
   /// Commits a batch. If even the reserve cannot take its deletes, tries again with a range for

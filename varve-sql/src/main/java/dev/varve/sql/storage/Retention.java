@@ -57,7 +57,7 @@ final class Retention {
     if (Thread.holdsLock(this)) {
       return;
     }
-    for (Table table : store.schema().tables()) {
+    for (Table table : store.schema().catalog().timeSeries()) {
       if (table.series() != null && table.series().hasRetention()) {
         enforce(table);
       }

@@ -9,17 +9,18 @@ import dev.varve.sql.catalog.Table;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 
-/// The storage operations of a schema change. Creating one takes the catalog lock, which a single
-/// transaction holds at a time.
+/// The storage operations of a schema change. It locks the entries and names that it changes.
 public final class SchemaEditor {
   private final StatementContext context;
   private final SqlTransaction transaction;
+  private final CatalogLocks locks;
 
-  /// Waits until no other transaction is changing the schema.
+  /// Fails in a read-only transaction.
   public SchemaEditor(StatementContext context) {
     this.context = context;
     transaction = context.transaction;
-    transaction.lockCatalog(context.view);
+    transaction.startSchemaChange();
+    locks = new CatalogLocks(context);
   }
 
   /// Returns the schema with the changes so far.
@@ -27,10 +28,22 @@ public final class SchemaEditor {
     return context.schema();
   }
 
-  /// Replaces the schema. The commit deletes the spaces that it no longer uses.
+  /// Replaces the schema with one derived from it. The commit deletes the spaces that it no longer
+  /// uses.
   public void set(Schema schema) {
     context.advance();
+    locks.cover(schema().catalog(), schema.catalog());
     context.schema(schema);
+  }
+
+  /// Allocates the id of an entry that has no space.
+  public int newId() {
+    return transaction.store.nextId();
+  }
+
+  /// Returns the id of the session's temporary schema, whose entry may not exist yet.
+  public int temporaryId() {
+    return transaction.interrupts.names.temporary(transaction.store);
   }
 
   /// Allocates an empty space. Its id is also unique among table and index ids.
@@ -40,12 +53,15 @@ public final class SchemaEditor {
 
   /// Allocates an empty space, optionally for the rows of a time series.
   public Space newSpace(EngineKind engine, boolean columnar) {
-    return transaction.store.open(new Space(transaction.store.nextId(), engine, columnar)).space;
+    Space space = transaction.store.open(new Space(newId(), engine, columnar)).space;
+    transaction.created(space);
+    return space;
   }
 
   /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
   public Table lock(Table table) {
     SqlTransaction.requireStored(table);
+    locks.exclusive(table.id(), false);
     if (transaction.state(table.space()).lockExclusive(transaction).space.lastCommit
         > context.view.commit) {
       throw transaction.conflict();

@@ -5,9 +5,11 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
@@ -48,7 +50,7 @@ public final class SqlStore {
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   private final Retention retention = new Retention(this);
   private final AtomicInteger lastId = new AtomicInteger();
-  private volatile Schema schema = new Schema(List.of(), List.of(), Grants.NONE);
+  private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
   private volatile boolean changingSchema;
   private volatile long commits;
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
@@ -70,9 +72,9 @@ public final class SqlStore {
 
   private void load(CatalogRecords catalog) {
     lastId.set(catalog.readHeader());
-    schema = catalog.readSchema();
-    for (Table table : schema.tables()) {
-      table.spaces().forEach(space -> catalog.readCounters(open(space)));
+    schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
+    for (Entry entry : schema.catalog().entries()) {
+      entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
     }
   }
 
@@ -81,7 +83,7 @@ public final class SqlStore {
     return memory;
   }
 
-  /// Returns the committed schema.
+  /// Returns the committed schema, without temporary objects and with `public` as its search path.
   public Schema schema() {
     return schema;
   }
@@ -202,7 +204,7 @@ public final class SqlStore {
         .orElseGet(() -> storage.keyspace(name));
   }
 
-  /// Returns the space whose exclusive lock permits schema changes.
+  /// Returns the space in which schema changes take their locks.
   SpaceState catalog() {
     return spaces.computeIfAbsent(
         CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME)));
@@ -237,20 +239,21 @@ public final class SqlStore {
     }
   }
 
-  /// Returns the spaces that a schema does not use. The caller holds the catalog lock.
-  Set<Space> unused(Schema target) {
-    Set<Space> unused = new HashSet<>(spaces.keySet());
-    unused.remove(CATALOG);
-    for (Table table : target.tables()) {
-      unused.remove(table.space());
-      table.indexes().forEach(index -> unused.remove(index.space()));
-    }
+  /// Returns the spaces that the changes drop, and those of `created` that they do not use.
+  private static Set<Space> unused(List<Catalog.Change> changes, Set<Space> created) {
+    Set<Space> unused = new HashSet<>(created);
+    changes.forEach(change -> unused.addAll(spacesOf(change.before())));
+    changes.forEach(change -> spacesOf(change.after()).forEach(unused::remove));
     return unused;
   }
 
-  /// Forgets the spaces that were dropped, or created by a transaction that rolled back.
-  void forgetUnused() {
-    spaces.keySet().removeAll(unused(schema));
+  private static List<Space> spacesOf(@Nullable Entry entry) {
+    return entry == null ? List.of() : entry.definition().spaces();
+  }
+
+  /// Forgets spaces that were dropped, or created by a transaction that rolled back.
+  void forget(Set<Space> unused) {
+    unused.forEach(spaces::remove);
   }
 
   /// Validates a transaction and applies its batch, adding counters and catalog changes.
@@ -258,8 +261,13 @@ public final class SqlStore {
       SqlTransaction transaction,
       WriteBatch batch,
       List<WriteSet.Node> lastWrites,
-      @Nullable Schema changed) {
+      @Nullable Schema own) {
     transaction.validateReads();
+    Catalog merged = own == null ? null : own.catalog().onto(schema.catalog());
+    List<Catalog.Change> changes =
+        merged == null ? List.of() : merged.changesSince(schema.catalog());
+    Schema changed = merged == null ? null : new Schema(merged.committed(), SearchPath.PUBLIC);
+    Set<Space> unused = changed == null ? Set.of() : unused(changes, transaction.obsolete);
     transaction.writeSeries(batch, changed == null ? schema : changed);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
     long number = commits + 1;
@@ -271,15 +279,15 @@ public final class SqlStore {
       catalog.putCounters(batch, writes.space, writes.space.rows + writes.rowDelta);
     }
     if (changed != null) {
-      catalog.putChanges(batch, schema, changed, lastId.get());
-      ExpiryClock.carryOver(this, batch, schema, changed);
-      for (Space dropped : unused(changed)) {
+      catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
+      ExpiryClock.carryOver(this, batch, changes);
+      for (Space dropped : unused) {
         batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
         catalog.deleteCounters(batch, dropped);
         open(dropped).lastCommit = number;
       }
     }
-    if (Removals.mayUseReserve(transaction.written(), schema, changed)) {
+    if (Removals.mayUseReserve(transaction.written(), changes)) {
       batch.markFreesSpace();
     }
     unsynced.starting(number, transaction.written(), changed != null);
@@ -297,6 +305,7 @@ public final class SqlStore {
       }
       if (changed != null) {
         schema = changed;
+        transaction.obsolete = unused;
       }
       return durable;
     } catch (StoreFailedException e) {

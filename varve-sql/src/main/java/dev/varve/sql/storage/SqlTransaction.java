@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -14,8 +15,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -54,6 +57,9 @@ public final class SqlTransaction implements AutoCloseable {
   /// The schema with this transaction's changes, if it has made any.
   @Nullable Schema changedSchema;
 
+  /// The spaces to forget at the end: those created here, or after a commit those it dropped.
+  Set<Space> obsolete = Set.of();
+
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
 
@@ -75,7 +81,7 @@ public final class SqlTransaction implements AutoCloseable {
   private long credit = RESERVATION_STEP;
   private long reserved;
   private int statement;
-  private boolean holdsCatalog;
+
   private boolean ended;
   private boolean submitted;
   private boolean retentionDue;
@@ -111,9 +117,16 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Returns the schema that the next statement would see.
   public Schema schema() {
-    return changedSchema != null
-        ? changedSchema
-        : view != null && hasFixedSnapshot() ? view.schema : store.schema();
+    return schemaOver(view != null && hasFixedSnapshot() ? view.schema : store.schema());
+  }
+
+  /// Returns the session's view of a committed schema with this transaction's changes.
+  Schema schemaOver(Schema committed) {
+    if (changedSchema == null) {
+      return interrupts.schema(committed.catalog());
+    }
+    changedSchema = interrupts.schema(changedSchema.catalog().onto(committed.catalog()));
+    return changedSchema;
   }
 
   boolean hasFixedSnapshot() {
@@ -277,10 +290,8 @@ public final class SqlTransaction implements AutoCloseable {
     requireStored(table);
     WriteSet writes = writes(state(table.space()));
     Schema latest = store.schema();
-    if (!holdsCatalog
-        && latest != schema
-        && (latest.findTable(table.id()) != table
-            || !latest.referencesTo(table).equals(schema.referencesTo(table)))) {
+    Catalog seen = schema.catalog().base();
+    if (latest.catalog() != seen && !latest.catalog().hasSameTable(seen, table.id())) {
       throw conflict();
     }
     TableRows rows = new TableRows(table, writes);
@@ -294,14 +305,17 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  void lockCatalog(ReadView seen) {
+  void startSchemaChange() {
     requireWritable();
-    store.catalog().lockExclusive(this);
-    holdsCatalog = true;
     store.observeAll(interrupts);
-    if (seen.schema != store.schema()) {
-      throw conflict();
+  }
+
+  /// Notes a new space, which is forgotten unless the committed schema uses it.
+  void created(Space space) {
+    if (obsolete.isEmpty()) {
+      obsolete = new HashSet<>();
     }
+    obsolete.add(space);
   }
 
   void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {
@@ -512,9 +526,7 @@ public final class SqlTransaction implements AutoCloseable {
       return;
     }
     ended = true;
-    if (holdsCatalog) {
-      store.forgetUnused();
-    }
+    store.forget(obsolete);
     if (!sets.isEmpty()) {
       sets.forEach((_, writes) -> writes.space.leave(writes));
       store.writers.decrementAndGet();

@@ -62,7 +62,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     this.lastInsertId = lastInsertId;
     generatedId = lastInsertId;
     statement = transaction.nextStatement();
-    schema = transaction.changedSchema != null ? transaction.changedSchema : view.schema;
+    schema = transaction.schemaOver(view.schema);
   }
 
   @Override
@@ -88,14 +88,14 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Returns the schema whose privileges apply: the latest one, even if the transaction keeps an
   /// older snapshot.
   public Schema latestSchema() {
-    return transaction.hasFixedSnapshot() && transaction.changedSchema == null
-        ? transaction.store.schema()
+    return transaction.hasFixedSnapshot()
+        ? new Schema(schema.catalog().onto(transaction.store.schema().catalog()), schema.path())
         : schema;
   }
 
   void schema(Schema changed) {
-    schema = changed;
-    transaction.changedSchema = changed;
+    schema = transaction.interrupts.schema(changed.catalog());
+    transaction.changedSchema = schema;
   }
 
   /// Returns the store, for memory reservations and spill files.

@@ -97,7 +97,11 @@ public sealed interface Ddl extends Statement {
   enum ObjectKind {
     TABLE,
     VIEW,
-    INDEX
+    INDEX,
+    SCHEMA,
+    MATERIALIZED_VIEW,
+    TYPE,
+    DOMAIN
   }
 
   /// `DROP`.
@@ -110,12 +114,13 @@ public sealed interface Ddl extends Statement {
   /// `GRANT` or `REVOKE`.
   ///
   /// @param privileges in lower case; empty for `ALL`
-  /// @param relations tables and views; empty for all of them
+  /// @param schemas the schemas themselves if `onSchema` is set, otherwise all tables in them
   /// @param users the empty name stands for `PUBLIC`
   record Grant(
       boolean revoke,
       List<Name> privileges,
       boolean onSchema,
+      List<Name> schemas,
       List<Name> relations,
       List<Name> users)
       implements Ddl {}

@@ -1,6 +1,8 @@
 package dev.varve.sql.syntax;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -40,5 +42,44 @@ public final class Identifiers {
       }
     }
     return result.append(sql, copied, sql.length()).toString();
+  }
+
+  /// Returns the text of all tokens other than strings.
+  public static Set<String> words(String sql) {
+    Set<String> words = new HashSet<>();
+    Lexer lexer = new Lexer(sql);
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      if (token.kind() != Token.Kind.STRING) {
+        words.add(token.text());
+      }
+    }
+    return words;
+  }
+
+  /// Splits a list of names, such as a search path. Those without double quotes are folded to lower
+  /// case.
+  public static List<String> split(String text, char separator) {
+    List<String> names = new ArrayList<>();
+    StringBuilder name = new StringBuilder();
+    boolean quoted = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '"' && quoted && text.startsWith("\"", i + 1)) {
+        name.append(text.charAt(++i));
+      } else if (c == '"') {
+        quoted = !quoted;
+      } else if (quoted) {
+        name.append(c);
+      } else if (c == separator) {
+        names.add(name.toString());
+        name.setLength(0);
+      } else if (!Character.isWhitespace(c)) {
+        name.append(Character.toLowerCase(c));
+      }
+    }
+    if (!text.isBlank()) {
+      names.add(name.toString());
+    }
+    return names;
   }
 }

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /// Turns SQL text into syntax trees. Every failure is an `SqlException`.
 public final class Parser {
+  /// The name of the only database.
+  public static final String DATABASE = "varve";
+
   /// The most characters in one statement.
   public static final int MAX_LENGTH = 16 << 20;
 

@@ -306,7 +306,7 @@ final class QueryParser {
     Name name = in.tableName();
     if (in.at("(")) {
       return new Query.TableCall(
-          new Expr.Call(name.text(), in.parenthesized(exprs::expression), at),
+          new Expr.Call(name.qualified(), in.parenthesized(exprs::expression), at),
           alias(name),
           in.optionalNames());
     }
@@ -319,8 +319,6 @@ final class QueryParser {
     if (in.accept("as") || (in.atName() && !keyword)) {
       return in.name();
     }
-    String text = table.text();
-    boolean system = text.startsWith("information_schema.") || text.startsWith("pg_catalog.");
-    return system ? new Name(text.substring(text.indexOf('.') + 1), table.position()) : table;
+    return new Name(table.text(), table.position());
   }
 }

@@ -31,11 +31,14 @@ record ServerParser(Tokens in, QueryParser queries) {
       throw in.unsupported("a privilege on columns (use a view)");
     }
     in.expect("on");
-    boolean onSchema = in.accept("schema", "public");
+    boolean onSchema = in.at("schema") && !in.peek(1).is("to") && !in.peek(1).is("from");
+    List<Name> schemas = List.of();
     List<Name> relations = List.of();
-    if (!onSchema && in.accept("all", "tables")) {
-      in.expect("in", "schema", "public");
-    } else if (!onSchema) {
+    if (onSchema || in.accept("all", "tables")) {
+      in.accept("in");
+      in.expect("schema");
+      schemas = in.list(in::name);
+    } else {
       in.accept("table");
       relations = in.list(in::tableName);
     }
@@ -44,7 +47,7 @@ record ServerParser(Tokens in, QueryParser queries) {
     if (in.at("with")) {
       throw in.unsupported("WITH GRANT OPTION");
     }
-    return new Ddl.Grant(revoke, privileges, onSchema, relations, users);
+    return new Ddl.Grant(revoke, privileges, onSchema, schemas, relations, users);
   }
 
   private Statement copy() {

@@ -232,13 +232,30 @@ final class Tokens {
     return new Name(token.text(), token.start());
   }
 
+  /// Reads `name`, `schema.name` or `database.schema.name`.
   Name tableName() {
     Name first = name();
     if (!accept(".")) {
       return first;
     }
-    String schema = first.text().equals("public") ? "" : first.text() + ".";
-    return new Name(schema + label().text(), first.position());
+    String second = label().text();
+    if (!accept(".")) {
+      return new Name(first.text(), second, first.position());
+    }
+    requireDatabase(first);
+    return new Name(second, label().text(), first.position());
+  }
+
+  /// Rejects the name of another database before a schema.
+  static void requireDatabase(Name name) {
+    if (!name.text().equals(Parser.DATABASE)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              Names.quote(name.text())
+                  + " is not this database, which is called "
+                  + Parser.DATABASE)
+          .at(name.position());
+    }
   }
 
   List<Name> optionalNames() {

@@ -8,11 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.catalog.Caller;
-import dev.varve.sql.catalog.CatalogCodec;
-import dev.varve.sql.catalog.View;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -287,7 +284,7 @@ class ViewBarrierTest {
           ALTER VIEW w SET (security_invoker) => !0A000
           ALTER VIEW w SET (check_option = local) => !0A000
           ALTER VIEW w SET () => !42601
-          ALTER VIEW staff SET (security_barrier) => !42P01
+          ALTER VIEW staff SET (security_barrier) => !42809
           ALTER TABLE staff SET (security_barrier) => !0A000
           """
               .replace("QUERY", query)
@@ -301,16 +298,5 @@ class ViewBarrierTest {
       assertEquals("2", run(stored.session(), probe));
       assertEquals("{security_barrier=true}", run(stored.session(), options));
     }
-  }
-
-  @Test
-  void a_view_without_the_option_has_the_stored_form_of_earlier_releases() {
-    String released = "0000000176" + "00000000".repeat(2) + "0000000171" + "00000000".repeat(2);
-    View view = CatalogCodec.view(HexFormat.of().parseHex(released));
-    assertEquals(new View("v", List.of(), List.of(), "q", List.of(), List.of()), view);
-    assertEquals(released, HexFormat.of().formatHex(CatalogCodec.encode(view)));
-    assertEquals(
-        released + "01",
-        HexFormat.of().formatHex(CatalogCodec.encode(view.withSecurityBarrier(true))));
   }
 }

@@ -3,6 +3,7 @@ package dev.varve.sql.plan.bind;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
@@ -11,13 +12,13 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,14 +47,14 @@ public final class Binder {
 
   final FunctionRegistry functions;
   final Coercion types;
-  final Set<String> dependencies = new LinkedHashSet<>();
+  final Resolver resolver = new Resolver(this);
   final Set<Use> uses = new LinkedHashSet<>();
 
   /// The user who runs the statement, or null for an administrator.
   final @Nullable String reader;
 
-  /// The innermost view that is being expanded.
-  @Nullable String view;
+  /// The id of the innermost view that is being expanded, or 0.
+  int view;
 
   private final @Nullable Schema schema;
   private final List<SqlType> parameterTypes;
@@ -138,9 +139,17 @@ public final class Binder {
     return new Command.Lock(targets);
   }
 
-  /// Returns the tables and views that the statement uses, also through views.
-  public Set<String> dependencies() {
-    return Collections.unmodifiableSet(dependencies);
+  /// Binds a query, and returns it with the meaning of its names.
+  public StoredQuery resolve(String sql) {
+    resolver.startRecording();
+    queries.bind((Query) Parser.parse(sql).statement(), Scope.empty());
+    return new StoredQuery(sql, resolver.bindings(), true);
+  }
+
+  /// Returns a stored query with exactly the names and columns that it uses.
+  public StoredQuery refine(StoredQuery query) {
+    functions.requirePlugins(query.sql());
+    return resolver.inside(query, () -> resolve(query.sql()));
   }
 
   /// Returns the tables and views in all `FROM` clauses.
@@ -176,8 +185,8 @@ public final class Binder {
   /// Records that a function reads the whole table of a column, also if the column comes from a
   /// view.
   void readsTableOf(Scalar value) {
-    if (value instanceof Var column && column.table() != null) {
-      uses.add(new Use(column.table().name(), view));
+    if (value instanceof Var column && column.table() != null && !column.table().isVirtual()) {
+      uses.add(new Use(column.table().id(), view));
     }
   }
 

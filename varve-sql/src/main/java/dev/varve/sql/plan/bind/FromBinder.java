@@ -1,22 +1,14 @@
 package dev.varve.sql.plan.bind;
 
-import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Grants;
-import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.catalog.View;
-import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Scope.Field;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Query.JoinKind;
 import dev.varve.sql.type.Names;
@@ -30,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Binds one `FROM` clause.
 final class FromBinder {
@@ -77,73 +68,15 @@ final class FromBinder {
     String name = from.name().text();
     for (Scope scope : outer.chain()) {
       Supplier<Relation> commonTable = scope.commonTables.get(name);
-      if (commonTable != null) {
+      if (commonTable != null && from.name().schema() == null) {
         return commonTable.get();
       }
     }
-    binder.uses.add(new Use(name, binder.view));
-    View view = binder.schema().findView(name);
-    return view == null ? table(from) : view(view, from.name().position());
+    return new RelationBinder(binder).read(from);
   }
 
   Relation table(Query.Named from) {
-    Table table;
-    try {
-      table = binder.schema().table(from.name().text());
-    } catch (SqlException e) {
-      throw e.at(from.name().position());
-    }
-    binder.dependencies.add(table.name());
-    List<Var> columns = new ArrayList<>();
-    List<String> names = new ArrayList<>();
-    for (Column column : table.columns()) {
-      columns.add(new Var(table, from.alias().text(), names.size()));
-      names.add(column.name());
-    }
-    List<Var> all =
-        Rels.concat(columns, List.of(new Var(table, from.alias().text(), Table.ROW_KEY)));
-    return new Relation(
-        new Rel.Scan(table, from.alias().text(), all, new Access.Full()), columns, names);
-  }
-
-  private Relation view(View view, int position) {
-    binder.dependencies.add(view.name());
-    String enclosing = binder.view;
-    binder.view = view.name();
-    try {
-      binder.functions.requirePlugins(view.sql());
-      Relation rows =
-          binder
-              .queries()
-              .bind((Query) Parser.parse(view.sql(), binder::charge).statement(), Scope.empty());
-      int width = view.columns().size();
-      if (width > rows.columns().size()) {
-        throw new SqlException(
-            SqlState.UNDEFINED_COLUMN,
-            "a column of view " + Names.quote(view.name()) + " no longer exists");
-      }
-      Rel plan = guarded(view, enclosing, rows.plan());
-      return width == 0
-          ? rows.withPlan(plan)
-          : new Relation(plan, rows.columns().subList(0, width), view.columns());
-    } catch (SqlException e) {
-      // The error's own position is in the view's text.
-      throw new SqlException(e.state(), e.reason()).at(position);
-    } finally {
-      binder.view = enclosing;
-    }
-  }
-
-  /// Adds a barrier if the view asks for one, or lends its owner's privileges to the caller or to
-  /// the owner of the enclosing view.
-  private Rel guarded(View view, @Nullable String enclosing, Rel plan) {
-    Schema schema = binder.schema();
-    String owner = schema.grants().owner(Grants.key(view));
-    String author = enclosing == null ? null : schema.grants().owner(schema.grantKey(enclosing));
-    boolean foreign = binder.reader != null && !binder.reader.equals(owner);
-    return foreign || view.securityBarrier() || (author != null && !author.equals(owner))
-        ? new Rel.Barrier(plan, view.name(), foreign, List.of())
-        : plan;
+    return new RelationBinder(binder).target(from);
   }
 
   private Relation series(Query.TableCall from, Scope scope) {

@@ -1,0 +1,237 @@
+package dev.varve.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// All entries at one point in time, indexed by id, name and dependency. A change returns a new
+/// catalog that shares everything it does not touch.
+///
+/// A changed catalog remembers the committed one from which it started. Its changes can therefore
+/// be listed, and [moved][#onto] to a catalog that another transaction has committed since.
+public final class Catalog {
+  /// A name within a schema. Types have names of their own.
+  public record Key(int namespace, boolean type, String name) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      int order = Integer.compare(namespace, other.namespace);
+      order = order != 0 ? order : Boolean.compare(type, other.type);
+      return order != 0 ? order : name.compareTo(other.name);
+    }
+  }
+
+  /// An entry's state before and after; null if it did not or does not exist.
+  public record Change(int id, @Nullable Entry before, @Nullable Entry after) {}
+
+  /// The ids of the changed entries, newest first.
+  private static final class Touched {
+    final int id;
+    final @Nullable Touched earlier;
+
+    Touched(int id, @Nullable Touched earlier) {
+      this.id = id;
+      this.earlier = earlier;
+    }
+  }
+
+  // Only a copy that has not been returned yet is modified.
+  private PersistentMap<Integer, Entry> entries = new PersistentMap<>();
+  private PersistentMap<Key, Integer> names = new PersistentMap<>();
+  private PersistentMap<Integer, PersistentMap<Integer, List<Dependency>>> dependents =
+      new PersistentMap<>();
+  private PersistentMap<Integer, List<Schema.Reference>> references = new PersistentMap<>();
+  private PersistentMap<Integer, Table> series = new PersistentMap<>();
+  private @Nullable Catalog base;
+  private @Nullable Touched touched;
+
+  private Catalog() {}
+
+  /// Returns a committed catalog of these entries.
+  public static Catalog of(Collection<Entry> all) {
+    Catalog catalog = new Catalog();
+    all.forEach(entry -> catalog.replace(entry.id(), entry));
+    return catalog;
+  }
+
+  /// Returns the catalog of a new database: the schema `public`, which everyone may use.
+  public static Catalog initial() {
+    Grants usage = Grants.NONE.change(Grants.PUBLIC, Set.of(Privilege.USAGE), false);
+    return of(List.of(new Entry(Namespace.PUBLIC, Namespace.ROOT).with(usage)));
+  }
+
+  /// Returns the entry with this id, or null.
+  public @Nullable Entry find(int id) {
+    return entries.get(id);
+  }
+
+  /// Returns the entry that occupies a name, or null. An index's name yields its table.
+  public @Nullable Entry find(Key name) {
+    Integer id = names.get(name);
+    return id == null ? null : entries.get(id);
+  }
+
+  /// Returns all entries in order of creation, including every session's temporary ones.
+  public List<Entry> entries() {
+    return entries.values();
+  }
+
+  /// Returns the tables that are time series.
+  public List<Table> timeSeries() {
+    return series.values();
+  }
+
+  /// Returns the ids of the entries that depend on one, each with its dependencies on it. The
+  /// dependents of a schema are its members.
+  public Map<Integer, List<Dependency>> dependents(int id) {
+    Map<Integer, List<Dependency>> result = new TreeMap<>();
+    PersistentMap<Integer, List<Dependency>> found = dependents.get(id);
+    if (found != null) {
+      found.forEach(result::put);
+    }
+    return result;
+  }
+
+  /// Returns true only if no dependency on an entry differs in another catalog.
+  public boolean hasSameDependents(Catalog other, int id) {
+    return dependents.get(id) == other.dependents.get(id);
+  }
+
+  /// Returns whether a table and the foreign keys to it are the same in another catalog.
+  public boolean hasSameTable(Catalog other, int id) {
+    Entry own = find(id);
+    Entry theirs = other.find(id);
+    if (own == null || theirs == null) {
+      return own == null && theirs == null;
+    }
+    return own.definition() == theirs.definition()
+        && referencesTo(id).equals(other.referencesTo(id));
+  }
+
+  List<Schema.Reference> referencesTo(int id) {
+    return Objects.requireNonNullElse(references.get(id), List.of());
+  }
+
+  /// Adds an entry, replaces the one with this id, or removes it if `entry` is null.
+  public Catalog with(int id, @Nullable Entry entry) {
+    Catalog next = copy();
+    next.replace(id, entry);
+    next.base = base();
+    next.touched = new Touched(id, touched);
+    return next;
+  }
+
+  /// Returns the committed catalog from which this one started, or itself if it is committed.
+  public Catalog base() {
+    return base == null ? this : base;
+  }
+
+  /// Returns the differences from this catalog's base or from a step between the two.
+  @SuppressWarnings("ReferenceEquality") // An unchanged entry keeps its instance.
+  public List<Change> changesSince(Catalog older) {
+    Set<Integer> ids = new TreeSet<>();
+    for (Touched each = touched; each != null && each != older.touched; each = each.earlier) {
+      ids.add(each.id);
+    }
+    return ids.stream()
+        .map(id -> new Change(id, older.find(id), find(id)))
+        .filter(change -> change.before != change.after)
+        .toList();
+  }
+
+  /// Returns a committed catalog plus this one's changes. The caller's locks must have kept others
+  /// from changing the same entries.
+  public Catalog onto(Catalog committed) {
+    if (base() == committed) {
+      return this;
+    }
+    Catalog result = committed;
+    for (Change change : changesSince(base())) {
+      result = result.with(change.id, change.after);
+    }
+    return result;
+  }
+
+  /// Returns the same entries as a committed catalog.
+  public Catalog committed() {
+    return copy();
+  }
+
+  private Catalog copy() {
+    Catalog copy = new Catalog();
+    copy.entries = entries;
+    copy.names = names;
+    copy.dependents = dependents;
+    copy.references = references;
+    copy.series = series;
+    return copy;
+  }
+
+  private void replace(int id, @Nullable Entry entry) {
+    Entry old = entries.get(id);
+    entries = entries.with(id, entry);
+    indexNames(
+        id, old == null ? List.of() : old.names(), entry == null ? List.of() : entry.names());
+    indexDependencies(id, byTarget(old), byTarget(entry));
+    if (old != null && old.definition() instanceof Table table) {
+      table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, null));
+      series = series.with(id, null);
+    }
+    if (entry != null && entry.definition() instanceof Table table) {
+      table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, table));
+      series = table.series() == null ? series : series.with(id, table);
+    }
+  }
+
+  private void indexNames(int id, List<Key> before, List<Key> after) {
+    for (Key name : before) {
+      // When changes are replayed, another entry may have taken the name already.
+      if (!after.contains(name) && Objects.equals(names.get(name), id)) {
+        names = names.with(name, null);
+      }
+    }
+    for (Key name : after) {
+      if (!before.contains(name)) {
+        names = names.with(name, id);
+      }
+    }
+  }
+
+  private static Map<Integer, List<Dependency>> byTarget(@Nullable Entry entry) {
+    return entry == null
+        ? Map.of()
+        : entry.dependencies().stream().collect(Collectors.groupingBy(Dependency::on));
+  }
+
+  private void indexDependencies(
+      int id, Map<Integer, List<Dependency>> before, Map<Integer, List<Dependency>> after) {
+    Set<Integer> targets = new TreeSet<>(before.keySet());
+    targets.addAll(after.keySet());
+    for (int target : targets) {
+      if (!Objects.equals(before.get(target), after.get(target))) {
+        PersistentMap<Integer, List<Dependency>> known = dependents.get(target);
+        known = known == null ? new PersistentMap<>() : known;
+        known = known.with(id, after.get(target));
+        dependents = dependents.with(target, known.isEmpty() ? null : known);
+      }
+    }
+  }
+
+  private void indexReferences(int parentId, int childId, @Nullable Table child) {
+    List<Schema.Reference> all = new ArrayList<>(referencesTo(parentId));
+    all.removeIf(reference -> reference.child().id() == childId);
+    if (child != null) {
+      child.foreignKeys().stream()
+          .filter(key -> key.parentId() == parentId)
+          .forEach(key -> all.add(new Schema.Reference(child, key)));
+    }
+    all.sort((a, b) -> Integer.compare(a.child().id(), b.child().id()));
+    references = references.with(parentId, all.isEmpty() ? null : List.copyOf(all));
+  }
+}

@@ -1,0 +1,152 @@
+package dev.varve.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// An object in the catalog: its definition, and what all kinds of object have in common.
+///
+/// @param namespace the id of its schema, or [Namespace#ROOT] for a schema
+/// @param comments by part: [#SELF], or a key from one of the `part` methods
+/// @param references the ids of the entries that its stored expressions name
+/// @param source the query of a materialized view, whose definition is a [Table]
+public record Entry(
+    Definition definition,
+    int namespace,
+    Grants grants,
+    Map<String, String> comments,
+    Set<Integer> references,
+    Set<Flag> flags,
+    @Nullable StoredQuery source) {
+  /// The key of the comment on the object itself.
+  public static final String SELF = "";
+
+  /// Properties of tables and materialized views. Names are stored.
+  public enum Flag {
+    UNLOGGED,
+    /// A materialized view that cannot be read before its next refresh.
+    UNPOPULATED,
+    DELETE_ROWS_ON_COMMIT,
+    DROP_ON_COMMIT
+  }
+
+  /// Creates an entry without privileges or comments.
+  public Entry(Definition definition, int namespace) {
+    this(definition, namespace, Grants.NONE, Map.of(), Set.of(), Set.of(), null);
+  }
+
+  /// Returns the key of a column's comment.
+  public static String part(Column column) {
+    return "c" + column.slot();
+  }
+
+  /// Returns the key of an index's comment.
+  public static String part(Index index) {
+    return "i" + index.id();
+  }
+
+  /// Returns the key of a constraint's comment.
+  public static String constraintPart(String name) {
+    return "k" + name;
+  }
+
+  /// Returns the id.
+  public int id() {
+    return definition.id();
+  }
+
+  /// Returns the name without the schema.
+  public String name() {
+    return definition.name();
+  }
+
+  /// Returns the kind.
+  public EntryKind kind() {
+    return source != null ? EntryKind.MATERIALIZED_VIEW : definition.kind();
+  }
+
+  /// Returns the query of a view or a materialized view, or null.
+  public @Nullable StoredQuery query() {
+    return definition instanceof View view ? view.query() : source;
+  }
+
+  /// Returns everything that the entry needs.
+  public List<Dependency> dependencies() {
+    Set<Dependency> all = new LinkedHashSet<>();
+    if (namespace != Namespace.ROOT) {
+      all.add(Dependency.on(namespace));
+    }
+    all.addAll(definition.dependencies());
+    references.forEach(id -> all.add(Dependency.on(id)));
+    if (source != null) {
+      all.addAll(source.dependencies());
+    }
+    if (definition instanceof Table table) {
+      table.foreignKeys().forEach(key -> all.add(Dependency.on(key.parentId())));
+    }
+    all.removeIf(dependency -> dependency.on() == id());
+    return List.copyOf(all);
+  }
+
+  /// Returns the names that the entry occupies, including those of its indexes.
+  public List<Catalog.Key> names() {
+    List<Catalog.Key> names = new ArrayList<>();
+    if (kind().isType()) {
+      names.add(new Catalog.Key(namespace, true, name()));
+    }
+    if (kind().isRelation() || kind() == EntryKind.SCHEMA) {
+      names.add(new Catalog.Key(namespace, false, name()));
+    }
+    if (definition instanceof Table table) {
+      table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));
+    }
+    return names;
+  }
+
+  /// Returns a copy with another definition.
+  public Entry with(Definition value) {
+    return new Entry(value, namespace, grants, comments, references, flags, source);
+  }
+
+  /// Returns a copy with other privileges.
+  public Entry with(Grants value) {
+    return new Entry(definition, namespace, value, comments, references, flags, source);
+  }
+
+  /// Returns a copy with a flag set or cleared.
+  public Entry with(Flag flag, boolean on) {
+    Set<Flag> changed = EnumSet.noneOf(Flag.class);
+    changed.addAll(flags);
+    if (on ? !changed.add(flag) : !changed.remove(flag)) {
+      return this;
+    }
+    return new Entry(definition, namespace, grants, comments, references, changed, source);
+  }
+
+  /// Returns a copy in another schema.
+  public Entry withNamespace(int value) {
+    return new Entry(definition, value, grants, comments, references, flags, source);
+  }
+
+  /// Returns a copy with a comment set, or removed if it is null.
+  public Entry withComment(String part, @Nullable String text) {
+    Map<String, String> changed = new TreeMap<>(comments);
+    changed.compute(part, (_, _) -> text);
+    return new Entry(definition, namespace, grants, changed, references, flags, source);
+  }
+
+  /// Returns a copy whose expressions name these entries.
+  public Entry withReferences(Set<Integer> value) {
+    return new Entry(definition, namespace, grants, comments, value, flags, source);
+  }
+
+  /// Returns a materialized view of this query.
+  public Entry withSource(StoredQuery value) {
+    return new Entry(definition, namespace, grants, comments, references, flags, value);
+  }
+}

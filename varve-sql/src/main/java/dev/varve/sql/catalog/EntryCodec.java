@@ -1,0 +1,159 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.catalog.StoredQuery.Binding;
+import dev.varve.sql.catalog.StoredQuery.BoundColumn;
+import dev.varve.sql.catalog.StoredQuery.Form;
+import dev.varve.sql.catalog.StoredQuery.Mention;
+import dev.varve.sql.catalog.TaggedRecord.Reader;
+import dev.varve.sql.catalog.TaggedRecord.Writer;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The stored form of an entry, described in `docs/format/sql.md`.
+public final class EntryCodec {
+  private EntryCodec() {}
+
+  /// Encodes an entry.
+  public static byte[] encode(Entry entry) {
+    return TaggedRecord.encode(
+        out ->
+            out.choice(1, entry.definition().kind(), EntryKind.TABLE)
+                .record(2, entry.definition(), EntryCodec::writeDefinition)
+                .number(3, entry.namespace())
+                .records(
+                    4,
+                    entry.grants().byUser().entrySet(),
+                    (o, user) -> o.text(1, user.getKey()).texts(2, names(user.getValue())))
+                .records(
+                    5,
+                    entry.comments().entrySet(),
+                    (o, comment) -> o.text(1, comment.getKey()).text(2, comment.getValue()))
+                .numbers(6, new TreeSet<>(entry.references()))
+                .texts(7, names(entry.flags()))
+                .record(8, entry.source(), EntryCodec::writeQuery));
+  }
+
+  /// Decodes an entry.
+  public static Entry decode(byte[] bytes) {
+    return TaggedRecord.decode(
+        bytes,
+        in -> {
+          EntryKind kind = in.choice(1, EntryKind.TABLE);
+          return new Entry(
+              in.record(2, definition -> readDefinition(kind, definition)),
+              in.integer(3),
+              new Grants(
+                  map(in.records(4, u -> Map.entry(u.text(1), constants(u, 2, Privilege.class))))),
+              map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
+              Set.copyOf(in.integers(6)),
+              constants(in, 7, Entry.Flag.class),
+              in.optionalRecord(8, EntryCodec::readQuery));
+        });
+  }
+
+  private static void writeDefinition(Writer out, Definition definition) {
+    switch (definition) {
+      case Table table -> TableCodec.write(out, table);
+      case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
+      case View view ->
+          out.number(1, view.id())
+              .text(2, view.name())
+              .records(3, view.columns(), EntryCodec::writeColumn)
+              .record(4, view.query(), EntryCodec::writeQuery)
+              .flag(5, view.securityBarrier());
+      default -> throw new IllegalArgumentException("no encoding for " + definition.kind());
+    }
+  }
+
+  private static Definition readDefinition(EntryKind kind, Reader in) {
+    return switch (kind) {
+      case TABLE -> TableCodec.read(in);
+      case SCHEMA -> new Namespace(in.integer(1), in.text(2));
+      case VIEW ->
+          new View(
+              in.integer(1),
+              in.text(2),
+              in.records(3, EntryCodec::readColumn),
+              in.record(4, EntryCodec::readQuery),
+              in.flag(5));
+      default -> throw unknown(kind.name());
+    };
+  }
+
+  private static void writeColumn(Writer out, Column column) {
+    out.text(1, column.name()).type(2, column.type()).number(6, column.slot());
+  }
+
+  private static Column readColumn(Reader in) {
+    return new Column(in.text(1), in.type(2), in.integer(6));
+  }
+
+  private static void writeQuery(Writer out, StoredQuery query) {
+    out.text(1, query.sql())
+        .records(2, query.bindings(), EntryCodec::writeBinding)
+        .flag(3, !query.exact());
+  }
+
+  private static StoredQuery readQuery(Reader in) {
+    return new StoredQuery(in.text(1), in.records(2, EntryCodec::readBinding), !in.flag(3));
+  }
+
+  private static void writeBinding(Writer out, Binding binding) {
+    out.flag(1, binding.type())
+        .text(2, binding.schema())
+        .text(3, binding.name())
+        .number(4, binding.id())
+        .records(
+            5,
+            binding.columns(),
+            (o, c) -> o.text(1, c.name()).number(2, c.slot()).flag(3, c.used()))
+        .records(
+            6,
+            binding.mentions(),
+            (o, m) -> o.number(1, m.position()).choice(2, m.form(), Form.TABLE));
+  }
+
+  private static Binding readBinding(Reader in) {
+    return new Binding(
+        in.flag(1),
+        in.optionalText(2),
+        in.text(3),
+        in.integer(4),
+        in.records(5, c -> new BoundColumn(c.text(1), c.integer(2), c.flag(3))),
+        in.records(6, m -> new Mention(m.integer(1), m.choice(2, Form.TABLE))));
+  }
+
+  private static List<String> names(Collection<? extends Enum<?>> constants) {
+    return constants.stream().map(Enum::name).sorted().toList();
+  }
+
+  private static <E extends Enum<E>> Set<E> constants(Reader in, int tag, Class<E> type) {
+    Set<E> constants = new TreeSet<>();
+    for (String name : in.texts(tag)) {
+      try {
+        constants.add(Enum.valueOf(type, name));
+      } catch (IllegalArgumentException _) {
+        throw unknown(name);
+      }
+    }
+    return constants;
+  }
+
+  private static <V> Map<String, V> map(List<Map.Entry<String, V>> pairs) {
+    Map<String, V> map = new TreeMap<>();
+    pairs.forEach(pair -> map.put(pair.getKey(), pair.getValue()));
+    return map;
+  }
+
+  private static SqlException unknown(String constant) {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED,
+        "a catalog record has " + constant + ", which this release does not know; upgrade Varve");
+  }
+}

@@ -1,0 +1,32 @@
+package dev.varve.sql.catalog;
+
+import java.util.Locale;
+
+/// The kinds of catalog entry. Names are stored.
+public enum EntryKind {
+  SCHEMA,
+  TABLE,
+  VIEW,
+  MATERIALIZED_VIEW,
+  SEQUENCE,
+  ENUM,
+  COMPOSITE,
+  DOMAIN;
+
+  /// Returns whether the name is among those of tables and indexes.
+  public boolean isRelation() {
+    return this != SCHEMA && this != ENUM && this != DOMAIN;
+  }
+
+  /// Returns whether the name is among those of types. A table's name is that of its row type.
+  public boolean isType() {
+    return this != SCHEMA && this != SEQUENCE;
+  }
+
+  /// Returns the word for messages.
+  public String noun() {
+    return this == ENUM || this == COMPOSITE
+        ? "type"
+        : name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}

@@ -1,0 +1,120 @@
+package dev.varve.sql.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.catalog.StoredQuery.Binding;
+import dev.varve.sql.catalog.StoredQuery.BoundColumn;
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.type.SqlType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/// Converts the records of format 1 to entries of the schema `public`. See `docs/format/sql.md`.
+public final class ReleasedCatalog {
+  private record OldView(View view, List<String> dependencies) {}
+
+  private final ByteBuffer bytes;
+
+  private ReleasedCatalog(byte[] record) {
+    bytes = ByteBuffer.wrap(record);
+  }
+
+  /// Reads the values of the keys `t`, `v` and `g`.
+  ///
+  /// @param ids allocates the ids that views did not have
+  public static Catalog read(
+      List<byte[]> tables, List<byte[]> views, List<byte[]> grants, IntSupplier ids) {
+    Map<String, Grants> grantsByKey = new HashMap<>();
+    grants.stream()
+        .map(ReleasedCatalog::new)
+        .forEach(in -> grantsByKey.put(in.text(), in.grants()));
+    Map<String, Definition> byName = new HashMap<>();
+    List<Entry> entries = new ArrayList<>();
+    entries.add(
+        new Entry(Namespace.PUBLIC, Namespace.ROOT)
+            .with(
+                grantsByKey
+                    .getOrDefault("s", Grants.NONE)
+                    .change(Grants.PUBLIC, Set.of(Privilege.USAGE), false)));
+    for (byte[] record : tables) {
+      Table table = TableCodec.decode(record);
+      byName.put(table.name(), table);
+      entries.add(entry(table, grantsByKey.getOrDefault("t" + table.id(), Grants.NONE)));
+    }
+    List<OldView> old = new ArrayList<>();
+    views.forEach(record -> old.add(new ReleasedCatalog(record).view(ids.getAsInt())));
+    old.forEach(each -> byName.put(each.view.name(), each.view));
+    for (OldView each : old) {
+      entries.add(
+          entry(
+              bound(each, byName), grantsByKey.getOrDefault("v" + each.view.name(), Grants.NONE)));
+    }
+    return Catalog.of(entries);
+  }
+
+  private static Entry entry(Definition definition, Grants grants) {
+    return new Entry(definition, Namespace.PUBLIC.id()).with(grants);
+  }
+
+  /// Binds a view to the present columns of its tables. The query is not parsed, because it may
+  /// call functions that the application has yet to register.
+  private static View bound(OldView old, Map<String, Definition> byName) {
+    String sql = old.view.query().sql();
+    Set<String> words = Identifiers.words(sql);
+    List<Binding> bindings = new ArrayList<>();
+    for (String name : old.dependencies) {
+      Definition target = byName.get(name);
+      if (target != null && words.contains(name)) {
+        List<BoundColumn> columns =
+            target.columns().stream().map(c -> new BoundColumn(c.name(), c.slot(), true)).toList();
+        bindings.add(new Binding(false, null, name, target.id(), columns, List.of()));
+        bindings.add(
+            new Binding(false, Namespace.PUBLIC.name(), name, target.id(), columns, List.of()));
+      }
+    }
+    return old.view.withQuery(new StoredQuery(sql, bindings, false));
+  }
+
+  private OldView view(int id) {
+    String name = text();
+    List<String> names = list(this::text);
+    List<SqlType> types =
+        list(() -> new SqlType(SqlType.Kind.valueOf(text()), bytes.getInt(), bytes.getInt()));
+    StoredQuery query = new StoredQuery(text(), List.of(), false);
+    List<String> dependencies = list(this::text);
+    var _ = list(this::text);
+    List<Column> columns =
+        IntStream.range(0, names.size())
+            .mapToObj(i -> new Column(names.get(i), types.get(i), i))
+            .toList();
+    return new OldView(
+        new View(id, name, columns, query, bytes.hasRemaining() && bytes.get() != 0), dependencies);
+  }
+
+  private Grants grants() {
+    Map<String, Set<Privilege>> users = new TreeMap<>();
+    for (int left = bytes.getInt(); left > 0; left--) {
+      users.put(text(), new TreeSet<>(list(() -> Privilege.valueOf(text()))));
+    }
+    return new Grants(users);
+  }
+
+  private String text() {
+    byte[] utf8 = new byte[bytes.getInt()];
+    bytes.get(utf8);
+    return new String(utf8, UTF_8);
+  }
+
+  private <T> List<T> list(Supplier<T> reader) {
+    return IntStream.range(0, bytes.getInt()).mapToObj(_ -> reader.get()).toList();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.syntax.Identifiers;
+import java.util.List;
+
+/// The schemas in which a session looks for a name without a schema.
+///
+/// @param names in order; some may not exist
+/// @param temporary the id of the session's temporary schema, or 0 if it has none
+public record SearchPath(List<String> names, int temporary) {
+  /// The path of work that belongs to no session.
+  public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
+
+  /// The path that finds only built-in objects.
+  public static final SearchPath SYSTEM = new SearchPath(List.of(), 0);
+
+  /// Reads the value of the setting `search_path`.
+  public static SearchPath parse(String setting, String user, int temporary) {
+    return new SearchPath(
+        Identifiers.split(setting, ',').stream()
+            .map(name -> name.equals("$user") ? user : name)
+            .toList(),
+        temporary);
+  }
+}

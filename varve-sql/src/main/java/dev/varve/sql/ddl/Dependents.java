@@ -1,0 +1,90 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a change of columns from breaking the entries that use them.
+record Dependents(DdlContext ddl) {
+  /// Applies a change to a table. The dependents of a column that it drops are dropped too or are
+  /// an error, and those of a column whose type it changes are an error.
+  void alter(Table table, boolean cascade, Runnable change) {
+    Entry before = ddl.schema().entry(table.id());
+    change.run();
+    List<Column> after = ddl.schema().table(table.id()).columns();
+    for (Column column : table.columns()) {
+      Column now = inSlot(after, column.slot());
+      if (now == null) {
+        new Drops(ddl, cascade)
+            .dependentsOf(
+                describe(before, column),
+                users(before, column, Dependency::owned),
+                users(before, column, dependency -> !dependency.owned()));
+      } else if (!now.type().equals(column.type())) {
+        requireUnused(before, column, SqlState.FEATURE_NOT_SUPPORTED, "change the type of");
+      }
+    }
+  }
+
+  /// Checks that the columns of a view that others use keep their types.
+  void requireCompatible(Entry view, List<Column> after) {
+    for (Column column : view.definition().columns()) {
+      Column now = inSlot(after, column.slot());
+      if (now == null || !now.type().equals(column.type())) {
+        requireUnused(
+            view,
+            column,
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            now == null ? "remove" : "change the type of");
+      }
+    }
+  }
+
+  private void requireUnused(Entry owner, Column column, SqlState state, String action) {
+    List<Entry> users = users(owner, column, dependency -> !dependency.owned());
+    if (!users.isEmpty()) {
+      throw new SqlException(
+          state,
+          "cannot %s %s, because %s depends on it; drop that first"
+              .formatted(action, describe(owner, column), ddl.describe(users.getFirst())));
+    }
+  }
+
+  private String describe(Entry owner, Column column) {
+    return "column " + Names.quote(column.name()) + " of " + ddl.describe(owner);
+  }
+
+  private static @Nullable Column inSlot(List<Column> columns, int slot) {
+    return columns.stream().filter(column -> column.slot() == slot).findAny().orElse(null);
+  }
+
+  private List<Entry> users(Entry owner, Column column, Predicate<Dependency> wanted) {
+    List<Entry> users = new ArrayList<>();
+    ddl.schema()
+        .catalog()
+        .dependents(owner.id())
+        .forEach(
+            (id, dependencies) -> {
+              if (dependencies.stream()
+                  .anyMatch(d -> d.slot() == column.slot() && wanted.test(d))) {
+                users.add(ddl.schema().entry(id));
+              }
+            });
+    return users;
+  }
+
+  /// Finds out which columns of a relation the released views on it use, before those change.
+  void refine(int id) {
+    for (int dependent : ddl.schema().catalog().dependents(id).keySet()) {
+      new Views(ddl).makeExact(ddl.schema().entry(dependent));
+    }
+  }
+}

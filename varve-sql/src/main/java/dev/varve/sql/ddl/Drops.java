@@ -1,0 +1,108 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Drops entries of any kind with what they own. Anything else that depends on them is an error, or
+/// with `CASCADE` is dropped too. A table that depends on a dropped entry loses only the parts that
+/// do.
+final class Drops {
+  private final DdlContext ddl;
+  private final boolean cascade;
+  private final List<Entry> doomed = new ArrayList<>();
+  private final Set<Integer> ids = new HashSet<>();
+
+  /// Describes what goes only because of `CASCADE`.
+  private final List<String> cascaded = new ArrayList<>();
+
+  Drops(DdlContext ddl, boolean cascade) {
+    this.ddl = ddl;
+    this.cascade = cascade;
+  }
+
+  void drop(List<Entry> targets) {
+    if (!targets.isEmpty()) {
+      dependentsOf(
+          targets.size() == 1 ? ddl.describe(targets.getFirst()) : "these objects",
+          targets,
+          List.of());
+    }
+  }
+
+  /// Drops the entries that go with a subject, and those that go only with `CASCADE`.
+  void dependentsOf(String subject, List<Entry> owned, List<Entry> others) {
+    owned.forEach(this::doom);
+    for (Entry entry : others) {
+      doomByCascade(entry);
+    }
+    Set<Integer> survivors = new TreeSet<>();
+    for (int i = 0; i < doomed.size(); i++) {
+      Entry target = doomed.get(i);
+      for (int id : dependents(target).keySet()) {
+        Entry dependent = ddl.schema().entry(id);
+        if (dependent.kind() == EntryKind.TABLE && target.kind() != EntryKind.SCHEMA) {
+          survivors.add(id);
+        } else {
+          doomByCascade(dependent);
+        }
+      }
+    }
+    survivors.removeAll(ids);
+    List<TableParts> parts = survivors.stream().map(id -> new TableParts(ddl, id, ids)).toList();
+    parts.forEach(each -> cascaded.addAll(each.describe()));
+    if (!cascade && !cascaded.isEmpty()) {
+      throw new SqlException(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "cannot drop %s, because %s depends on it; drop that first or use CASCADE"
+              .formatted(subject, cascaded.getFirst()));
+    }
+    parts.forEach(TableParts::drop);
+    remove();
+  }
+
+  private void remove() {
+    for (Entry entry : doomed) {
+      if (ddl.schema().catalog().find(entry.id()) != null
+          && entry.definition() instanceof Table table) {
+        ddl.editor().lock(table);
+      }
+    }
+    for (Entry entry : doomed.reversed()) {
+      ddl.editor().set(ddl.schema().without(entry.id()));
+    }
+  }
+
+  private Map<Integer, List<Dependency>> dependents(Entry entry) {
+    return ddl.schema().catalog().dependents(entry.id());
+  }
+
+  private void doomByCascade(Entry entry) {
+    if (!ids.contains(entry.id())) {
+      cascaded.add(ddl.describe(entry));
+      doom(entry);
+    }
+  }
+
+  private void doom(Entry entry) {
+    if (ids.add(entry.id())) {
+      doomed.add(entry);
+      dependents(entry)
+          .forEach(
+              (id, dependencies) -> {
+                if (dependencies.stream().anyMatch(Dependency::owned)) {
+                  doom(ddl.schema().entry(id));
+                }
+              });
+    }
+  }
+}

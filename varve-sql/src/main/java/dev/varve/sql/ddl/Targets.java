@@ -1,0 +1,73 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.error;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the entry that `DROP`, `ALTER` or `COMMENT` names, and checks that the caller owns it.
+record Targets(DdlContext ddl) {
+  Entry owned(Ddl.ObjectKind kind, Name name) {
+    return requireNonNull(owned(kind, name, false));
+  }
+
+  /// Returns null only if the entry does not exist and `ifExists` is set.
+  @Nullable Entry owned(Ddl.ObjectKind kind, Name name, boolean ifExists) {
+    String noun = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    boolean type = kind == Ddl.ObjectKind.TYPE || kind == Ddl.ObjectKind.DOMAIN;
+    Schema schema = ddl.schema();
+    Entry entry = kind == Ddl.ObjectKind.SCHEMA ? schema(name) : schema.findOccupant(type, name);
+    if (entry == null && ifExists) {
+      return null;
+    }
+    if (entry == null) {
+      if (name.schema() != null) {
+        var _ = schema.namespace(name.schema(), name.position());
+      }
+      List<String> known =
+          schema.entries().stream()
+              .filter(e -> e.kind().noun().equals(noun))
+              .map(Entry::name)
+              .toList();
+      throw error(
+          kind == Ddl.ObjectKind.SCHEMA
+              ? SqlState.INVALID_SCHEMA_NAME
+              : type ? SqlState.UNDEFINED_OBJECT : SqlState.UNDEFINED_TABLE,
+          noun,
+          name,
+          "does not exist" + Names.suggest(name.text(), known));
+    }
+    if (entry.id() == 0) {
+      throw error(SqlState.WRONG_OBJECT_TYPE, "table", name, "is read-only");
+    }
+    if (kind != Ddl.ObjectKind.TYPE) {
+      DdlContext.requireKind(entry, name, EntryKind.valueOf(kind.name()));
+    } else if (entry.kind().isRelation() && entry.kind() != EntryKind.COMPOSITE) {
+      throw error(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "type",
+          name,
+          "is the row type of " + ddl.describe(entry) + "; name that instead");
+    }
+    Privileges.requireOwner(ddl.statement(), entry);
+    return entry;
+  }
+
+  private @Nullable Entry schema(Name name) {
+    Namespace namespace = name.schema() == null ? ddl.schema().findNamespace(name.text()) : null;
+    if (namespace != null && (namespace.isSystem() || namespace.isTemporary())) {
+      throw error(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, "schema", name, "is built in");
+    }
+    return namespace == null ? null : ddl.schema().entry(namespace.id());
+  }
+}

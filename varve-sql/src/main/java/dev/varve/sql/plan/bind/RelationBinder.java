@@ -1,0 +1,134 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.StoredQuery.Form;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Use;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Binds the name of a table or a view.
+record RelationBinder(Binder binder) {
+  /// Binds an entry of `FROM`.
+  Relation read(Query.Named from) {
+    Name name = from.name();
+    Entry entry = binder.resolver.relation(name);
+    if (entry.id() != 0) {
+      binder.uses.add(new Use(entry.id(), binder.view));
+    }
+    Relation rows =
+        switch (entry.definition()) {
+          case View view -> view(entry, view, name.position());
+          case Table table -> scan(table, from.alias().text());
+          default -> throw wrongKind(entry, name, "read");
+        };
+    StoredQuery.Binding binding = binder.resolver.binding(false, name);
+    rows = binding == null || entry.id() == 0 ? rows : asBound(rows, entry, binding);
+    boolean aliased = from.alias().position() != name.position();
+    binder.resolver.note(name, aliased ? Form.ALIASED : Form.TABLE, entry, rows.columns());
+    return rows;
+  }
+
+  /// Binds the table that a statement changes.
+  Relation target(Query.Named from) {
+    Entry entry = binder.resolver.relation(from.name());
+    if (entry.kind() != EntryKind.TABLE) {
+      throw wrongKind(entry, from.name(), "changed");
+    }
+    return scan((Table) entry.definition(), from.alias().text());
+  }
+
+  private static SqlException wrongKind(Entry entry, Name name, String action) {
+    return new SqlException(
+            SqlState.WRONG_OBJECT_TYPE,
+            "%s is a %s, not a table, and cannot be %s"
+                .formatted(Names.quote(entry.name()), entry.kind().noun(), action))
+        .at(name.position());
+  }
+
+  private static Relation scan(Table table, String alias) {
+    List<Var> columns = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (Column column : table.columns()) {
+      columns.add(new Var(table, alias, names.size()));
+      names.add(column.name());
+    }
+    List<Var> all = Rels.concat(columns, List.of(new Var(table, alias, Table.ROW_KEY)));
+    return new Relation(new Rel.Scan(table, alias, all, new Access.Full()), columns, names);
+  }
+
+  /// Shows a view's query the columns that it was created with. One that has been dropped since was
+  /// not in use, and only keeps its place for a list of aliases.
+  private static Relation asBound(Relation rows, Entry entry, StoredQuery.Binding binding) {
+    Map<Integer, Var> bySlot = new HashMap<>();
+    List<Column> present = entry.definition().columns();
+    for (int i = 0; i < present.size(); i++) {
+      bySlot.put(present.get(i).slot(), rows.columns().get(i));
+    }
+    List<Var> columns = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (StoredQuery.BoundColumn column : binding.columns()) {
+      Var found = bySlot.get(column.slot());
+      columns.add(found != null ? found : new Var(column.name(), SqlType.NULL));
+      names.add(column.name());
+    }
+    return new Relation(rows.plan(), columns, names);
+  }
+
+  private Relation view(Entry entry, View view, int position) {
+    int enclosing = binder.view;
+    binder.view = view.id();
+    try {
+      Relation rows = query(view.query());
+      List<String> names = view.columns().stream().map(Column::name).toList();
+      if (names.size() > rows.columns().size()) {
+        throw new SqlException(
+            SqlState.UNDEFINED_COLUMN,
+            "a column of view " + Names.quote(view.name()) + " no longer exists");
+      }
+      return new Relation(
+          guarded(entry, view, enclosing, rows.plan()),
+          rows.columns().subList(0, names.size()),
+          names);
+    } catch (SqlException e) {
+      // The error's own position is in the view's text.
+      throw new SqlException(e.state(), e.reason()).at(position);
+    } finally {
+      binder.view = enclosing;
+    }
+  }
+
+  private Relation query(StoredQuery stored) {
+    binder.functions.requirePlugins(stored.sql());
+    Query query = (Query) Parser.parse(stored.sql(), binder::charge).statement();
+    return binder.resolver.inside(stored, () -> binder.queries().bind(query, Scope.empty()));
+  }
+
+  /// Adds a barrier if the view asks for one, or lends its owner's privileges to the caller or to
+  /// the owner of the enclosing view.
+  private Rel guarded(Entry entry, View view, int enclosing, Rel plan) {
+    String owner = entry.grants().owner();
+    String author = enclosing == 0 ? null : binder.schema().entry(enclosing).grants().owner();
+    boolean foreign = binder.reader != null && !binder.reader.equals(owner);
+    return foreign || view.securityBarrier() || (author != null && !author.equals(owner))
+        ? new Rel.Barrier(plan, view.name(), foreign, List.of())
+        : plan;
+  }
+}

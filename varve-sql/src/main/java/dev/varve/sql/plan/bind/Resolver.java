@@ -1,0 +1,131 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.StoredQuery.Binding;
+import dev.varve.sql.catalog.StoredQuery.BoundColumn;
+import dev.varve.sql.catalog.StoredQuery.Form;
+import dev.varve.sql.catalog.StoredQuery.Mention;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Name;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names of catalog entries for a binder: along the search path in a statement, and
+/// through the stored bindings inside a view. It can record the bindings of a statement.
+final class Resolver {
+  private record Written(boolean type, @Nullable String schema, String name) {}
+
+  /// @param reads the columns of each `FROM` entry that has the name
+  private record Found(
+      int id, List<BoundColumn> columns, Set<Mention> mentions, List<List<Var>> reads) {}
+
+  private final Binder binder;
+  private @Nullable StoredQuery pinned;
+  private @Nullable Map<Written, Found> recorded;
+
+  Resolver(Binder binder) {
+    this.binder = binder;
+  }
+
+  /// Binds a stored query's text.
+  <T> T inside(StoredQuery query, Supplier<T> binding) {
+    StoredQuery outer = pinned;
+    pinned = query;
+    try {
+      return binding.get();
+    } finally {
+      pinned = outer;
+    }
+  }
+
+  /// Returns the stored binding of a name, or null outside a view.
+  @Nullable Binding binding(boolean type, Name name) {
+    return pinned == null ? null : pinned.find(type, name);
+  }
+
+  Entry relation(Name name) {
+    Binding binding = binding(false, name);
+    return binding != null && binding.id() != 0
+        ? binder.schema().entry(binding.id())
+        : schema().relation(name);
+  }
+
+  /// Inside a view, only system objects are looked up by name.
+  private Schema schema() {
+    return pinned == null
+        ? binder.schema()
+        : new Schema(binder.schema().catalog(), SearchPath.SYSTEM);
+  }
+
+  void startRecording() {
+    recorded = new LinkedHashMap<>();
+  }
+
+  /// Notes a name of the statement itself, and the variables for the columns that it shows, if any.
+  void note(Name name, Form form, Entry entry, List<Var> columns) {
+    if (recorded != null && binder.view == 0) {
+      Found found =
+          recorded.computeIfAbsent(
+              new Written(form == Form.TYPE, name.schema(), name.text()),
+              _ ->
+                  new Found(
+                      entry.id(), new ArrayList<>(), new LinkedHashSet<>(), new ArrayList<>()));
+      found.mentions.add(new Mention(name.position(), form));
+      if (!columns.isEmpty()) {
+        // A view's own query has mentioned its result columns.
+        columns.forEach(Var::clearUsed);
+        if (found.reads.isEmpty()) {
+          found.columns.addAll(shown(name, entry));
+        }
+        found.reads.add(columns);
+      }
+    }
+  }
+
+  /// Returns what has been noted.
+  List<Binding> bindings() {
+    List<Binding> bindings = new ArrayList<>();
+    if (recorded != null) {
+      recorded.forEach(
+          (name, found) ->
+              bindings.add(
+                  new Binding(
+                      name.type,
+                      name.schema,
+                      name.name,
+                      found.id,
+                      columns(found),
+                      List.copyOf(found.mentions))));
+    }
+    return bindings;
+  }
+
+  private List<BoundColumn> shown(Name name, Entry entry) {
+    Binding earlier = binding(false, name);
+    if (earlier != null && entry.id() != 0) {
+      return earlier.columns();
+    }
+    return entry.definition().columns().stream()
+        .map(column -> new BoundColumn(column.name(), column.slot(), false))
+        .toList();
+  }
+
+  private static List<BoundColumn> columns(Found found) {
+    List<BoundColumn> columns = new ArrayList<>();
+    for (BoundColumn column : found.columns) {
+      int position = columns.size();
+      boolean used = found.reads.stream().anyMatch(read -> read.get(position).used());
+      columns.add(new BoundColumn(column.name(), column.slot(), used));
+    }
+    return columns;
+  }
+}

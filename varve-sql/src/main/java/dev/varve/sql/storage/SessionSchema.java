@@ -1,0 +1,36 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
+import org.jspecify.annotations.Nullable;
+
+/// One session's view of the catalog. It returns the same [Schema] while neither the catalog nor
+/// the search path changes, by which cached plans are known to be current.
+final class SessionSchema {
+  private String setting = "";
+  private String user = "";
+  private SearchPath path = SearchPath.PUBLIC;
+  private @Nullable Schema last;
+
+  @SuppressWarnings("ReferenceEquality")
+  Schema of(Catalog catalog, String currentSetting, String currentUser) {
+    if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
+      path = SearchPath.parse(currentSetting, currentUser, path.temporary());
+      setting = currentSetting;
+      user = currentUser;
+    }
+    if (last == null || last.catalog() != catalog || last.path() != path) {
+      last = new Schema(catalog, path);
+    }
+    return last;
+  }
+
+  /// Returns the id of the session's temporary schema, and allocates it on first use.
+  int temporary(SqlStore store) {
+    if (path.temporary() == 0) {
+      path = new SearchPath(path.names(), store.nextId());
+    }
+    return path.temporary();
+  }
+}
