@@ -140,7 +140,7 @@ final class ColumnReader {
     }
     Object exact = Objects.requireNonNull(Values.of(decoded));
     if (exact instanceof String || exact instanceof Json) {
-      exact = Casts.convert(exact, SqlType.of(target.kind()));
+      exact = Casts.convert(exact, target.unconstrained());
     }
     Object stored = Casts.convert(exact, target);
     if (stored != exact

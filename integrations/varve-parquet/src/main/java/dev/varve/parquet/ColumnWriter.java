@@ -79,7 +79,7 @@ final class ColumnWriter {
           type.precision() > 0
               ? decimal(type.precision(), type.scale())
               : decimal(Math.max(PORTABLE_DIGITS, integerDigits + scale), scale);
-      case TEXT, NULL -> text(LogicalTypeAnnotation.stringType());
+      case TEXT, NULL, OTHER -> text(LogicalTypeAnnotation.stringType());
       case JSON -> text(LogicalTypeAnnotation.jsonType());
       case BYTES ->
           plain(BINARY, null, (out, v) -> out.addBinary(Binary.fromReusedByteArray((byte[]) v)));

@@ -1,6 +1,5 @@
 package dev.varve.server.pg;
 
-
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.ExternalSession;
 import dev.varve.server.session.Service;
@@ -370,7 +369,7 @@ final class Backend {
       if (row == null) {
         break;
       }
-      format.write(out.begin('D'), result.columns(), row);
+      format.write(out.begin('D'), result.columns(), row, client.settings());
       out.end();
       out.flushIfFull();
     }
@@ -409,7 +408,7 @@ final class Backend {
           SqlState.DUPLICATE_CURSOR, "portal " + Names.quote(name) + " already exists");
     }
     closePortal(name);
-    Portal portal = new Portal(query, in);
+    Portal portal = new Portal(query, in, client.settings());
     if (query.command() != null && query.command().returnsRows()) {
       portal.checkColumns(client.describe(query.command(), query.declared()));
     }

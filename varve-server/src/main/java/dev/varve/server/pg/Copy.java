@@ -47,7 +47,7 @@ record Copy(
   private long unload(Statement.Copy copy, CopyOptions options) throws IOException {
     try (SqlResult result = client.execute(query(copy), new Object[0])) {
       respond('H', options, result.columns().size());
-      return new CopyWriter(out, options).write(result);
+      return new CopyWriter(out, options, client.settings()).write(result);
     }
   }
 
@@ -68,7 +68,12 @@ record Copy(
     out.flush();
     CopyReader reader =
         new CopyReader(
-            in, options, columns.stream().map(ResultColumn::type).toList(), rowBytesMax, memory);
+            in,
+            options,
+            columns.stream().map(ResultColumn::type).toList(),
+            rowBytesMax,
+            memory,
+            client.settings());
     try {
       long count = 0;
       for (Object[] row = reader.next(); row != null; row = reader.next(), count++) {

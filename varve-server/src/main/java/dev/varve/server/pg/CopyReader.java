@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ final class CopyReader {
   private final List<SqlType> types;
   private final long rowBytesMax;
   private final LongConsumer memory;
+  private final TypeContext context;
   private byte[] field = new byte[BUFFER_BYTES];
   private int length;
   private long rowBytes;
@@ -36,7 +38,9 @@ final class CopyReader {
       CopyOptions options,
       List<SqlType> types,
       long rowBytesMax,
-      LongConsumer memory) {
+      LongConsumer memory,
+      TypeContext context) {
+    this.context = context;
     this.in = in;
     this.options = options;
     this.types = types;
@@ -140,7 +144,7 @@ final class CopyReader {
     if (options.format() == CopyOptions.Format.TEXT) {
       unescape();
     }
-    return TextFormat.decode(field, 0, length, types.get(column));
+    return TextFormat.decode(field, 0, length, types.get(column), context);
   }
 
   private boolean endsField(int next) {
@@ -230,7 +234,7 @@ final class CopyReader {
       row[i] =
           size == -1
               ? null
-              : BinaryFormat.decode(fill(size).array(), 0, size, PgType.of(types.get(i)));
+              : BinaryFormat.decode(fill(size).array(), 0, size, PgType.of(types.get(i)), context);
     }
     return true;
   }

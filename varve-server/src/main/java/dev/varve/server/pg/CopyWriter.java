@@ -2,6 +2,7 @@ package dev.varve.server.pg;
 
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -9,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of `COPY TO STDOUT`, one message each.
-record CopyWriter(MessageWriter out, CopyOptions options) {
+record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
   private static final byte[] END_MARKER = {'\\', '.'};
 
   /// Returns the number of rows.
@@ -23,7 +24,7 @@ record CopyWriter(MessageWriter out, CopyOptions options) {
     long count = 0;
     for (Object[] row = result.next(); row != null; row = result.next(), count++) {
       if (binary) {
-        format.write(binaryMessage(count), columns, row);
+        format.write(binaryMessage(count), columns, row, context);
         out.end();
       } else {
         textRow(row, columns);
@@ -52,9 +53,9 @@ record CopyWriter(MessageWriter out, CopyOptions options) {
       if (value == null) {
         out.bytes(options.nullText());
       } else if (options.format() == CopyOptions.Format.CSV) {
-        csv(TextFormat.encode(value, columns.get(i).type()));
+        csv(TextFormat.encode(value, columns.get(i).type(), context));
       } else {
-        escaped(TextFormat.encode(value, columns.get(i).type()));
+        escaped(TextFormat.encode(value, columns.get(i).type(), context));
       }
       out.int8(i == row.length - 1 ? '\n' : options.delimiter());
     }

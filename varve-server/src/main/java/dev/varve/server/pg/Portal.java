@@ -7,6 +7,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +31,7 @@ final class Portal implements AutoCloseable {
   boolean started;
 
   /// Reads the rest of a Bind message.
-  Portal(PreparedQuery query, MessageReader in) {
+  Portal(PreparedQuery query, MessageReader in, TypeContext context) {
     this.query = query;
     int received = in.remaining();
     boolean[] binary = formats(in, query.parameters().size());
@@ -48,8 +49,8 @@ final class Portal implements AutoCloseable {
         PgType type = query.parameters().get(i);
         values[i] =
             binary[i]
-                ? BinaryFormat.decode(in.array(), offset, length, type)
-                : TextFormat.decode(in.array(), offset, length, type.type());
+                ? BinaryFormat.decode(in.array(), offset, length, type, context)
+                : TextFormat.decode(in.array(), offset, length, type.type(), context);
       }
     }
     List<ResultColumn> columns = query.description().columns();

@@ -26,20 +26,19 @@ record PreparedQuery(
     Description description) {
   private static final int UNKNOWN_OID = 705;
 
+  /// A parameter of a user-defined type gets the type of its context.
+  private static final int FIRST_USER_OID = 16_384;
+
   /// Reads the rest of a Parse message.
   static List<@Nullable PgType> readTypes(MessageReader in) {
     List<@Nullable PgType> given = new ArrayList<>();
     for (int left = in.unsignedShort(); left > 0; left--) {
       int oid = in.integer();
       PgType type = PgType.find(oid);
-      if (type == null && oid != 0 && oid != UNKNOWN_OID) {
+      if (type == null && oid != 0 && oid != UNKNOWN_OID && oid < FIRST_USER_OID) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
-            "parameter $"
-                + (given.size() + 1)
-                + " has the unsupported type "
-                + oid
-                + "; arrays are not supported");
+            "parameter $" + (given.size() + 1) + " has the unsupported type " + oid);
       }
       given.add(type);
     }
@@ -66,7 +65,7 @@ record PreparedQuery(
               ? type
               : parameters.size() < used
                   ? PgType.of(description.parameters().get(parameters.size()))
-                  : PgType.TEXT);
+                  : PgType.of(SqlType.TEXT));
     }
     return new PreparedQuery(sql, command, declared, parameters, description);
   }

@@ -6,6 +6,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,13 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
     out.begin('T').int16(columns.size());
     for (int i = 0; i < binary.length; i++) {
       ResultColumn column = columns.get(i);
-      PgType type = PgType.of(column.type());
+      PgType type = PgType.of(column.type().base());
       out.string(column.name())
           .int32(0)
           .int16(0)
           .int32(type.oid())
           .int16(type.length())
-          .int32(PgType.modifier(column.type()))
+          .int32(PgType.modifier(column.type().base()))
           .int16(binary[i] ? 1 : 0);
     }
     out.end();
@@ -41,7 +42,8 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
 
   /// Adds a row's fields to the open message. A plan's types follow its parameter values, so they
   /// may be wider than the ones described.
-  void write(MessageWriter out, List<ResultColumn> actual, @Nullable Object[] row) {
+  void write(
+      MessageWriter out, List<ResultColumn> actual, @Nullable Object[] row, TypeContext context) {
     if (row.length != binary.length) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, Portal.STALE);
     }
@@ -49,16 +51,18 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
     for (int i = 0; i < row.length; i++) {
       SqlType type = columns.get(i).type();
       Object value =
-          actual.get(i).type().kind() == type.kind()
+          actual.get(i).type().isSame(type)
               ? row[i]
-              : Casts.assign(row[i], SqlType.of(type.kind()));
+              : Casts.assign(row[i], type.unconstrained(), context);
       if (!binary[i] || !(value instanceof byte[])) {
         TextFormat.reserve(out, value);
       }
       out.field(
           value == null
               ? null
-              : binary[i] ? BinaryFormat.encode(value, type) : TextFormat.encode(value, type));
+              : binary[i]
+                  ? BinaryFormat.encode(value, type, context)
+                  : TextFormat.encode(value, type, context));
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.varve.server.sql.TextSize;
 import dev.varve.server.sql.Utf8;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
@@ -30,13 +31,11 @@ final class TextFormat {
     }
   }
 
-  static byte[] encode(Object value, SqlType type) {
+  static byte[] encode(Object value, SqlType type, TypeContext context) {
     if (value instanceof byte[] bytes) {
       return hex(bytes);
     }
-    return (value instanceof Boolean flag
-            ? (flag ? "t" : "f")
-            : value instanceof Long number ? number.toString() : Values.toText(value, type))
+    return (value instanceof String text ? text : Values.output(value, type, context))
         .getBytes(UTF_8);
   }
 
@@ -51,7 +50,7 @@ final class TextFormat {
     return text;
   }
 
-  static Object decode(byte[] bytes, int offset, int length, SqlType type) {
+  static Object decode(byte[] bytes, int offset, int length, SqlType type, TypeContext context) {
     Long number = type.isInteger() ? plainInteger(bytes, offset, length) : null;
     if (number != null) {
       return Casts.convert(number, type);
@@ -65,7 +64,7 @@ final class TextFormat {
       Matcher zoned = OFFSET.matcher(text);
       text = zoned.matches() ? zoned.group(1) : text;
     }
-    return Casts.convert(text, type);
+    return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
   }
 
   /// Returns null unless the text is an optional minus sign and 1 to 18 digits.

@@ -11,6 +11,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +171,7 @@ public final class ScriptSession implements AutoCloseable {
                     column ->
                         Reply.array(
                             Reply.bulk(column.name().getBytes(UTF_8)),
-                            Reply.bulk(column.type().kind().name())))
+                            Reply.bulk(SqlType.of(column.type().kind()).kind().name())))
                 .toList()),
         Reply.array(rows),
         Reply.of(current.updateCount()),

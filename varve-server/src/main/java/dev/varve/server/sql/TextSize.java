@@ -1,22 +1,25 @@
 package dev.varve.server.sql;
 
+import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the text of a value before it is built.
 public final class TextSize {
   private TextSize() {}
 
-  /// Returns the UTF-8 length for text, JSON and binary values, a bound for vectors, and 0 for the
-  /// other types, which are short.
+  /// Returns the UTF-8 length for text, JSON and binary values, a bound for vectors, an estimate
+  /// for arrays and the like, and 0 for the other types, which are short.
   public static long of(@Nullable Object value) {
     return switch (value) {
       case String text -> utf8(text);
       case Json json -> utf8(json.text());
       case byte[] bytes -> 2 + 2L * bytes.length;
       case float[] vector -> 18L * vector.length;
+      case Datum _ -> Values.size(value);
       case null, default -> 0;
     };
   }

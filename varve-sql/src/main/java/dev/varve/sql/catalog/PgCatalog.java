@@ -59,7 +59,7 @@ public final class PgCatalog {
             + " #typrelid=0 #typelem=0 #typarray=0 #typbasetype=0 #typtypmod=-1 #typcollation=0"
             + " ?typnotnull=false typdefault=null",
         rows ->
-            Stream.of(PgType.values())
+            PgType.values().stream()
                 .forEach(type -> rows.add(type.oid(), type.typeName(), type.length())));
     define(
         "pg_class",

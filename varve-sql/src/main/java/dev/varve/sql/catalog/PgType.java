@@ -1,127 +1,89 @@
 package dev.varve.sql.catalog;
 
+import dev.varve.sql.type.DataType;
+import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The PostgreSQL types that clients see or send.
-public enum PgType {
-  BOOL(16, 1, SqlType.BOOLEAN),
-  BYTEA(17, -1, SqlType.BYTES),
-  INT8(20, 8, SqlType.BIGINT),
-  INT2(21, 2, SqlType.SMALLINT),
-  INT4(23, 4, SqlType.INTEGER),
-  TEXT(25, -1, SqlType.TEXT),
-  JSON(114, -1, SqlType.JSON),
-  FLOAT4(700, 4, SqlType.REAL),
-  FLOAT8(701, 8, SqlType.DOUBLE),
-  DATE(1082, 4, SqlType.DATE),
-  TIME(1083, 8, SqlType.TIME),
-  TIMESTAMP(1114, 8, SqlType.TIMESTAMP),
-  TIMESTAMPTZ(1184, 8, SqlType.TIMESTAMPTZ),
-  INTERVAL(1186, 16, SqlType.INTERVAL),
-  NUMERIC(1700, -1, SqlType.DECIMAL),
-  UUID(2950, 16, SqlType.UUID),
-  /// Has pgvector's formats.
-  VECTOR(16_000, -1, SqlType.VECTOR),
-  /// Results never use PostgreSQL's `point`, which has no third coordinate.
-  POINT3D(16_001, 24, SqlType.POINT),
-  NAME(19, 64, SqlType.TEXT),
-  OID(26, 4, SqlType.BIGINT),
-  POINT(600, 16, SqlType.POINT),
-  BPCHAR(1042, -1, SqlType.TEXT),
-  VARCHAR(1043, -1, SqlType.TEXT),
-  JSONB(3802, -1, SqlType.JSON);
+/// A type as PostgreSQL's clients name it.
+///
+/// @param typeName the name in `pg_type`
+/// @param length the size of the binary format, or -1 if it varies
+public record PgType(int oid, String typeName, int length, SqlType type) {
+  /// Types that Varve reads as another, unless it has a type of that identifier.
+  private static final List<PgType> ALIASES =
+      List.of(
+          new PgType(19, "name", 64, SqlType.TEXT),
+          new PgType(26, "oid", 4, SqlType.BIGINT),
+          new PgType(600, "point", 16, SqlType.POINT),
+          new PgType(1042, "bpchar", -1, SqlType.TEXT),
+          new PgType(1043, "varchar", -1, SqlType.TEXT),
+          new PgType(1015, "_varchar", -1, SqlType.TEXT.array()),
+          new PgType(3802, "jsonb", -1, SqlType.JSON));
 
-  private static final List<PgType> ALL = List.of(values());
+  private static final Map<Long, PgType> BY_OID = new LinkedHashMap<>();
 
-  /// A type modifier includes the size of a length field.
-  private static final int HEADER = 4;
-
-  private final int oid;
-  private final int length;
-  private final SqlType.Kind kind;
-
-  PgType(int oid, int length, SqlType type) {
-    this.oid = oid;
-    this.length = length;
-    this.kind = type.kind();
+  static {
+    Types.all().forEach(type -> add(describe(type)));
+    ALIASES.forEach(PgType::add);
+    Types.all().forEach(type -> add(describe(type.array())));
   }
 
-  /// Returns the object identifier.
-  public int oid() {
-    return oid;
+  private static void add(PgType type) {
+    BY_OID.putIfAbsent((long) type.oid, type);
   }
 
-  /// Returns the size of the binary format, or -1 if it varies.
-  public int length() {
-    return length;
+  private static PgType describe(SqlType type) {
+    DataType.Identity identity = type.definition().identity();
+    return new PgType(identity.oid(), identity.name(), identity.length(), type);
   }
 
-  /// Returns Varve's type.
-  public SqlType type() {
-    return SqlType.of(kind);
+  /// Returns the built-in types and their arrays.
+  public static List<PgType> values() {
+    return List.copyOf(BY_OID.values());
   }
 
-  /// Returns the name in `pg_type`.
-  public String typeName() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
-  /// Returns the type with this identifier, or null.
+  /// Returns the built-in type with this identifier, or null.
   public static @Nullable PgType find(long oid) {
-    for (PgType each : ALL) {
-      if (each.oid == oid) {
-        return each;
-      }
-    }
-    return null;
+    return BY_OID.get(oid);
   }
 
-  /// Returns the type in which values are sent.
+  /// Returns the entry of a type or domain.
   public static PgType of(SqlType type) {
-    if (type.kind() == SqlType.Kind.TEXT && type.precision() > 0) {
-      return VARCHAR;
+    DomainType domain = type.domain();
+    if (domain != null) {
+      return new PgType(domain.oid(), domain.name(), type.definition().identity().length(), type);
     }
-    for (PgType each : ALL) {
-      if (each.kind == type.kind()) {
-        return each;
-      }
-    }
-    return TEXT;
+    PgType known = find(type.definition().oid(type));
+    return known != null && known.type.isSame(type)
+        ? known
+        : type.kind() == SqlType.Kind.NULL ? of(SqlType.TEXT) : describe(type.unconstrained());
   }
 
   /// Returns the type modifier, or -1.
   public static int modifier(SqlType type) {
-    return type.precision() == 0
-        ? -1
-        : switch (type.kind()) {
-          case TEXT -> type.precision() + HEADER;
-          case DECIMAL -> (type.precision() << 16 | type.scale()) + HEADER;
-          case VECTOR -> type.precision();
-          default -> -1;
-        };
+    return type.domain() != null ? -1 : type.definition().modifier(type);
   }
 
   /// Returns the name as `format_type` writes it.
   public String format(long modifier) {
-    String name =
-        switch (this) {
-          case VARCHAR -> "character varying";
-          case TIME, TIMESTAMP -> typeName() + " without time zone";
-          case TIMESTAMPTZ -> "timestamp with time zone";
-          case NAME, OID, BPCHAR, JSONB -> typeName();
-          default -> kind.sqlName();
-        };
-    long size = modifier - HEADER;
-    return modifier < 0
-        ? name
-        : switch (this) {
-          case VARCHAR -> name + "(" + size + ")";
-          case NUMERIC -> name + "(" + (size >> 16) + "," + (size & 0xffff) + ")";
-          case VECTOR -> name + "(" + modifier + ")";
-          default -> name;
-        };
+    if (type.domain() != null) {
+      return type.domain().name();
+    }
+    if (modifier >= 0) {
+      return type.definition().standardName(type.definition().withModifier((int) modifier));
+    }
+    return switch (typeName) {
+      case "varchar" -> "character varying";
+      case "_varchar" -> "character varying[]";
+      default ->
+          oid == type.definition().identity().oid()
+              ? type.definition().standardName(type)
+              : typeName;
+    };
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
 import dev.varve.sql.type.ValueCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -166,7 +167,15 @@ public final class TaggedRecord {
       return record(
           tag,
           type,
-          (out, t) -> out.text(1, t.kind().name()).number(2, t.precision()).number(3, t.scale()));
+          (out, t) -> {
+            SqlType named = t.domain() == null && t.isArray() ? t.element() : t;
+            boolean hasKind = named.domain() == null && named.kind() != SqlType.Kind.OTHER;
+            out.text(1, named.kind().name())
+                .number(2, t.precision())
+                .number(3, t.scale())
+                .number(4, hasKind ? 0 : PgType.of(named).oid())
+                .flag(5, named != t);
+          });
     }
   }
 
@@ -299,7 +308,18 @@ public final class TaggedRecord {
     /// Returns a type.
     public SqlType type(int tag) {
       return record(
-          tag, in -> new SqlType(in.choice(1, SqlType.Kind.NULL), in.integer(2), in.integer(3)));
+          tag,
+          in -> {
+            SqlType ofKind = SqlType.of(in.choice(1, SqlType.Kind.NULL));
+            int oid = in.integer(4);
+            SqlType named = oid == 0 ? ofKind : Types.find(oid);
+            if (named == null) {
+              throw new SqlException(
+                  SqlState.DATA_CORRUPTED, "the catalog names the unknown type " + oid);
+            }
+            named = named.with(in.integer(2), in.integer(3));
+            return in.flag(5) ? named.array() : named;
+          });
     }
   }
 }

@@ -131,7 +131,7 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
   }
 
   SqlType type(TypeName name) {
-    return at(name.position(), () -> SqlType.named(name.name(), name.arguments()));
+    return name.builtIn();
   }
 
   RowExpression compile(String sql, List<Column> columns) {

@@ -388,7 +388,7 @@ final class TableDraft {
     for (int i = 0; i < key.columns().size(); i++) {
       SqlType a = child.columns().get(key.columns().get(i)).type();
       SqlType b = parent.columns().get(parent.index(key.parentIndexId()).columns().get(i)).type();
-      if (a.kind() != b.kind() && !(a.isInteger() && b.isInteger())) {
+      if (!a.isSame(b) && !(a.isInteger() && b.isInteger())) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH,
             "foreign key " + Names.quote(key.name()) + " cannot refer from " + a + " to " + b);

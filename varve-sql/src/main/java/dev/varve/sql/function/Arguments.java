@@ -2,14 +2,25 @@ package dev.varve.sql.function;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The arguments of one call, already converted to the function's parameter types.
 ///
 /// @param resultType the type that the function must return
-public record Arguments(FunctionContext context, SqlType resultType, @Nullable Object[] values) {
+/// @param types the type of each argument, also where the parameter accepts any
+public record Arguments(
+    FunctionContext context, SqlType resultType, @Nullable Object[] values, List<SqlType> types) {
+  /// Creates arguments whose types follow from their values.
+  public Arguments(FunctionContext context, SqlType resultType, @Nullable Object[] values) {
+    this(context, resultType, values, Arrays.stream(values).map(Values::typeOf).toList());
+  }
+
   /// Returns the number of arguments.
   public int count() {
     return values.length;
@@ -38,6 +49,11 @@ public record Arguments(FunctionContext context, SqlType resultType, @Nullable O
   /// Returns any numeric argument as a double.
   public double number(int index) {
     return ((Number) get(index)).doubleValue();
+  }
+
+  /// Returns an array argument.
+  public ArrayValue array(int index) {
+    return (ArrayValue) get(index);
   }
 
   /// Returns a vector argument.

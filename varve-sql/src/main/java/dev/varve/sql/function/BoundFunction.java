@@ -12,6 +12,7 @@ public final class BoundFunction {
   private final List<SqlType> parameterTypes;
   private final boolean strict;
   private final boolean[] converts;
+  private final List<SqlType> argumentTypes;
 
   BoundFunction(
       ScalarFunction function,
@@ -20,12 +21,24 @@ public final class BoundFunction {
       List<SqlType> argumentTypes) {
     this.function = function;
     this.type = type;
+    this.argumentTypes = List.copyOf(argumentTypes);
     this.parameterTypes = List.copyOf(parameterTypes);
     strict = !function.traits().contains(ScalarFunction.Trait.ACCEPTS_NULL);
     converts = new boolean[parameterTypes.size()];
     for (int i = 0; i < converts.length; i++) {
       converts[i] = !parameterTypes.get(i).equals(argumentTypes.get(i));
     }
+  }
+
+  /// Returns a call of a function that has no name in the registry, with arguments that already
+  /// have the parameters' types.
+  public static BoundFunction of(
+      SqlType result,
+      List<SqlType> parameters,
+      ScalarFunction.Body body,
+      ScalarFunction.Trait... traits) {
+    return new BoundFunction(
+        ScalarFunction.of(result, parameters, body, traits), result, parameters, parameters);
   }
 
   /// Returns the result type.
@@ -55,10 +68,12 @@ public final class BoundFunction {
       if (strict && arguments[i] == null) {
         return null;
       }
-      if (converts[i]) {
-        arguments[i] = Casts.assign(arguments[i], parameterTypes.get(i));
+      Object argument = arguments[i];
+      if (converts[i] && argument != null) {
+        arguments[i] =
+            Casts.convert(argument, argumentTypes.get(i), parameterTypes.get(i), false, context);
       }
     }
-    return function.body().apply(new Arguments(context, type, arguments));
+    return function.body().apply(new Arguments(context, type, arguments, parameterTypes));
   }
 }

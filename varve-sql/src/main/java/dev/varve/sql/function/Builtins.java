@@ -6,6 +6,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -53,7 +54,8 @@ final class Builtins {
     return table;
   }
 
-  /// Adds a function declared as `name alias(type, optional?) result`.
+  /// Adds a function declared as `name alias(type, optional?) result`. A type may also be `any`,
+  /// the name of a [PseudoType], or an array such as `text[]`.
   void add(String declaration, ScalarFunction.Body body, ScalarFunction.Trait... traits) {
     int open = declaration.indexOf('(');
     int close = declaration.indexOf(')');
@@ -74,7 +76,11 @@ final class Builtins {
   }
 
   private static SqlType type(String name) {
-    return name.equals("any") ? SqlType.NULL : SqlType.named(name, List.of());
+    if (name.endsWith("[]")) {
+      return type(name.substring(0, name.length() - 2)).array();
+    }
+    SqlType placeholder = name.equals("any") ? SqlType.NULL : PseudoType.named(name);
+    return placeholder != null ? placeholder : SqlType.named(name, List.of());
   }
 
   static Stream<Object> present(Arguments a) {

@@ -6,7 +6,6 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class FunctionRegistry {
-  private static final long IMPOSSIBLE = Integer.MAX_VALUE;
 
   private static final Pattern PLUGIN_NOTE =
       Pattern.compile(" /\\* (\\w+) is from the plugin ([a-z0-9_-]+) \\*/");
@@ -163,66 +161,12 @@ public final class FunctionRegistry {
 
   /// Chooses the overload that needs the least conversion; on a tie, the first registered.
   public BoundFunction resolve(String name, List<SqlType> arguments) {
-    ScalarFunction best = null;
-    long least = IMPOSSIBLE;
-    for (ScalarFunction candidate : overloads(name)) {
-      long cost = candidate.accepts(arguments.size()) ? 0 : IMPOSSIBLE;
-      for (int i = 0; i < arguments.size() && cost < least; i++) {
-        cost += cost(arguments.get(i), candidate.parameter(i));
-      }
-      if (cost < least) {
-        best = candidate;
-        least = cost;
-      }
-    }
-    if (best == null) {
+    List<ScalarFunction> overloads = overloads(name);
+    int best = Overloads.choose(overloads, arguments, !isWord(name));
+    if (best < 0) {
       throw undefined(name, arguments);
     }
-    boolean generic = best.result().kind() == Kind.NULL;
-    SqlType result = generic ? commonType(name, best, arguments) : best.result();
-    List<SqlType> parameters = new ArrayList<>();
-    for (int i = 0; i < arguments.size(); i++) {
-      parameters.add(
-          best.parameter(i).kind() != Kind.NULL
-              ? best.parameter(i)
-              : generic ? result : arguments.get(i));
-    }
-    return new BoundFunction(best, result, parameters, arguments);
-  }
-
-  private static long cost(SqlType from, SqlType to) {
-    if (from.kind() == to.kind() || from.kind() == Kind.NULL) {
-      return 0;
-    }
-    if (to.kind() == Kind.NULL) {
-      return 10;
-    }
-    if (from.kind() == Kind.TEXT) {
-      return 30;
-    }
-    if (SqlType.common(from, to) == null) {
-      return IMPOSSIBLE;
-    }
-    int widening = to.kind().compareTo(from.kind());
-    return widening > 0
-        ? widening
-        : from.isInteger() || to.kind() == Kind.TIMESTAMP ? 20 : IMPOSSIBLE;
-  }
-
-  /// Text mixed with another type is read as that type, as a quoted literal would be.
-  private static SqlType commonType(String name, ScalarFunction function, List<SqlType> arguments) {
-    SqlType common = SqlType.NULL;
-    for (int i = 0; i < arguments.size(); i++) {
-      SqlType next = function.parameter(i).kind() == Kind.NULL ? arguments.get(i) : SqlType.NULL;
-      SqlType merged = SqlType.common(common, next);
-      if (merged == null && common.kind() != Kind.TEXT && next.kind() != Kind.TEXT) {
-        throw new SqlException(
-            SqlState.DATATYPE_MISMATCH, name + " cannot combine " + common + " and " + next);
-      }
-      common =
-          merged != null ? merged : SqlType.of((common.kind() == Kind.TEXT ? next : common).kind());
-    }
-    return common;
+    return Overloads.bind(name, overloads.get(best), arguments);
   }
 
   private SqlException undefined(String name, List<SqlType> arguments) {

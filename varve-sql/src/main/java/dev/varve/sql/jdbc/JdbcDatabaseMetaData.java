@@ -16,7 +16,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -311,8 +310,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                 + " ?CASE_SENSITIVE #SEARCHABLE ?UNSIGNED_ATTRIBUTE ?FIXED_PREC_SCALE"
                 + " ?AUTO_INCREMENT LOCAL_TYPE_NAME #MINIMUM_SCALE #MAXIMUM_SCALE #SQL_DATA_TYPE"
                 + " #SQL_DATETIME_SUB #NUM_PREC_RADIX");
-    for (SqlType.Kind kind : EnumSet.complementOf(EnumSet.of(SqlType.Kind.NULL))) {
-      SqlType type = SqlType.of(kind);
+    for (SqlType type : dev.varve.sql.type.Types.all()) {
+      SqlType.Kind kind = type.kind();
       String quote = type.isNumeric() ? null : "'";
       rows.add(
           type.name(),

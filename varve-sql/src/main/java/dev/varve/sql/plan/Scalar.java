@@ -48,7 +48,10 @@ public sealed interface Scalar
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Call call && name.equals(call.name) && args.equals(call.args);
+      return other instanceof Call call
+          && name.equals(call.name)
+          && args.equals(call.args)
+          && type().equals(call.type());
     }
 
     @Override

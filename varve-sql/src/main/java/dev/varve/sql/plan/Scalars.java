@@ -73,7 +73,7 @@ public final class Scalars {
     SqlType type = value.type();
     boolean alike =
         (type.isInteger() && other.isInteger())
-            || (type.kind() == other.kind()
+            || (type.isSame(other)
                 && type.layout() == other.layout()
                 && type.scale() == other.scale());
     return alike ? value : cast(value, requireNonNull(SqlType.common(type, other)));

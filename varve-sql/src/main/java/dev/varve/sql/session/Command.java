@@ -10,6 +10,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -158,7 +159,7 @@ public final class Command {
     Prepared typed = Prepared.prepare(statement(), context, functions, declared);
     List<SqlType> types =
         typed.parameterTypes().stream()
-            .map(type -> type.equals(SqlType.NULL) ? SqlType.TEXT : SqlType.of(type.kind()))
+            .map(type -> type.equals(SqlType.NULL) ? SqlType.TEXT : type.unconstrained())
             .toList();
     if (!types.equals(declared)) {
       typed = Prepared.prepare(statement(), context, functions, types);
@@ -169,7 +170,10 @@ public final class Command {
 
   private boolean fits(@Nullable Object[] parameters) {
     for (int i = 0; i < parameters.length; i++) {
-      if (parameters[i] != null && parameters[i].getClass() != plannedClasses[i]) {
+      if (parameters[i] != null
+          && (parameters[i].getClass() != plannedClasses[i]
+              || (parameters[i] instanceof Datum datum
+                  && datum.type().definition() != plannedTypes[i].definition()))) {
         return false;
       }
     }

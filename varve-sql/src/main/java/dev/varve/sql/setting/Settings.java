@@ -11,6 +11,7 @@ import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.TypeContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// A name with a dot is a *custom* setting, which holds any text for the application.
 ///
 /// @threads the session's
-public final class Settings {
+public final class Settings implements TypeContext {
   private static final int CUSTOM_COUNT_MAX = 256;
   private static final int LENGTH_MAX = 4096;
 

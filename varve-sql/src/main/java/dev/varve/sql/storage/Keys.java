@@ -8,19 +8,14 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.Interval;
-import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Names;
-import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -189,7 +184,7 @@ final class Keys {
     if (value instanceof Double d && !Double.isFinite(d)) {
       return BigDecimal.valueOf(d < 0 ? -1 : 1, -SqlType.DIGITS_MAX);
     }
-    return Casts.convert(value, SqlType.of(type.kind()));
+    return Casts.convert(value, type.unconstrained());
   }
 
   private static int rounding(Object near, Object value) {
@@ -209,17 +204,10 @@ final class Keys {
     if (value instanceof Long number) {
       return key.writeLong(number);
     }
-    return switch (value) {
-      case null -> key;
-      case String _, byte[] _, Json _ -> key.writeBytes(ValueCodec.toBytes(value));
-      case Double d -> key.writeDouble(d + 0.0);
-      case BigDecimal d -> key.writeDecimal(d);
-      case Boolean flag -> key.writeBoolean(flag);
-      case UUID id -> key.writeUuid(id);
-      case Interval i -> key.writeLong(i.wholeDays()).writeLong(i.microsOfDay());
-      case Point p -> key.writeDouble(p.x()).writeDouble(p.y()).writeDouble(p.z());
-      default -> key.writeLong(type(table, index, column).toLong(value));
-    };
+    if (value != null) {
+      type(table, index, column).definition().writeKey(key, value);
+    }
+    return key;
   }
 
   /// Formats key columns for an error message.

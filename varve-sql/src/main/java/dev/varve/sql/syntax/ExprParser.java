@@ -37,6 +37,10 @@ final class ExprParser {
       Tokens.words(
           "date time timestamp timestamptz datetime uuid json jsonb vector bytea numeric decimal"
               + " boolean point text");
+  private static final Set<String> OPERATORS =
+      Tokens.words(
+          "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
+              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~");
   private static final Set<String> LOOKUP_TYPES = Tokens.words("regclass regtype regproc");
   private static final Set<String> UNITS =
       Tokens.words(
@@ -75,7 +79,7 @@ final class ExprParser {
   private int precedence(int ahead) {
     Token token = in.peek(ahead);
     if (token.kind() != Kind.WORD && token.kind() != Kind.SYMBOL) {
-      return 0;
+      return isQuestionMark(token) ? OTHER : 0;
     }
     return switch (token.text()) {
       case "or" -> OR;
@@ -84,39 +88,37 @@ final class ExprParser {
       case "=", "<>", "<", "<=", ">", ">=" -> COMPARISON;
       case "between", "in", "like", "ilike" -> PREDICATE;
       case "not" -> ahead == 0 && precedence(1) == PREDICATE ? PREDICATE : 0;
-      case "||",
-          "<->",
-          "<=>",
-          "<#>",
-          "->",
-          "->>",
-          "&",
-          "|",
-          "#",
-          "#>",
-          "#>>",
-          "<<",
-          ">>",
-          "~",
-          "~*",
-          "!~",
-          "!~*",
-          "@>",
-          "<@" ->
-          OTHER;
+
       case "+", "-" -> SUM;
       case "*", "/", "%" -> PRODUCT;
       case "^" -> POWER;
       case "at" -> in.peek(ahead + 1).is("time") && in.peek(ahead + 2).is("zone") ? ZONE : 0;
       case "::", "collate" -> CAST;
-      default -> 0;
+      default -> token.kind() == Kind.SYMBOL && OPERATORS.contains(token.text()) ? OTHER : 0;
     };
+  }
+
+  private static boolean isQuestionMark(Token token) {
+    return token.kind() == Kind.PARAMETER && token.text().isEmpty();
+  }
+
+  /// Reads an infix operator. After an operand, `?` is no parameter but starts an operator. JDBC
+  /// applications write it as `??`.
+  private String operator() {
+    Token last = in.next();
+    String operator = isQuestionMark(last) ? "?" : last.text();
+    if (operator.endsWith("?") && isQuestionMark(in.peek()) && in.position() == last.end()) {
+      last = in.next();
+    }
+    boolean continues =
+        operator.equals("?") && in.position() == last.end() && (in.at("|") || in.at("&"));
+    return continues ? operator + in.next().text() : operator;
   }
 
   private Expr infix(Expr left, int level) {
     int at = in.position();
     boolean negated = in.accept("not");
-    String operator = in.next().text();
+    String operator = operator();
     return switch (level) {
       case OR, AND -> {
         List<Expr> operands = new ArrayList<>(List.of(left));
@@ -136,7 +138,13 @@ final class ExprParser {
         yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
       }
       case CAST -> operator.equals("collate") ? collate(left) : cast(left, type(), at);
-      default -> operation(operator, at, left, expression(level + 1));
+      default ->
+          operator.contains("~~")
+              ? not(
+                  operator.startsWith("!"),
+                  operation(
+                      operator.endsWith("*") ? "ilike" : "like", at, left, expression(level + 1)))
+              : operation(operator, at, left, expression(level + 1));
     };
   }
 
@@ -219,6 +227,12 @@ final class ExprParser {
     if (in.at("-") || in.at("+") || in.at("~")) {
       return operation(in.next().text(), at, expression(CAST));
     }
+    if (in.at("@") || in.at("|/") || in.at("||/")) {
+      return operation(in.next().text(), at, expression(SUM));
+    }
+    if (in.accept("~~")) {
+      return operation("~", at, operation("~", at, expression(CAST)));
+    }
     return primary();
   }
 
@@ -230,7 +244,7 @@ final class ExprParser {
       case HEX -> hex(at);
       case PARAMETER -> in.parameter();
       case WORD -> word(at);
-      case QUOTED_NAME -> column(at);
+      case QUOTED_NAME -> TypeParser.atTypedLiteral(in) ? typedLiteral(at) : column(at);
       default -> bracketed(at);
     };
   }
@@ -302,6 +316,9 @@ final class ExprParser {
       var _ = in.parenthesized(() -> in.integer(6));
       return new Expr.Call("now", List.of(), at);
     }
+    if (!word.equals("interval") && in.atName() && TypeParser.atTypedLiteral(in)) {
+      return typedLiteral(at);
+    }
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
       return calls.call();
     }
@@ -325,6 +342,11 @@ final class ExprParser {
       throw in.expected("an expression");
     }
     return column(at);
+  }
+
+  private Expr typedLiteral(int at) {
+    TypeName type = type();
+    return cast(new Expr.Literal(in.next().text(), at), type, at);
   }
 
   private Expr interval(int at) {
@@ -371,27 +393,7 @@ final class ExprParser {
   }
 
   TypeName type() {
-    in.accept("pg_catalog", ".");
-    if (!in.atName()) {
-      throw in.expected("a type");
-    }
-    int at = in.position();
-    String name = in.name().text();
-    if ((name.equals("double") && in.at("precision")) || in.at("varying")) {
-      name += " " + in.next().text();
-    }
-    List<Integer> arguments =
-        in.at("(") ? in.parenthesized(() -> (int) in.integer(Integer.MAX_VALUE)) : List.of();
-    if (in.accept("without", "time")) {
-      in.expect("zone");
-    } else if (in.accept("with", "time")) {
-      in.expect("zone");
-      name += "tz";
-    }
-    if (in.at("[")) {
-      throw in.unsupported("an array type");
-    }
-    return new TypeName(name, arguments, at);
+    return TypeParser.parse(in);
   }
 
   private static Expr not(boolean negated, Expr expr) {

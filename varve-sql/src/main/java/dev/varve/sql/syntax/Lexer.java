@@ -7,13 +7,14 @@ import java.util.regex.Pattern;
 
 /// Splits text into tokens. It never fails: the parser rejects tokens that it cannot use.
 final class Lexer {
-  private static final String[] LONG_SYMBOLS = {
-    "#>>", "#>", "<->", "<=>", "<#>", "->>", "!~*", "->", "<=", ">=", "<>", "!=", "||", "::", "<<",
-    ">>", "!~", "~*", "@>", "<@"
-  };
+  /// No symbol follows one with which it starts.
+  private static final String[] LONG_SYMBOLS =
+      ("!~~* !~~ !~* !~ != #>> #> #- && ->> -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@"
+              + " @? ^@ ||/ || |/ ~~* ~~ ~* ~<=~ ~>=~ ~<~ ~>~")
+          .split(" ", -1);
 
   private static final Pattern QUALIFIED =
-      Pattern.compile(" ?\\(pg_catalog\\.([-+*/<>=~!|]{1,3})\\)");
+      Pattern.compile(" ?\\((?:pg_catalog\\.)?([-+*/<>=~!|@#%^&]{1,4})\\)");
 
   private final String sql;
   private int at;
@@ -81,15 +82,13 @@ final class Lexer {
       return new Token(Kind.WORD, "operator", start, at);
     }
     at = rest.end();
-    return new Token(
-        Kind.SYMBOL,
-        rest.group(1).replace("!=", "<>").replace("~~*", "ilike").replace("~~", "like"),
-        start,
-        at);
+    return new Token(Kind.SYMBOL, rest.group(1).replace("!=", "<>"), start, at);
   }
 
   private Token symbol(int start) {
-    for (String symbol : LONG_SYMBOLS) {
+    boolean single = "(),;".indexOf(peek(0)) >= 0 || peek(1) == ' ';
+    for (int i = 0; !single && i < LONG_SYMBOLS.length; i++) {
+      String symbol = LONG_SYMBOLS[i];
       if (sql.startsWith(symbol, at)) {
         at += symbol.length();
         return new Token(Kind.SYMBOL, symbol.equals("!=") ? "<>" : symbol, start, at);

@@ -1,13 +1,7 @@
 package dev.varve.sql.type;
 
-import java.math.BigDecimal;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// @param precision digits of a decimal, characters of text, length of bytes or dimensions of a
 ///   vector; 0 if unconstrained
 /// @param scale digits after the point of a decimal that has a precision
-public record SqlType(Kind kind, int precision, int scale) {
+/// @param definition the behaviour of the values
+/// @param domain if not null, the other components describe its base type
+public record SqlType(
+    Kind kind, int precision, int scale, DataType definition, @Nullable DomainType domain) {
   /// A type without its modifiers. Numeric and date-time kinds are declared in order of widening.
   public enum Kind {
     /// The type of a bare `NULL` or of a parameter that has no value yet.
@@ -38,7 +35,9 @@ public record SqlType(Kind kind, int precision, int scale) {
     UUID("uuid"),
     JSON("json"),
     VECTOR("vector"),
-    POINT("point");
+    POINT("point"),
+    /// Any type that has no constant here, such as an array. [SqlType#name] tells them apart.
+    OTHER("other");
 
     private final String sqlName;
 
@@ -68,70 +67,105 @@ public record SqlType(Kind kind, int precision, int scale) {
   /// The maximum number of dimensions of a vector.
   public static final int DIMENSIONS_MAX = 16_000;
 
-  public static final SqlType NULL = of(Kind.NULL);
-  public static final SqlType BOOLEAN = of(Kind.BOOLEAN);
-  public static final SqlType SMALLINT = of(Kind.SMALLINT);
-  public static final SqlType INTEGER = of(Kind.INTEGER);
-  public static final SqlType BIGINT = of(Kind.BIGINT);
-  public static final SqlType DECIMAL = of(Kind.DECIMAL);
-  public static final SqlType REAL = of(Kind.REAL);
-  public static final SqlType DOUBLE = of(Kind.DOUBLE);
-  public static final SqlType TEXT = of(Kind.TEXT);
-  public static final SqlType BYTES = of(Kind.BYTES);
-  public static final SqlType DATE = of(Kind.DATE);
-  public static final SqlType TIME = of(Kind.TIME);
-  public static final SqlType TIMESTAMP = of(Kind.TIMESTAMP);
-  public static final SqlType TIMESTAMPTZ = of(Kind.TIMESTAMPTZ);
-  public static final SqlType INTERVAL = of(Kind.INTERVAL);
-  public static final SqlType UUID = of(Kind.UUID);
-  public static final SqlType JSON = of(Kind.JSON);
-  public static final SqlType VECTOR = of(Kind.VECTOR);
-  public static final SqlType POINT = of(Kind.POINT);
+  /// The most arrays and rows that can lie inside each other.
+  public static final int NESTING_MAX = 16;
 
-  private static final Map<String, SqlType> NAMES = new TreeMap<>();
+  public static final SqlType NULL =
+      new TextType(Kind.NULL, new DataType.Identity("unknown", 705, 0, -1)).type();
+  public static final SqlType BOOLEAN = new BooleanType().type();
+  public static final SqlType SMALLINT =
+      new IntegerType(
+              Kind.SMALLINT, new DataType.Identity("int2", 21, 1005, 2), "smallint", "tinyint")
+          .type();
+  public static final SqlType INTEGER =
+      new IntegerType(Kind.INTEGER, new DataType.Identity("int4", 23, 1007, 4), "integer", "int")
+          .type();
+  public static final SqlType BIGINT =
+      new IntegerType(Kind.BIGINT, new DataType.Identity("int8", 20, 1016, 8), "bigint", "oid")
+          .type();
+  public static final SqlType DECIMAL = new DecimalType().type();
+  public static final SqlType REAL =
+      new FloatType(Kind.REAL, new DataType.Identity("float4", 700, 1021, 4), "real").type();
+  public static final SqlType DOUBLE =
+      new FloatType(
+              Kind.DOUBLE,
+              new DataType.Identity("float8", 701, 1022, 8),
+              "double precision",
+              "double",
+              "float")
+          .type();
+  public static final SqlType TEXT =
+      new TextType(
+              Kind.TEXT,
+              new DataType.Identity("text", 25, 1009, -1),
+              "text",
+              "varchar",
+              "character varying",
+              "char varying",
+              "char",
+              "character",
+              "nvarchar",
+              "bpchar",
+              "name",
+              "string",
+              "clob")
+          .type();
+  public static final SqlType BYTES = new BytesType().type();
+  public static final SqlType DATE = new DateType().type();
+  public static final SqlType TIME = new TimeType().type();
+  public static final SqlType TIMESTAMP =
+      new TimestampType(
+              Kind.TIMESTAMP,
+              new DataType.Identity("timestamp", 1114, 1115, 8),
+              "timestamp",
+              "datetime",
+              "timestamp without time zone")
+          .type();
+  public static final SqlType TIMESTAMPTZ =
+      new TimestampType(
+              Kind.TIMESTAMPTZ,
+              new DataType.Identity("timestamptz", 1184, 1185, 8),
+              "timestamptz",
+              "timestamp with time zone")
+          .type();
+  public static final SqlType INTERVAL = new IntervalType().type();
+  public static final SqlType UUID = new UuidType().type();
+  public static final SqlType JSON = new JsonType().type();
+  public static final SqlType VECTOR = new VectorType().type();
+  public static final SqlType POINT = new PointType().type();
 
-  static {
-    alias(BOOLEAN, "bool");
-    alias(SMALLINT, "int2", "tinyint");
-    alias(INTEGER, "int", "int4");
-    alias(BIGINT, "int8", "oid");
-    alias(DECIMAL, "decimal", "dec");
-    alias(REAL, "float4");
-    alias(DOUBLE, "double", "float", "float8");
-    alias(
-        TEXT,
-        "varchar",
-        "character varying",
-        "char varying",
-        "char",
-        "character",
-        "nvarchar",
-        "bpchar",
-        "name",
-        "string",
-        "clob");
-    alias(BYTES, "bytes", "blob", "binary", "varbinary");
-    alias(DATE);
-    alias(TIME, "time without time zone");
-    alias(TIMESTAMP, "datetime", "timestamp without time zone");
-    alias(TIMESTAMPTZ, "timestamp with time zone");
-    alias(INTERVAL);
-    alias(UUID);
-    alias(JSON, "jsonb");
-    alias(VECTOR);
-    alias(POINT, "geometry", "geom", "point3d");
+  private static final List<SqlType> BY_KIND =
+      List.of(
+          NULL,
+          BOOLEAN,
+          SMALLINT,
+          INTEGER,
+          BIGINT,
+          DECIMAL,
+          REAL,
+          DOUBLE,
+          TEXT,
+          BYTES,
+          DATE,
+          TIME,
+          TIMESTAMP,
+          TIMESTAMPTZ,
+          INTERVAL,
+          UUID,
+          JSON,
+          VECTOR,
+          POINT);
+
+  /// Creates a type of a kind other than [Kind#OTHER].
+  public SqlType(Kind kind, int precision, int scale) {
+    this(kind, precision, scale, of(kind).definition, null);
   }
 
-  private static void alias(SqlType type, String... names) {
-    NAMES.put(type.kind.sqlName, type);
-    for (String name : names) {
-      NAMES.put(name, type);
-    }
-  }
-
-  /// Returns the unconstrained type of a kind.
+  /// Returns the unconstrained type of a kind. For [Kind#OTHER] that is `text`, which can hold the
+  /// values of any type.
+  @SuppressWarnings("EnumOrdinal")
   public static SqlType of(Kind kind) {
-    return new SqlType(kind, 0, 0);
+    return kind == Kind.OTHER ? TEXT : BY_KIND.get(kind.ordinal());
   }
 
   /// Returns `numeric(precision, scale)`.
@@ -144,34 +178,60 @@ public record SqlType(Kind kind, int precision, int scale) {
 
   /// Resolves a type name and the numbers in its parentheses.
   public static SqlType named(String name, List<Integer> arguments) {
-    SqlType type = NAMES.get(name.toLowerCase(Locale.ROOT));
+    SqlType type = Types.find(name.toLowerCase(Locale.ROOT));
     if (type == null) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT,
-          "type " + Names.quote(name) + " does not exist" + Names.suggest(name, NAMES.keySet()));
+          "type " + Names.quote(name) + " does not exist" + Names.suggest(name, Types.names()));
     }
-    if (arguments.isEmpty()) {
-      return type;
-    }
-    if (arguments.size() > (type.kind == Kind.DECIMAL ? 2 : 1)) {
-      throw new SqlException(SqlState.SYNTAX_ERROR, "too many modifiers for type " + name);
-    }
-    int first = arguments.getFirst();
-    return switch (type.kind) {
-      case DECIMAL -> decimal(first, arguments.size() == 2 ? arguments.get(1) : 0);
-      case TEXT, BYTES -> new SqlType(type.kind, within("length", first, 1, VALUE_BYTES_MAX), 0);
-      case VECTOR -> new SqlType(type.kind, within("dimensions", first, 1, DIMENSIONS_MAX), 0);
-      case DOUBLE -> within("precision", first, 1, 53) <= 24 ? REAL : DOUBLE;
-      case TIME, TIMESTAMP, TIMESTAMPTZ -> {
-        within("precision", first, 0, 6);
-        yield type;
-      }
-      default ->
-          throw new SqlException(SqlState.SYNTAX_ERROR, "type " + name + " takes no modifier");
-    };
+    return arguments.isEmpty() ? type : type.definition.modified(arguments);
   }
 
-  private static int within(String what, int value, int min, int max) {
+  /// Returns the same type with other modifiers, which are not checked.
+  public SqlType with(int newPrecision, int newScale) {
+    return new SqlType(kind, newPrecision, newScale, definition, null);
+  }
+
+  /// Returns the type without modifiers or domain.
+  public SqlType unconstrained() {
+    return definition.type();
+  }
+
+  /// Returns the base type of a domain, and any other type as it is.
+  public SqlType base() {
+    return domain == null ? this : with(precision, scale);
+  }
+
+  /// Returns whether the types differ at most in their modifiers and domains.
+  public boolean isSame(SqlType other) {
+    return definition == other.definition || definition.equals(other.definition);
+  }
+
+  /// Returns the type of arrays of this type. An array of arrays has the same type, with one more
+  /// dimension in its values.
+  public SqlType array() {
+    if (domain != null) {
+      return new ArrayType(this).type();
+    }
+    if (isArray()) {
+      return this;
+    }
+    SqlType array = (kind == Kind.NULL ? TEXT : this).definition.array().type();
+    return precision == 0 && scale == 0 ? array : array.with(precision, scale);
+  }
+
+  /// Returns whether this is an array type.
+  public boolean isArray() {
+    return definition instanceof ArrayType;
+  }
+
+  /// Returns the element type of an array type.
+  public SqlType element() {
+    SqlType element = ((ArrayType) definition).element();
+    return precision == 0 && scale == 0 ? element : element.with(precision, scale);
+  }
+
+  static int within(String what, int value, int min, int max) {
     if (value < min || value > max) {
       throw new SqlException(
           SqlState.INVALID_PARAMETER_VALUE,
@@ -188,14 +248,20 @@ public record SqlType(Kind kind, int precision, int scale) {
     if (a.kind == Kind.NULL) {
       return b;
     }
-    if (a.kind == b.kind) {
-      return of(a.kind);
+    if (a.isSame(b)) {
+      return a.unconstrained();
     }
     if ((a.isNumeric() && b.isNumeric()) || (a.isDateTime() && b.isDateTime())) {
       Kind wider = a.kind.compareTo(b.kind) > 0 ? a.kind : b.kind;
       return wider == Kind.REAL ? DOUBLE : of(wider);
     }
-    return null;
+    SqlType third = a.definition.commonWith(b);
+    if (third != null) {
+      return third;
+    }
+    return Casts.isImplicit(a, b)
+        ? b.unconstrained()
+        : Casts.isImplicit(b, a) ? a.unconstrained() : null;
   }
 
   /// Returns whether this is `smallint`, `integer` or `bigint`.
@@ -220,48 +286,26 @@ public record SqlType(Kind kind, int precision, int scale) {
 
   /// Returns how values are held unboxed.
   public Layout layout() {
-    return switch (kind) {
-      case BOOLEAN, SMALLINT, INTEGER, BIGINT, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> Layout.LONG;
-      case DECIMAL -> precision > 0 && precision <= 18 ? Layout.LONG : Layout.OBJECT;
-      case REAL, DOUBLE -> Layout.DOUBLE;
-      default -> Layout.OBJECT;
-    };
+    return definition.layout(this);
   }
 
   /// Unboxes a value of a type with [Layout#LONG]. The result preserves order.
   public long toLong(Object value) {
-    return switch (kind) {
-      case BOOLEAN -> (Boolean) value ? 1 : 0;
-      case DECIMAL -> ((BigDecimal) value).movePointRight(scale).longValueExact();
-      case DATE -> ((LocalDate) value).toEpochDay();
-      case TIME -> ((LocalTime) value).toNanoOfDay() / 1000;
-      case TIMESTAMP, TIMESTAMPTZ -> DateTimes.micros(value);
-      default -> (Long) value;
-    };
+    return value instanceof Long number ? number : definition.toLong(value, this);
   }
 
   /// Reverses [#toLong].
   public Object fromLong(long value) {
-    return switch (kind) {
-      case BOOLEAN -> value != 0;
-      case DECIMAL -> BigDecimal.valueOf(value, scale);
-      case DATE -> LocalDate.ofEpochDay(value);
-      case TIME -> LocalTime.ofNanoOfDay(value * 1000);
-      case TIMESTAMP -> DateTimes.timestamp(value);
-      case TIMESTAMPTZ -> DateTimes.timestamp(value).toInstant(ZoneOffset.UTC);
-      default -> value;
-    };
+    return definition.fromLong(value, this);
   }
 
   /// Returns the name without modifiers.
   public String name() {
-    return kind == Kind.TEXT && precision > 0 ? "varchar" : kind.sqlName;
+    return domain != null ? domain.name() : definition.name(this);
   }
 
   @Override
   public String toString() {
-    return precision == 0
-        ? name()
-        : name() + "(" + precision + (kind == Kind.DECIMAL ? "," + scale : "") + ")";
+    return domain != null ? domain.name() : definition.declaration(this);
   }
 }

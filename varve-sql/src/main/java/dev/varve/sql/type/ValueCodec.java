@@ -1,23 +1,29 @@
 package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.SqlType.Kind;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.nio.charset.CharacterCodingException;
+import java.util.HashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Binary forms of values.
 public final class ValueCodec {
-  private static final List<SqlType> TYPES =
-      Arrays.stream(SqlType.Kind.values()).map(SqlType::of).toList();
+  private static final List<Kind> KINDS = List.of(Kind.values());
+
+  /// The types of [Kind#OTHER] that temporary files refer to. A statement's plan keeps them alive.
+  private static final Map<Integer, WeakReference<DataType>> HANDLES = new HashMap<>();
+
+  private static int lastHandle;
 
   private ValueCodec() {}
 
@@ -28,6 +34,9 @@ public final class ValueCodec {
     out.writeByte(type.kind().ordinal());
     if (value == null) {
       return;
+    }
+    if (type.kind() == Kind.OTHER) {
+      out.writeInt(handle(type.definition()));
     }
     switch (type.layout()) {
       case LONG -> out.writeLong(type.toLong(value));
@@ -40,12 +49,33 @@ public final class ValueCodec {
     }
   }
 
+  static int handle(DataType type) {
+    int known = type.handle;
+    return known != 0 ? known : assignHandle(type);
+  }
+
+  private static synchronized int assignHandle(DataType type) {
+    if (type.handle == 0) {
+      if (++lastHandle % 1024 == 0) {
+        HANDLES.values().removeIf(reference -> reference.refersTo(null));
+      }
+      HANDLES.put(lastHandle, new WeakReference<>(type));
+      type.handle = lastHandle;
+    }
+    return type.handle;
+  }
+
+  static synchronized SqlType withHandle(int handle) {
+    return requireNonNull(requireNonNull(HANDLES.get(handle)).get()).type();
+  }
+
   /// Reads a value that [#write] wrote.
   public static @Nullable Object read(DataInput in) throws IOException {
-    SqlType type = TYPES.get(in.readByte());
-    if (type.kind() == SqlType.Kind.NULL) {
+    Kind kind = KINDS.get(in.readByte());
+    if (kind == Kind.NULL) {
       return null;
     }
+    SqlType type = kind == Kind.OTHER ? withHandle(in.readInt()) : SqlType.of(kind);
     return switch (type.layout()) {
       case LONG -> type.fromLong(in.readLong());
       case DOUBLE -> in.readDouble();
@@ -59,53 +89,27 @@ public final class ValueCodec {
 
   /// Returns the stored form of a value with the object layout.
   public static byte[] toBytes(Object value) {
-    return switch (value) {
-      case String text -> utf8(text);
-      case byte[] bytes -> bytes;
-      case Json json -> utf8(json.text());
-      case BigDecimal d -> {
-        byte[] digits = d.unscaledValue().toByteArray();
-        yield buffer(2 + digits.length).putShort((short) d.scale()).put(digits).array();
-      }
-      case Interval i -> buffer(16).putInt(i.months()).putInt(i.days()).putLong(i.micros()).array();
-      case UUID id ->
-          buffer(16)
-              .putLong(id.getMostSignificantBits())
-              .putLong(id.getLeastSignificantBits())
-              .array();
-      case Point p -> buffer(24).putDouble(p.x()).putDouble(p.y()).putDouble(p.z()).array();
-      case float[] vector -> {
-        byte[] bytes = new byte[4 * vector.length];
-        ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector);
-        yield bytes;
-      }
-      default -> throw new IllegalArgumentException(value.getClass().getName());
-    };
+    return value instanceof String text
+        ? utf8(text)
+        : Values.typeOf(value).definition().toBytes(value);
   }
 
   /// Reverses [#toBytes].
   public static Object fromBytes(SqlType type, byte[] bytes, int offset, int length) {
-    if (type.kind() == SqlType.Kind.TEXT) {
-      return new String(bytes, offset, length, UTF_8);
+    return type.definition().fromBytes(bytes, offset, length);
+  }
+
+  /// Reads the rest of a buffer as UTF-8.
+  public static String text(ByteBuffer in) {
+    try {
+      return UTF_8.newDecoder().decode(in).toString();
+    } catch (CharacterCodingException _) {
+      throw new SqlException(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "the text is not valid UTF-8");
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes, offset, length).order(ByteOrder.LITTLE_ENDIAN);
-    return switch (type.kind()) {
-      case JSON -> new Json(new String(bytes, offset, length, UTF_8));
-      case DECIMAL -> new BigDecimal(new BigInteger(bytes, offset + 2, length - 2), in.getShort());
-      case INTERVAL -> new Interval(in.getInt(), in.getInt(), in.getLong());
-      case UUID -> new UUID(in.getLong(), in.getLong());
-      case POINT -> new Point(in.getDouble(), in.getDouble(), in.getDouble());
-      case VECTOR -> {
-        float[] vector = new float[length / 4];
-        in.asFloatBuffer().get(vector);
-        yield vector;
-      }
-      default -> Arrays.copyOfRange(bytes, offset, offset + length);
-    };
   }
 
   /// Encodes text, rejecting an unpaired surrogate, which the JDK would replace with `?`.
-  private static byte[] utf8(String text) {
+  public static byte[] utf8(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))
           && Character.isBmpCodePoint(text.codePointAt(i++))) {
@@ -116,7 +120,13 @@ public final class ValueCodec {
     return text.getBytes(UTF_8);
   }
 
-  private static ByteBuffer buffer(int size) {
+  /// Returns an empty buffer with the byte order of stored values.
+  public static ByteBuffer stored(int size) {
     return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /// Wraps a stored value.
+  public static ByteBuffer stored(byte[] bytes, int offset, int length) {
+    return ByteBuffer.wrap(bytes, offset, length).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

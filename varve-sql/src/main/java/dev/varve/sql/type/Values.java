@@ -2,7 +2,6 @@ package dev.varve.sql.type;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -10,32 +9,18 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on values of any type.
 ///
 /// A value is a `Boolean`, `Long` (every integer type), `BigDecimal`, `Double` (both float types),
 /// `String`, `byte[]`, `LocalDate`, `LocalTime`, `LocalDateTime`, `Instant`, [Interval], `UUID`,
-/// [Json], `float[]` or [Point]. SQL `NULL` is Java's null.
+/// [Json], `float[]`, [Point] or a [Datum]. SQL `NULL` is Java's null.
 public final class Values {
-  private static final Comparator<Interval> INTERVALS =
-      Comparator.comparingLong(Interval::wholeDays).thenComparingLong(Interval::microsOfDay);
-  private static final Comparator<Point> POINTS =
-      Comparator.comparingDouble(Point::x)
-          .thenComparingDouble(Point::y)
-          .thenComparingDouble(Point::z);
-
   private Values() {}
 
   /// Converts an application's object to a value. Arrays are copied.
@@ -48,7 +33,7 @@ public final class Values {
     }
     return switch (object) {
       case Integer _, Short _, Byte _ -> ((Number) object).longValue();
-      case Boolean _, UUID _, Interval _, Point _ -> object;
+      case Boolean _, UUID _, Interval _, Point _, Datum _ -> object;
       case Float f -> f.doubleValue();
       case BigDecimal d -> Casts.bounded(d);
       case BigInteger i -> Casts.bounded(new BigDecimal(i));
@@ -64,6 +49,8 @@ public final class Values {
       case Json json -> Json.parse(json.text());
       case Character _, CharSequence _ -> object.toString();
       case Enum<?> constant -> constant.name();
+      case Object[] _, long[] _, int[] _, short[] _, boolean[] _ ->
+          JavaArrays.toValue(object, null);
       default -> throw unsupported(object);
     };
   }
@@ -77,6 +64,7 @@ public final class Values {
       case Double _ -> SqlType.DOUBLE;
       case BigDecimal _ -> SqlType.DECIMAL;
       case Boolean _ -> SqlType.BOOLEAN;
+      case Datum datum -> datum.type();
       case byte[] _ -> SqlType.BYTES;
       case LocalDate _ -> SqlType.DATE;
       case LocalTime _ -> SqlType.TIME;
@@ -113,28 +101,20 @@ public final class Values {
   }
 
   private static int compareOthers(Object a, Object b) {
-    if (a.getClass() != b.getClass() && SqlType.common(typeOf(a), typeOf(b)) == null) {
-      throw new SqlException(
-          SqlState.DATATYPE_MISMATCH, "cannot compare " + typeOf(a) + " with " + typeOf(b));
+    SqlType left = typeOf(a);
+    SqlType right = typeOf(b);
+    if (left.isSame(right)) {
+      return left.definition().compare(a, b);
     }
-    return switch (a) {
-      case Boolean x -> x.compareTo((Boolean) b);
-      case byte[] x -> Arrays.compareUnsigned(x, (byte[]) b);
-      case LocalTime x -> x.compareTo((LocalTime) b);
-      case Interval x -> INTERVALS.compare(x, (Interval) b);
-      case UUID x -> {
-        int high =
-            Long.compareUnsigned(x.getMostSignificantBits(), ((UUID) b).getMostSignificantBits());
-        yield high != 0
-            ? high
-            : Long.compareUnsigned(
-                x.getLeastSignificantBits(), ((UUID) b).getLeastSignificantBits());
-      }
-      case Json x -> compareText(x.text(), ((Json) b).text());
-      case float[] x -> Arrays.compare(x, (float[]) b);
-      case Point x -> POINTS.compare(x, (Point) b);
-      default -> Long.compare(DateTimes.micros(a), DateTimes.micros(b));
-    };
+    if (left.isDateTime() && right.isDateTime()) {
+      return Long.compare(DateTimes.micros(a), DateTimes.micros(b));
+    }
+    SqlType common = SqlType.common(left, right);
+    if (common == null) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH, "cannot compare " + left + " with " + right);
+    }
+    return common.definition().compare(Casts.convert(a, common), Casts.convert(b, common));
   }
 
   /// Compares floats. Both zeros are equal, and NaN equals itself and exceeds every number.
@@ -159,51 +139,43 @@ public final class Values {
 
   /// Returns an object whose `equals` and `hashCode` agree with [#compare] within one type.
   public static Object hashKey(Object value) {
-    return switch (value) {
-      case String _, Long _ -> value;
-      case Double d -> d + 0.0;
-      case BigDecimal d -> d.stripTrailingZeros();
-      case byte[] bytes -> ByteBuffer.wrap(bytes);
-      case float[] vector -> java.nio.FloatBuffer.wrap(vector);
-      case Interval i -> List.of(i.wholeDays(), i.microsOfDay());
-      default -> value;
-    };
+    return value instanceof String || value instanceof Long
+        ? value
+        : typeOf(value).definition().hashKey(value);
   }
 
-  /// Returns the text that a cast converts back to the value.
+  /// Returns the text that a cast converts back to the value, in UTC and with default settings.
   public static String toText(Object value) {
-    return switch (value) {
-      case String text -> text;
-      case Double d -> floatText(d.toString());
-      case BigDecimal d -> d.toPlainString();
-      case byte[] bytes -> "\\x" + HexFormat.of().formatHex(bytes);
-      case LocalTime t -> DateTimes.clockText(t.toNanoOfDay() / 1000);
-      case LocalDateTime t -> t.toLocalDate() + " " + toText(t.toLocalTime());
-      case Instant t -> toText(LocalDateTime.ofInstant(t, ZoneOffset.UTC)) + "+00";
-      case float[] v ->
-          IntStream.range(0, v.length)
-              .mapToObj(i -> floatText(Float.toString(v[i])))
-              .collect(Collectors.joining(",", "[", "]"));
-      default -> value.toString();
-    };
+    return value instanceof String text
+        ? text
+        : typeOf(value).definition().text(value, TypeContext.DEFAULT);
   }
 
   /// Like [#toText(Object)], but prints a `real` with only the digits it has.
   public static String toText(Object value, SqlType type) {
-    return type.kind() == SqlType.Kind.REAL && value instanceof Double d
-        ? floatText(Float.toString(d.floatValue()))
-        : toText(value);
+    return toText(value, type, TypeContext.DEFAULT);
   }
 
-  private static String floatText(String java) {
-    int e = java.indexOf('E');
-    if (e < 0) {
-      return java.endsWith(".0") ? java.substring(0, java.length() - 2) : java;
-    }
-    int exponent = Integer.parseInt(java.substring(e + 1));
-    return exponent >= -4 && exponent < 15
-        ? new BigDecimal(java).stripTrailingZeros().toPlainString()
-        : floatText(java.substring(0, e)) + String.format(Locale.ROOT, "e%+03d", exponent);
+  /// Returns the result of a cast to `text` in a session.
+  public static String toText(Object value, SqlType type, TypeContext context) {
+    return typeOf(value, type).definition().text(value, context);
+  }
+
+  /// Returns the text that a client receives.
+  public static String output(Object value, SqlType type, TypeContext context) {
+    return typeOf(value, type).definition().output(value, context);
+  }
+
+  /// Returns the declared type if the value belongs to it, and otherwise the value's own.
+  static SqlType typeOf(Object value, SqlType declared) {
+    SqlType own = typeOf(value);
+    boolean belongs =
+        own.kind() != SqlType.Kind.OTHER
+            && (declared.kind() == SqlType.Kind.OTHER
+                || declared.kind() == own.kind()
+                || (declared.isInteger() && own.isInteger())
+                || (declared.isFloat() && own.isFloat()));
+    return belongs ? declared : own;
   }
 
   /// Returns a shortened form for error messages.
@@ -219,31 +191,21 @@ public final class Values {
     return value instanceof String ? "'" + shown + "'" : shown;
   }
 
-  /// Estimates the heap that a value occupies.
+  /// Estimates the heap that a value occupies. A plain `Object` is a marker, and counts nothing.
   public static long memoryBytes(@Nullable Object value) {
-    return switch (value) {
-      case null -> 0;
-      case Long _, Double _ -> 24;
-      case String text -> 48 + 2L * text.length();
-      case byte[] bytes -> 24L + bytes.length;
-      case float[] vector -> 24 + 4L * vector.length;
-      case Json json -> 16 + memoryBytes(json.text());
-      case BigDecimal d -> d.precision() <= 18 ? 40 : 104 + d.precision() / 2;
-      case LocalDateTime _ -> 72;
-      default -> 40;
-    };
+    return value == null || value.getClass() == Object.class
+        ? 0
+        : typeOf(value).definition().memoryBytes(value);
   }
 
-  /// Returns the heap that the contents of a text, JSON or binary value occupy, and 0 for others.
+  /// Returns the heap that the contents of a value of unbounded size occupy, and 0 for others.
   public static long size(@Nullable Object value) {
-    if (value instanceof String text) {
-      // Scanning is worthwhile only for long text, which has one byte per character if it is
-      // Latin-1.
-      return text.length() > 4096 && isLatin1(text) ? text.length() : 2L * text.length();
-    }
-    return value instanceof byte[] bytes
-        ? bytes.length
-        : value instanceof Json json ? size(json.text()) : 0;
+    return value instanceof String
+            || value instanceof byte[]
+            || value instanceof Json
+            || value instanceof Datum
+        ? typeOf(value).definition().size(value)
+        : 0;
   }
 
   /// Returns the sum of the [sizes][#size].
@@ -253,14 +215,5 @@ public final class Values {
       size += size(value);
     }
     return size;
-  }
-
-  private static boolean isLatin1(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) > 0xff) {
-        return false;
-      }
-    }
-    return true;
   }
 }

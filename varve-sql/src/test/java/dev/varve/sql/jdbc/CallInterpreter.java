@@ -1,5 +1,6 @@
 package dev.varve.sql.jdbc;
 
+import dev.varve.sql.script.Script;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Evaluates the Java-like calls of one script section on the interfaces of `java.sql`.
-final class CallInterpreter implements AutoCloseable {
+final class CallInterpreter implements Script.Interpreter {
   private static final Pattern TOKEN =
       Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|-?\\d+L?|\\w+|\\S");
   private static final List<String> PACKAGES =
@@ -47,7 +48,13 @@ final class CallInterpreter implements AutoCloseable {
   }
 
   /// Returns the text of the call's result or failure. A mistake in the call itself is thrown.
-  String run(String call, boolean unordered)
+  @Override
+  public String run(Script.Step step)
+      throws ReflectiveOperationException, IOException, SQLException {
+    return run(step.call(), step.isUnordered());
+  }
+
+  private String run(String call, boolean unordered)
       throws ReflectiveOperationException, IOException, SQLException {
     tokens.clear();
     TOKEN.matcher(call).results().map(MatchResult::group).forEach(tokens::add);

@@ -1,11 +1,11 @@
 package dev.varve.sql.jdbc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.sql.jdbc.JdbcScript.Step;
+import dev.varve.sql.script.ReferencePostgres;
+import dev.varve.sql.script.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class JdbcScriptsTest {
   private static final TimeZone ZONE = TimeZone.getDefault();
 
   /// A memory database is dropped with its last connection, so each section finds it empty.
-  private static final JdbcScript.Databases VARVE = () -> "jdbc:varve:mem:scripts";
+  private static final Script.Databases VARVE = () -> new CallInterpreter("jdbc:varve:mem:scripts");
 
   @BeforeAll
   static void recordIfAsked(@TempDir Path directory) throws IOException, SQLException {
@@ -40,7 +40,8 @@ class JdbcScriptsTest {
     if (Boolean.getBoolean("varve.record")) {
       try (ReferencePostgres postgres = new ReferencePostgres(directory)) {
         for (String name : chosenNames().toList()) {
-          List<String> lines = read(name).record(postgres::emptyDatabase);
+          List<String> lines =
+              read(name).record(() -> new CallInterpreter(postgres.emptyDatabase()));
           Files.writeString(SCRIPTS.resolve(name), String.join("\n", lines) + "\n");
         }
       }
@@ -62,12 +63,12 @@ class JdbcScriptsTest {
     return names().stream().filter(name -> name.startsWith(System.getProperty("varve.script", "")));
   }
 
-  private static JdbcScript read(String name) throws IOException {
-    return JdbcScript.parse(name, Files.readAllLines(SCRIPTS.resolve(name)));
+  private static Script read(String name) throws IOException {
+    return Script.parse(name, Files.readAllLines(SCRIPTS.resolve(name)));
   }
 
-  private static JdbcScript script(String lines) {
-    return JdbcScript.parse("test", List.of(lines.split(";", -1)));
+  private static Script script(String lines) {
+    return Script.parse("test", List.of(lines.split(";", -1)));
   }
 
   @ParameterizedTest
@@ -78,16 +79,10 @@ class JdbcScriptsTest {
 
   @Test
   void every_difference_is_real_and_in_the_manual() throws IOException {
-    String manual = Files.readString(DIFFERENCES).replaceAll("\\s+", " ").replace("`", "");
+    String manual = Files.readString(DIFFERENCES);
     List<String> unlisted = new ArrayList<>();
     for (String name : names()) {
-      JdbcScript script = read(name);
-      for (Step step : script.steps().filter(each -> each.difference() != null).toList()) {
-        assertNotEquals(step.result(), step.difference().result(), script.place(step));
-        if (!manual.contains(step.difference().phrase())) {
-          unlisted.add(script.place(step) + ": " + step.difference().phrase());
-        }
-      }
+      unlisted.addAll(read(name).unlistedDifferences(manual));
     }
     assertTrue(unlisted.isEmpty(), DIFFERENCES + " lacks\n" + String.join("\n", unlisted));
   }

@@ -106,6 +106,7 @@ public final class Compiler {
       return scalar instanceof Scalar.Constant constant && constant.value() == null;
     }
     return apply.op().isStrict()
+        && apply.type().domain() == null
         && (isAlwaysNull(apply.arg(0)) || (apply.args().size() > 1 && isAlwaysNull(apply.arg(1))));
   }
 
@@ -185,13 +186,12 @@ public final class Compiler {
         (batch, row) -> {
           Object value = operand.value(batch, row);
           if (value == null) {
-            return null;
+            return Casts.assign(null, type, environment.functions());
           }
           if (builds) {
             ValueBuilder.prepare(environment, new Object[] {value});
           }
-          return Casts.cast(
-              type.kind() == SqlType.Kind.TEXT ? Values.toText(value, operand.type) : value, type);
+          return Casts.convert(value, operand.type, type, true, environment.functions());
         };
     return builds ? new ValueBuilder(type, body) : Evaluator.of(type, body);
   }
@@ -297,7 +297,7 @@ public final class Compiler {
             .skip(1)
             .allMatch(
                 v ->
-                    (v.type().kind() == type.kind() || (v.type().isInteger() && type.isInteger()))
+                    (v.type().isSame(type) || (v.type().isInteger() && type.isInteger()))
                         && Scalars.columns(List.of(v)).isEmpty()
                         && !Scalars.isVolatile(v));
     if (!hashable) {

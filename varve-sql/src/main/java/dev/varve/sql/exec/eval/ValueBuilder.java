@@ -23,6 +23,7 @@ final class ValueBuilder extends Evaluator {
     return result.kind() == SqlType.Kind.TEXT
         || result.kind() == SqlType.Kind.BYTES
         || result.kind() == SqlType.Kind.JSON
+        || (result.kind() == SqlType.Kind.OTHER && result.layout() == SqlType.Layout.OBJECT)
         || Arrays.stream(args).anyMatch(arg -> arg.type.kind() == SqlType.Kind.JSON);
   }
 

@@ -5,16 +5,23 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
 final class Coercion {
   /// The given parameter types; unknown ones are filled in from their context.
   final List<SqlType> inferred;
+
+  /// The constants that were cast to text, and so are not quoted literals any more.
+  private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
   Coercion(List<SqlType> parameterTypes) {
     inferred = new ArrayList<>(parameterTypes);
@@ -38,16 +45,42 @@ final class Coercion {
   /// Gives an untyped value the kind of `type`, and leaves any other value alone.
   Scalar adopt(Scalar value, SqlType type) {
     return isUntyped(value) && type.kind() != SqlType.Kind.NULL
-        ? cast(value, SqlType.of(type.kind()))
+        ? cast(value, type.unconstrained())
         : value;
   }
 
   Scalar cast(Scalar value, SqlType type) {
     expect(value, type);
-    if (value instanceof Scalar.Constant constant && isUntyped(value)) {
+    if (value instanceof Scalar.Constant constant && isUntyped(value) && type.domain() == null) {
       return new Scalar.Constant(Casts.cast(constant.value(), type), type);
     }
     return Scalars.cast(value, type);
+  }
+
+  /// Evaluates `CAST`.
+  Scalar castExplicitly(Scalar value, SqlType type) {
+    if (!Casts.canCast(value.type(), type)) {
+      throw new SqlException(
+          SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);
+    }
+    Scalar result = cast(value, type);
+    if (result instanceof Scalar.Constant && type.kind() == SqlType.Kind.TEXT) {
+      declaredText.add(result);
+    }
+    return result;
+  }
+
+  /// Returns the types by which an overload is chosen, with quoted literals marked.
+  List<SqlType> argumentTypes(List<Scalar> arguments) {
+    List<SqlType> types = new ArrayList<>(arguments.size());
+    for (Scalar value : arguments) {
+      boolean literal =
+          value instanceof Scalar.Constant
+              && value.type().kind() == SqlType.Kind.TEXT
+              && !declaredText.contains(value);
+      types.add(literal ? PseudoType.LITERAL : value.type());
+    }
+    return types;
   }
 
   /// Converts a value that must be of the same family as `type`.
@@ -56,7 +89,7 @@ final class Coercion {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH, what + " must be of type " + type + ", not " + value.type());
     }
-    return value.type().kind() == type.kind() ? value : cast(value, type);
+    return value.type().isSame(type) ? value : cast(value, type);
   }
 
   /// Returns the type to which all values convert.
@@ -81,7 +114,7 @@ final class Coercion {
     if (text && common.kind() == SqlType.Kind.NULL) {
       return SqlType.TEXT;
     }
-    return untyped ? SqlType.of(common.kind()) : common;
+    return untyped ? common.unconstrained() : common;
   }
 
   /// Converts all values to their common type.
@@ -101,7 +134,12 @@ final class Coercion {
       }
     }
     SqlType type = common(result, what);
-    result.replaceAll(value -> adopt(value, type));
+    boolean mixes = type.isNumeric() || type.isDateTime();
+    result.replaceAll(
+        value ->
+            mixes || value.type().isSame(type)
+                ? adopt(value, type)
+                : cast(value, type.unconstrained()));
     return result;
   }
 

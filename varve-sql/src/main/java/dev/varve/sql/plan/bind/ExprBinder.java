@@ -14,7 +14,6 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.TypeName;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -144,6 +143,9 @@ final class ExprBinder {
   }
 
   private Scalar arithmetic(String operator, List<Scalar> operands) {
+    if (operands.stream().anyMatch(operand -> operand.type().kind() == SqlType.Kind.OTHER)) {
+      return function(operator, operands);
+    }
     return operator.equals("-") && JsonCalls.isJson(operands.getFirst())
         ? function("jsonb_delete", operands)
         : types.arithmetic(Op.of(operator), operands.getFirst(), operands.get(1));
@@ -231,7 +233,7 @@ final class ExprBinder {
         new LongList(binder, operands.size() - 1, index -> List.of(bind(operands.get(index + 1))));
     List<Scalar> typed =
         types.comparable(Rels.concat(List.of(bind(operands.getFirst())), list.examples(0)), "IN");
-    SqlType type = SqlType.of(Coercion.common(typed.subList(1, typed.size()), "IN").kind());
+    SqlType type = Coercion.common(typed.subList(1, typed.size()), "IN").unconstrained();
     if (type.kind() == SqlType.Kind.NULL
         || typed.stream().anyMatch(value -> value.type().kind() == SqlType.Kind.REAL)) {
       return null;
@@ -244,17 +246,7 @@ final class ExprBinder {
   }
 
   private Scalar cast(Scalar value, TypeName name) {
-    SqlType type;
-    try {
-      type = SqlType.named(name.name(), name.arguments());
-    } catch (SqlException e) {
-      throw e.at(name.position());
-    }
-    if (!Casts.canCast(value.type(), type)) {
-      throw new SqlException(
-          SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);
-    }
-    return types.cast(value, type);
+    return types.castExplicitly(value, name.builtIn());
   }
 
   private Scalar choice(Expr.Case expr) {
@@ -370,8 +362,7 @@ final class ExprBinder {
           SqlState.UNDEFINED_FUNCTION,
           "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
     }
-    BoundFunction function =
-        binder.functions.resolve(name, args.stream().map(Scalar::type).toList());
+    BoundFunction function = binder.functions.resolve(name, types.argumentTypes(args));
     for (int i = 0; i < args.size(); i++) {
       args.set(i, types.adopt(args.get(i), function.parameterTypes().get(i)));
     }

@@ -1,4 +1,4 @@
-package dev.varve.sql.jdbc;
+package dev.varve.sql.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A PostgreSQL 18 server from the `PATH`, on a loopback port.
-final class ReferencePostgres implements AutoCloseable {
+public final class ReferencePostgres implements AutoCloseable {
   /// PostgreSQL refuses to run as root.
   private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
@@ -24,7 +24,7 @@ final class ReferencePostgres implements AutoCloseable {
   private final int port;
 
   /// Starts a server in an empty directory.
-  ReferencePostgres(Path directory) throws IOException {
+  public ReferencePostgres(Path directory) throws IOException {
     this.directory = directory;
     if (ROOT) {
       Files.setOwner(
@@ -39,12 +39,20 @@ final class ReferencePostgres implements AutoCloseable {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    run("initdb", "-D", "data", "-U", "admin", "-A", "trust", "-E", "UTF8", "--locale=C", "-N");
-    run("pg_ctl", "-D", "data", "-l", "log", "-o", "-F -h 127.0.0.1 -k '' -p " + port, "start");
+    run("initdb", "-D", "data", "-U", "default", "-A", "trust", "-E", "UTF8", "--locale=C", "-N");
+    run(
+        "pg_ctl",
+        "-D",
+        "data",
+        "-l",
+        "log",
+        "-o",
+        "-F -c timezone=UTC -h 127.0.0.1 -k '' -p " + port,
+        "start");
   }
 
   /// Returns the URL of an empty database, which has the name of Varve's only catalog.
-  String emptyDatabase() throws SQLException {
+  public String emptyDatabase() throws SQLException {
     try (Connection admin = DriverManager.getConnection(url("postgres"));
         Statement statement = admin.createStatement()) {
       statement.execute("DROP DATABASE IF EXISTS varve WITH (FORCE)");
@@ -54,7 +62,7 @@ final class ReferencePostgres implements AutoCloseable {
   }
 
   private String url(String database) {
-    return "jdbc:postgresql://127.0.0.1:%d/%s?user=admin".formatted(port, database);
+    return "jdbc:postgresql://127.0.0.1:%d/%s?user=default".formatted(port, database);
   }
 
   private String run(String... words) throws IOException {

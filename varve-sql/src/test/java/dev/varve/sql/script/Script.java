@@ -1,4 +1,4 @@
-package dev.varve.sql.jdbc;
+package dev.varve.sql.script;
 
 import java.io.IOException;
 import java.sql.SQLException;
@@ -10,42 +10,59 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A script of JDBC calls and expected results. `docs/internals/scripts.md` has the format.
-record JdbcScript(String name, List<String> lines, List<List<Step>> sections) {
+/// A script of SQL statements or JDBC calls, and their expected results.
+/// `docs/internals/scripts.md` has the format.
+public record Script(String name, List<String> lines, List<List<Step>> sections) {
   private static final Pattern STEP =
-      Pattern.compile("(\\S.*?)(?: => (?:(@unordered|@varies|@varve)(?: |$))?([^@].*)?)?");
+      Pattern.compile(
+          "(\\S.*?)(?: => (?!.*? => )(?:(@unordered|@varies|@varve|@types|@detail|@blocks)(?:"
+              + " |$))?([^@].*)?)?");
   private static final Pattern DIFFERENCE = Pattern.compile(" +differs \\((.+?)\\) => (.+)");
   private static final Pattern HOLE = Pattern.compile("<<(.+?)>>");
 
-  /// Supplies the URL of an empty database for each section.
-  interface Databases {
-    String empty() throws SQLException;
+  /// Runs the calls of one section.
+  public interface Interpreter extends AutoCloseable {
+    /// Returns the result as the script writes it.
+    String run(Step step) throws ReflectiveOperationException, IOException, SQLException;
+
+    /// Returns more about the last result, for the report of a mismatch.
+    default String explanation() {
+      return "";
+    }
+
+    @Override
+    void close() throws SQLException;
+  }
+
+  /// Supplies an interpreter on an empty database for each section.
+  public interface Databases {
+    Interpreter empty() throws SQLException;
   }
 
   private interface Action {
-    void run(Step step, CallInterpreter interpreter)
+    void run(Step step, Interpreter interpreter)
         throws ReflectiveOperationException, IOException, SQLException;
   }
 
   /// Varve's result where it is not the reference's, and a phrase of the manual that says so.
-  record Difference(String phrase, String result) {}
+  public record Difference(String phrase, String result) {}
 
   /// One call.
   ///
   /// @param line the index in the script's lines
   /// @param marker empty if there is none
   /// @param difference null if there is none
-  record Step(int line, String call, String marker, String result, Difference difference) {
+  public record Step(int line, String call, String marker, String result, Difference difference) {
     boolean isRecorded() {
-      return marker.isEmpty() || isUnordered();
+      return !marker.equals("@varies") && !marker.equals("@varve");
     }
 
-    boolean isUnordered() {
+    public boolean isUnordered() {
       return marker.equals("@unordered");
     }
   }
 
-  static JdbcScript parse(String name, List<String> lines) {
+  public static Script parse(String name, List<String> lines) {
     List<List<Step>> sections = new ArrayList<>();
     sections.add(new ArrayList<>());
     for (int i = 0; i < lines.size(); i++) {
@@ -54,48 +71,63 @@ record JdbcScript(String name, List<String> lines, List<List<Step>> sections) {
         sections.add(new ArrayList<>());
       } else if (!line.isBlank() && !line.startsWith("#")) {
         Matcher step = STEP.matcher(line);
-        if (!step.matches() || step.group(1).contains(" => ")) {
+        if (!step.matches() || step.group(1).contains(" => @")) {
           throw new IllegalArgumentException(name + ":" + (i + 1) + ": malformed line: " + line);
         }
         Matcher next = DIFFERENCE.matcher(i + 1 < lines.size() ? lines.get(i + 1) : "");
         Difference difference =
             next.matches() ? new Difference(next.group(1), next.group(2)) : null;
         String marker = Objects.requireNonNullElse(step.group(2), "");
-        String result = Objects.requireNonNullElse(step.group(3), "(not recorded)");
+        String result =
+            Objects.requireNonNullElse(
+                step.group(3), marker.equals("@blocks") ? "" : "(not recorded)");
         sections.getLast().add(new Step(i, step.group(1), marker, result, difference));
         i += difference == null ? 0 : 1;
       }
     }
     sections.removeIf(List::isEmpty);
-    return new JdbcScript(name, lines, sections);
+    return new Script(name, lines, sections);
   }
 
-  Stream<Step> steps() {
+  private Stream<Step> steps() {
     return sections.stream().flatMap(List::stream);
   }
 
-  String place(Step step) {
+  /// Returns the differences that are none, or whose phrase the manual lacks.
+  public List<String> unlistedDifferences(String manual) {
+    String text = manual.replaceAll("\\s+", " ").replace("`", "");
+    return steps()
+        .filter(
+            step ->
+                step.difference != null
+                    && (step.result.equals(step.difference.result)
+                        || !text.contains(step.difference.phrase)))
+        .map(step -> place(step) + ": " + step.difference.phrase)
+        .toList();
+  }
+
+  private String place(Step step) {
     return name + ":" + (step.line + 1) + ": " + step.call;
   }
 
   /// Fails with all results that are not the ones that the script expects of Varve.
-  void check(Databases databases) throws SQLException {
+  public void check(Databases databases) throws SQLException {
     List<String> mismatches = new ArrayList<>();
     play(
         databases,
         mismatches,
         (step, interpreter) -> {
-          String actual = interpreter.run(step.call, step.isUnordered());
+          String actual = interpreter.run(step);
           String expected = step.difference == null ? step.result : step.difference.result;
           boolean exact = step.isRecorded() && step.difference == null;
           if (!(exact ? expected.equals(actual) : matches(expected, actual))) {
-            mismatches.add(mismatch(step, expected, actual));
+            mismatches.add(mismatch(step, expected, actual + interpreter.explanation()));
           }
         });
   }
 
   /// Returns the lines with the databases' results. Fails if a varying result does not match.
-  List<String> record(Databases databases) throws SQLException {
+  public List<String> record(Databases databases) throws SQLException {
     List<String> recorded = new ArrayList<>(lines);
     List<String> mismatches = new ArrayList<>();
     play(
@@ -103,7 +135,7 @@ record JdbcScript(String name, List<String> lines, List<List<Step>> sections) {
         mismatches,
         (step, interpreter) -> {
           if (!step.marker.equals("@varve")) {
-            String actual = interpreter.run(step.call, step.isUnordered());
+            String actual = interpreter.run(step);
             if (step.isRecorded()) {
               recorded.set(step.line, step.call + " => " + (step.marker + " " + actual).strip());
             } else if (!matches(step.result, actual)) {
@@ -117,7 +149,7 @@ record JdbcScript(String name, List<String> lines, List<List<Step>> sections) {
   private void play(Databases databases, List<String> mismatches, Action action)
       throws SQLException {
     for (List<Step> section : sections) {
-      try (CallInterpreter interpreter = new CallInterpreter(databases.empty())) {
+      try (Interpreter interpreter = databases.empty()) {
         for (Step step : section) {
           try {
             action.run(step, interpreter);

@@ -1,0 +1,50 @@
+package dev.varve.sql.type;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.SqlType.Kind;
+import org.jspecify.annotations.Nullable;
+
+/// `json`, with values of the class [Json], which compare as text.
+final class JsonType extends DataType {
+  JsonType() {
+    super(Kind.JSON, new Identity("json", 114, 199, -1), "json", "jsonb");
+  }
+
+  @Override
+  public int compare(Object a, Object b) {
+    return Values.compareText(((Json) a).text(), ((Json) b).text());
+  }
+
+  @Override
+  public long memoryBytes(Object value) {
+    return 16 + Values.memoryBytes(((Json) value).text());
+  }
+
+  @Override
+  public long size(Object value) {
+    return Values.size(((Json) value).text());
+  }
+
+  @Override
+  public Object parse(String text, TypeContext context) {
+    return Json.parse(text);
+  }
+
+  @Override
+  public byte[] toBytes(Object value) {
+    return ValueCodec.utf8(((Json) value).text());
+  }
+
+  @Override
+  public Object fromBytes(byte[] bytes, int offset, int length) {
+    return new Json(new String(bytes, offset, length, UTF_8));
+  }
+
+  @Override
+  public @Nullable Conversion to(SqlType target) {
+    return target.isNumeric() || target.kind() == Kind.BOOLEAN || target.kind() == Kind.VECTOR
+        ? Conversion.explicit((value, context) -> Casts.parse(value.toString(), target, context))
+        : null;
+  }
+}

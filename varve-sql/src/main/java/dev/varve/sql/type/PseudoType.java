@@ -1,0 +1,55 @@
+package dev.varve.sql.type;
+
+import org.jspecify.annotations.Nullable;
+
+/// A placeholder in a function's signature. It has no values.
+public final class PseudoType extends DataType {
+  /// Any type. A call's arguments for it and the elements of [#ANY_ARRAY] take their common type.
+  public static final SqlType ANY_ELEMENT = new PseudoType("anyelement", 2283).type();
+
+  /// An array of [#ANY_ELEMENT].
+  public static final SqlType ANY_ARRAY = new PseudoType("anyarray", 2277).type();
+
+  /// An [#ANY_ELEMENT] that is not an array.
+  public static final SqlType ANY_NON_ARRAY = new PseudoType("anynonarray", 2776).type();
+
+  /// An [#ANY_ELEMENT] that is an enum.
+  public static final SqlType ANY_ENUM = new PseudoType("anyenum", 3500).type();
+
+  /// Stands for a quoted literal among the argument types of a call.
+  public static final SqlType LITERAL = new PseudoType("unknown", 0).type();
+
+  private PseudoType(String name, int oid) {
+    super(new Identity(name, oid, 0, -1));
+  }
+
+  /// Returns the placeholder with this name, or null.
+  public static @Nullable SqlType named(String name) {
+    return switch (name) {
+      case "anyelement" -> ANY_ELEMENT;
+      case "anyarray" -> ANY_ARRAY;
+      case "anynonarray" -> ANY_NON_ARRAY;
+      case "anyenum" -> ANY_ENUM;
+      default -> null;
+    };
+  }
+
+  @Override
+  public Object parse(String text, TypeContext context) {
+    throw hasNoValues();
+  }
+
+  @Override
+  public byte[] toBytes(Object value) {
+    throw hasNoValues();
+  }
+
+  @Override
+  public Object fromBytes(byte[] bytes, int offset, int length) {
+    throw hasNoValues();
+  }
+
+  private SqlException hasNoValues() {
+    return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "type " + this + " has no values");
+  }
+}

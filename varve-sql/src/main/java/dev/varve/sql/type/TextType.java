@@ -1,0 +1,115 @@
+package dev.varve.sql.type;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.SqlType.Kind;
+import java.util.List;
+
+/// `text` and `varchar(n)`, with values of the class `String`. It also serves the type of a bare
+/// `NULL`, which clients see as text.
+final class TextType extends DataType {
+  TextType(Kind kind, Identity identity, String... names) {
+    super(kind, identity, names);
+  }
+
+  @Override
+  public SqlType modified(List<Integer> arguments) {
+    return type().with(onlyModifier(arguments, "length", 1, SqlType.VALUE_BYTES_MAX), 0);
+  }
+
+  @Override
+  public String name(SqlType type) {
+    return type.precision() > 0 ? "varchar" : super.name(type);
+  }
+
+  @Override
+  public String standardName(SqlType type) {
+    return declaration(type).replace("varchar", "character varying");
+  }
+
+  @Override
+  public int oid(SqlType type) {
+    return type.precision() > 0 ? 1043 : 25;
+  }
+
+  @Override
+  public int arrayOid(SqlType type) {
+    return type.precision() > 0 ? 1015 : 1009;
+  }
+
+  @Override
+  public int modifier(SqlType type) {
+    return type.precision() == 0 ? -1 : type.precision() + Integer.BYTES;
+  }
+
+  @Override
+  public SqlType withModifier(int modifier) {
+    return type().with(modifier - Integer.BYTES, 0);
+  }
+
+  @Override
+  public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
+    String text = (String) value;
+    int limit = type.precision();
+    if (limit == 0 || text.length() <= limit || text.codePointCount(0, text.length()) <= limit) {
+      return text;
+    }
+    if (!explicit) {
+      throw Casts.tooLong(type);
+    }
+    return text.substring(0, text.offsetByCodePoints(0, limit));
+  }
+
+  @Override
+  public int compare(Object a, Object b) {
+    return Values.compareText((String) a, (String) b);
+  }
+
+  @Override
+  public long memoryBytes(Object value) {
+    return 48 + 2L * ((String) value).length();
+  }
+
+  @Override
+  public long size(Object value) {
+    String text = (String) value;
+    // Scanning is worthwhile only for long text, which has one byte per character if it is Latin-1.
+    return text.length() > 4096 && isLatin1(text) ? text.length() : 2L * text.length();
+  }
+
+  private static boolean isLatin1(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xff) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public Object parse(String text, TypeContext context) {
+    return text;
+  }
+
+  @Override
+  public byte[] toBytes(Object value) {
+    return ValueCodec.utf8((String) value);
+  }
+
+  @Override
+  public Object fromBytes(byte[] bytes, int offset, int length) {
+    return new String(bytes, offset, length, UTF_8);
+  }
+
+  @Override
+  public byte[] send(Object value, SqlType type, TypeContext context) {
+    return ((String) value).getBytes(UTF_8);
+  }
+
+  @Override
+  public Jdbc jdbc() {
+    return kind() == Kind.NULL
+        ? new Jdbc(java.sql.Types.NULL, String.class, 0)
+        : new Jdbc(java.sql.Types.VARCHAR, String.class, SqlType.VALUE_BYTES_MAX);
+  }
+}

@@ -1,0 +1,28 @@
+package dev.varve.sql.type;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a session on which the text and the conversions of values depend.
+public interface TypeContext {
+  /// UTC and the default settings, for values that belong to no session.
+  TypeContext DEFAULT = new TypeContext() {};
+
+  /// Returns the session's time zone.
+  default ZoneId zone() {
+    return ZoneOffset.UTC;
+  }
+
+  /// Returns the current time.
+  default Instant now() {
+    return Instant.now();
+  }
+
+  /// Charges memory that is needed briefly, as for building a large value.
+  default void chargeScratch(long bytes) {}
+
+  /// Throws unless a value of the domain's base type satisfies the domain's constraints.
+  default void checkDomain(DomainType domain, @Nullable Object value) {}
+}

@@ -1,0 +1,73 @@
+package dev.varve.sql.type;
+
+import dev.varve.sql.type.SqlType.Kind;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The built-in types, by name and by object identifier.
+public final class Types {
+  /// The types besides those of a [Kind]. A name here replaces the same alias of one of those.
+  private static final List<SqlType> OTHERS =
+      List.of(
+          // In alphabetical order, one on each line.
+          RowType.RECORD);
+
+  private static final Map<String, DataType> BY_NAME = new TreeMap<>();
+  private static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();
+
+  static {
+    for (Kind kind : Kind.values()) {
+      if (kind != Kind.NULL && kind != Kind.OTHER) {
+        add(SqlType.of(kind).definition());
+      }
+    }
+    OTHERS.forEach(type -> add(type.definition()));
+  }
+
+  private Types() {}
+
+  private static void add(DataType type) {
+    BY_OID.put(type.identity().oid(), type);
+    BY_NAME.put(type.identity().name(), type);
+    type.names().forEach(name -> BY_NAME.put(name, type));
+  }
+
+  /// Returns the built-in types, without their arrays.
+  public static List<SqlType> all() {
+    return BY_OID.values().stream().map(DataType::type).toList();
+  }
+
+  /// Returns all names and aliases, sorted.
+  public static Set<String> names() {
+    return Collections.unmodifiableSet(BY_NAME.keySet());
+  }
+
+  /// Returns the type with this lower-case name, or null. `_int4` names the array of `int4`.
+  public static @Nullable SqlType find(String name) {
+    DataType type = BY_NAME.get(name);
+    if (type != null) {
+      return type.type();
+    }
+    DataType element = name.startsWith("_") ? BY_NAME.get(name.substring(1)) : null;
+    return element == null ? null : element.type().array();
+  }
+
+  /// Returns the type or array type with this object identifier, or null.
+  public static @Nullable SqlType find(int oid) {
+    DataType type = BY_OID.get(oid);
+    if (type != null) {
+      return type.type();
+    }
+    for (DataType element : BY_OID.values()) {
+      if (oid != 0 && element.identity().arrayOid() == oid) {
+        return element.type().array();
+      }
+    }
+    return null;
+  }
+}

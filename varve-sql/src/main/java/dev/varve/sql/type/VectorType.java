@@ -1,0 +1,141 @@
+package dev.varve.sql.type;
+
+import dev.varve.kv.KeyWriter;
+import dev.varve.sql.type.SqlType.Kind;
+import java.nio.ByteBuffer;
+import java.nio.FloatBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// `vector`, with values of the class `float[]` and pgvector's formats.
+final class VectorType extends DataType {
+  VectorType() {
+    super(Kind.VECTOR, new Identity("vector", 16_000, 16_002, -1));
+  }
+
+  @Override
+  public SqlType modified(List<Integer> arguments) {
+    return type().with(onlyModifier(arguments, "dimensions", 1, SqlType.DIMENSIONS_MAX), 0);
+  }
+
+  @Override
+  public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
+    int length = ((float[]) value).length;
+    if (type.precision() > 0 && length != type.precision()) {
+      throw new SqlException(
+          SqlState.DATA_EXCEPTION, "expected " + type.precision() + " dimensions, not " + length);
+    }
+    return value;
+  }
+
+  @Override
+  public int compare(Object a, Object b) {
+    return Arrays.compare((float[]) a, (float[]) b);
+  }
+
+  @Override
+  public Object hashKey(Object value) {
+    return FloatBuffer.wrap((float[]) value);
+  }
+
+  @Override
+  public long memoryBytes(Object value) {
+    return 24 + 4L * ((float[]) value).length;
+  }
+
+  @Override
+  public Object parse(String text, TypeContext context) {
+    double[] numbers = FloatType.parseList(text.strip(), "[", "]");
+    return Casts.vector(numbers.length, i -> numbers[i]);
+  }
+
+  @Override
+  public String text(Object value, TypeContext context) {
+    float[] vector = (float[]) value;
+    return IntStream.range(0, vector.length)
+        .mapToObj(i -> FloatType.floatText(Float.toString(vector[i])))
+        .collect(Collectors.joining(",", "[", "]"));
+  }
+
+  @Override
+  public byte[] toBytes(Object value) {
+    float[] vector = (float[]) value;
+    ByteBuffer out = ValueCodec.stored(4 * vector.length);
+    out.asFloatBuffer().put(vector);
+    return out.array();
+  }
+
+  @Override
+  public Object fromBytes(byte[] bytes, int offset, int length) {
+    float[] vector = new float[length / 4];
+    ValueCodec.stored(bytes, offset, length).asFloatBuffer().get(vector);
+    return vector;
+  }
+
+  @Override
+  public void writeKey(KeyWriter key, Object value) {
+    for (float element : (float[]) value) {
+      key.writeByte(1).writeFloat(element);
+    }
+    key.writeByte(0);
+  }
+
+  @Override
+  public byte[] send(Object value, SqlType type, TypeContext context) {
+    float[] vector = (float[]) value;
+    ByteBuffer out = ByteBuffer.allocate(4 + 4 * vector.length);
+    out.putInt(vector.length << 16).asFloatBuffer().put(vector);
+    return out.array();
+  }
+
+  @Override
+  public Object receive(ByteBuffer in, TypeContext context) {
+    return Casts.vector(in.getInt() >>> 16, _ -> in.getFloat());
+  }
+
+  @Override
+  public Jdbc jdbc() {
+    return new Jdbc(java.sql.Types.OTHER, float[].class, SqlType.DIMENSIONS_MAX);
+  }
+
+  @Override
+  public @Nullable Conversion from(SqlType source) {
+    return source.isArray() && source.element().isNumeric()
+        ? Conversion.implicit((value, _) -> of((ArrayValue) value))
+        : null;
+  }
+
+  private static float[] of(ArrayValue array) {
+    if (array.dimensions() > 1) {
+      throw new SqlException(SqlState.DATA_EXCEPTION, "a vector needs an array of one dimension");
+    }
+    return Casts.vector(
+        array.size(),
+        i -> {
+          if (array.get(i) instanceof Number number) {
+            return number.doubleValue();
+          }
+          throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "a vector cannot contain NULL");
+        });
+  }
+
+  @Override
+  public @Nullable Conversion to(SqlType target) {
+    if (!target.isArray() || !target.element().isNumeric()) {
+      return null;
+    }
+    SqlType element = target.element().unconstrained();
+    return Conversion.explicit(
+        (value, context) -> {
+          float[] vector = (float[]) value;
+          @Nullable Object[] elements = new Object[vector.length];
+          Arrays.setAll(
+              elements,
+              i -> Casts.convert((double) vector[i], SqlType.REAL, element, false, context));
+          return ArrayValue.of(element, elements);
+        });
+  }
+}

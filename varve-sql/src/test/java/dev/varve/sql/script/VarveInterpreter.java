@@ -1,0 +1,67 @@
+package dev.varve.sql.script;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Runs a SQL script on a database in memory.
+final class VarveInterpreter extends SqlInterpreter {
+  private final Database database = Database.inMemory();
+
+  @Override
+  Client connect() {
+    Session session = database.session();
+    session.execute("SET TIME ZONE 'UTC'").close();
+    return new Client() {
+      @Override
+      public Outcome execute(String sql) {
+        try (SqlResult result = session.execute(sql)) {
+          return outcome(result, session.settings());
+        } catch (SqlException e) {
+          // A client of the server sees an error end its transaction.
+          session.abort();
+          return Outcome.failure(
+              e.state().code(), e.getMessage(), e.table(), e.column(), e.constraint(), e.detail());
+        }
+      }
+
+      @Override
+      public boolean isWaiting(Thread thread) {
+        return thread.getState() != Thread.State.RUNNABLE
+            && Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().matches("dev\\.varve\\.sql\\..*Lock.*"));
+      }
+    };
+  }
+
+  private static Outcome outcome(SqlResult result, TypeContext context) {
+    List<ResultColumn> columns = result.columns();
+    List<List<String>> rows = new ArrayList<>();
+    for (Object[] row = result.next(); row != null; row = result.next()) {
+      List<String> cells = new ArrayList<>();
+      for (int i = 0; i < row.length; i++) {
+        cells.add(row[i] == null ? null : Values.output(row[i], columns.get(i).type(), context));
+      }
+      rows.add(cells);
+    }
+    List<String> types =
+        columns.stream()
+            .map(column -> column.name() + " " + PgType.of(column.type().base()).typeName())
+            .toList();
+    return new Outcome(
+        columns.isEmpty() && rows.isEmpty() ? null : types, rows, result.updateCount(), null, null);
+  }
+
+  @Override
+  public void close() {
+    database.close();
+  }
+}

@@ -1,0 +1,20 @@
+## Booleans
+SELECT 't'::boolean, 'of'::boolean, ' YES '::boolean, bool 'n', true::text, 2::boolean, true::int => t|f|t|f|true|t|1
+SELECT 'o'::boolean => error 22P02
+SELECT ''::boolean => error 22P02
+## UUIDs
+SELECT '{A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11}'::uuid, uuid 'a0eebc999c0b4ef8bb6d6bb9bd380a11' => a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11
+SELECT 'a0eebc99'::uuid => error 22P02
+## Typed literals
+SELECT int4 '7' AS a, double precision '1.5' AS b, numeric(5, 2) '1.005' AS c, varchar(2) 'abc' AS d, pg_catalog.int2 '3' AS e => 7|1.5|1.01|ab|3
+SELECT int4 '7' AS a, double precision '1.5' AS b, varchar(2) 'abc' AS d => @types a int4, b float8, d varchar
+SELECT 'abc' ~~ 'a%', 'abc' !~~ 'a%', 'abc' ~~* 'A%', 1 OPERATOR(pg_catalog.+) 2 => t|f|t|3
+## Connections
+CREATE TABLE t (id int PRIMARY KEY, tags text[]) => ok
+INSERT INTO t VALUES (1, '{a,"b c",NULL}'), (2, NULL) => ok 2
+BEGIN => ok
+UPDATE t SET tags = '{}' WHERE id = 2 => ok 1
+b: DELETE FROM t WHERE id = 2 => @blocks
+COMMIT => ok
+b: ... => ok 1
+SELECT * FROM t => 1|{a,"b c",NULL}
