@@ -31,7 +31,7 @@ final class PointType extends DataType {
 
   @Override
   public byte[] toBytes(Object value) {
-    return write(ValueCodec.stored(24), (Point) value);
+    return write(ValueCodec.stored(24), (Point) value).array();
   }
 
   @Override
@@ -47,11 +47,11 @@ final class PointType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return write(ByteBuffer.allocate(24), (Point) value);
+    return write(ByteBuffer.allocate(24), (Point) value).array();
   }
 
-  private static byte[] write(ByteBuffer out, Point point) {
-    return out.putDouble(point.x()).putDouble(point.y()).putDouble(point.z()).array();
+  private static ByteBuffer write(ByteBuffer out, Point point) {
+    return out.putDouble(point.x()).putDouble(point.y()).putDouble(point.z());
   }
 
   /// Also reads PostgreSQL's two coordinates.

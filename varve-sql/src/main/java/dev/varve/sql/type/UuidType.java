@@ -35,7 +35,7 @@ final class UuidType extends DataType {
 
   @Override
   public byte[] toBytes(Object value) {
-    return write(ValueCodec.stored(16), (UUID) value);
+    return write(ValueCodec.stored(16), (UUID) value).array();
   }
 
   @Override
@@ -50,11 +50,11 @@ final class UuidType extends DataType {
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return write(ByteBuffer.allocate(16), (UUID) value);
+    return write(ByteBuffer.allocate(16), (UUID) value).array();
   }
 
-  private static byte[] write(ByteBuffer out, UUID id) {
-    return out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+  private static ByteBuffer write(ByteBuffer out, UUID id) {
+    return out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
   }
 
   @Override

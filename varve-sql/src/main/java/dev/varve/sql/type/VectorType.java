@@ -63,9 +63,9 @@ final class VectorType extends DataType {
   @Override
   public byte[] toBytes(Object value) {
     float[] vector = (float[]) value;
-    ByteBuffer out = ValueCodec.stored(4 * vector.length);
-    out.asFloatBuffer().put(vector);
-    return out.array();
+    byte[] bytes = new byte[4 * vector.length];
+    ValueCodec.stored(bytes, 0, bytes.length).asFloatBuffer().put(vector);
+    return bytes;
   }
 
   @Override
