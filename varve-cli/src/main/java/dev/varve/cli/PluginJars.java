@@ -9,7 +9,6 @@ import dev.varve.server.command.CommandPlugin;
 import dev.varve.server.session.CommandTable;
 import dev.varve.sql.function.FunctionPlugin;
 import dev.varve.sql.function.FunctionRegistry;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,9 +102,6 @@ final class PluginJars {
       for (FunctionPlugin plugin : services(jar, FunctionPlugin.class)) {
         String name = claim(plugin.name(), file);
         for (String each : functions.addPlugin(plugin)) {
-          if (SetFunction.named(each) != null) {
-            throw new UsageException("the aggregate " + each + " is built in");
-          }
           items.add(new Item(name, "function", each));
         }
       }

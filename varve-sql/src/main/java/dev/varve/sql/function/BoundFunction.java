@@ -41,6 +41,11 @@ public final class BoundFunction {
         ScalarFunction.of(result, parameters, body, traits), result, parameters, parameters);
   }
 
+  /// Returns the overload that was chosen.
+  public ScalarFunction overload() {
+    return function;
+  }
+
   /// Returns the result type.
   public SqlType type() {
     return type;

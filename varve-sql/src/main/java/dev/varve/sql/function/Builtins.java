@@ -36,6 +36,8 @@ final class Builtins {
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
     SessionFunctions.addTo(this);
+    Aggregates.addTo(this);
+    SeriesFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

@@ -141,6 +141,11 @@ public final class FunctionRegistry {
     return !overloads(name).isEmpty();
   }
 
+  /// Returns whether an aggregate or window function has this name.
+  public boolean isAggregate(String name) {
+    return overloads(name).stream().anyMatch(f -> f.body() instanceof AggregateFunction);
+  }
+
   /// Returns the sorted names of all functions, without operators.
   public Set<String> names() {
     Set<String> names = new TreeSet<>(Builtins.ALL.keySet());

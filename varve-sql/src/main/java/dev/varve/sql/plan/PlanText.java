@@ -67,7 +67,7 @@ public final class PlanText {
     return switch (rel) {
       case Rel.Scan r -> scan(r);
       case Rel.Rows _ -> "Values";
-      case Rel.Series r -> "Series from " + of(r.start()) + " to " + of(r.stop());
+      case Rel.Functions r -> "Function Scan on " + list(Rels.expressions(r), ", ");
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();
       case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");

@@ -3,6 +3,7 @@ package dev.varve.sql.plan;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Expr;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A relational operator. Columns are [Var]s, so their order does not matter and no operator drops
@@ -26,8 +27,18 @@ public sealed interface Rel {
   /// Rows of expressions.
   record Rows(List<Var> columns, List<List<Scalar>> rows) implements Rel {}
 
-  /// The values from `start` to `stop`.
-  record Series(Var column, Scalar start, Scalar stop, Scalar step) implements Rel {}
+  /// Runs functions side by side until the last one ends. Those that end earlier yield nulls.
+  ///
+  /// @param ordinality numbers the rows from 1
+  record Functions(List<TableCall> calls, @Nullable Var ordinality) implements Rel {
+    /// Returns the columns of all calls, followed by the row number.
+    public List<Var> columns() {
+      return Stream.concat(
+              calls.stream().flatMap(call -> call.columns().stream()),
+              Stream.ofNullable(ordinality))
+          .toList();
+    }
+  }
 
   /// Reads a `WITH` query.
   record CommonScan(CommonTable table, List<Var> columns) implements Rel {}
@@ -60,7 +71,8 @@ public sealed interface Rel {
       List<SortKey> order,
       Expr.FrameUnit unit,
       FrameBound start,
-      FrameBound end) {}
+      FrameBound end,
+      Expr.Exclusion exclusion) {}
 
   /// An end of a frame, as in [Expr.FrameBound].
   record FrameBound(int direction, @Nullable Scalar offset) {}

@@ -46,7 +46,7 @@ public final class Rels {
       case Rel.Compute r -> r.values();
       case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
       case Rel.Rows r -> r.rows().stream().flatMap(List::stream).toList();
-      case Rel.Series r -> List.of(r.start(), r.stop(), r.step());
+      case Rel.Functions r -> r.calls().stream().map(TableCall::call).toList();
       case Rel.CommonScan r -> List.of(r.table().query());
       case Rel.WorkScan r -> List.of(r.iteration());
       case Rel.Limit r -> List.of(r.count(), r.offset());
@@ -73,7 +73,7 @@ public final class Rels {
       case Rel.Scan r -> r.columns();
       case Rel.Compute r -> r.columns();
       case Rel.Rows r -> r.columns();
-      case Rel.Series r -> List.of(r.column());
+      case Rel.Functions r -> r.columns();
       case Rel.CommonScan r -> r.columns();
       case Rel.WorkScan r -> r.columns();
       case Rel.Union r -> r.columns();

@@ -151,10 +151,21 @@ final class CallParser {
     if (start.direction() > end.direction()) {
       throw in.error(SqlState.SYNTAX_ERROR, "the window frame starts after its end");
     }
-    if (in.at("exclude")) {
-      throw in.unsupported("EXCLUDE in a window frame");
+    return new Expr.Frame(unit, start, end, exclusion());
+  }
+
+  private Expr.Exclusion exclusion() {
+    if (!in.accept("exclude") || in.accept("no", "others")) {
+      return Expr.Exclusion.NO_OTHERS;
     }
-    return new Expr.Frame(unit, start, end);
+    if (in.accept("current", "row")) {
+      return Expr.Exclusion.CURRENT_ROW;
+    }
+    if (in.accept("group")) {
+      return Expr.Exclusion.GROUP;
+    }
+    in.expect("ties");
+    return Expr.Exclusion.TIES;
   }
 
   private Expr.FrameBound bound(int unboundedDirection) {

@@ -70,7 +70,15 @@ public sealed interface Expr {
       @Nullable Name base, List<Expr> partition, List<Query.Order> order, @Nullable Frame frame) {}
 
   /// The rows of a partition that a window function sees.
-  record Frame(FrameUnit unit, FrameBound start, FrameBound end) {}
+  record Frame(FrameUnit unit, FrameBound start, FrameBound end, Exclusion exclusion) {}
+
+  /// The rows around the current one that `EXCLUDE` takes out of a frame.
+  enum Exclusion {
+    NO_OTHERS,
+    CURRENT_ROW,
+    GROUP,
+    TIES
+  }
 
   /// The unit of a frame's offsets.
   enum FrameUnit {

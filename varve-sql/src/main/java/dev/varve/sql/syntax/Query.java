@@ -70,8 +70,16 @@ public record Query(
   public record Derived(Query query, Name alias, List<Name> columns, boolean lateral)
       implements From {}
 
-  /// A function in `FROM`, such as `generate_series`.
-  public record TableCall(Expr.Call call, Name alias, List<Name> columns) implements From {}
+  /// A function in `FROM`, or the functions of `ROWS FROM`.
+  public record Functions(
+      List<FunctionItem> items, boolean ordinality, @Nullable Name alias, List<Name> columns)
+      implements From {}
+
+  /// One function in `FROM`, with its column definition list if it has one.
+  public record FunctionItem(Expr call, List<ColumnDefinition> columns) {}
+
+  /// A column that the caller of a function defines.
+  public record ColumnDefinition(Name name, TypeName type) {}
 
   /// A join. A comma or `CROSS JOIN` is an inner join without a condition.
   public record Join(

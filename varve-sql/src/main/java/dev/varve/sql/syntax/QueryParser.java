@@ -303,21 +303,23 @@ final class QueryParser {
       in.expect(")");
       return nested;
     }
-    Name name = in.tableName();
-    if (in.at("(")) {
-      return new Query.TableCall(
-          new Expr.Call(name.qualified(), in.parenthesized(exprs::expression), at),
-          alias(name),
-          in.optionalNames());
+    if (FunctionsParser.isNext(in)) {
+      return new FunctionsParser(in, this).functions();
     }
+    Name name = in.tableName();
     return new Query.Named(name, alias(name), in.optionalNames());
+  }
+
+  @Nullable Name optionalAlias() {
+    boolean keyword = in.at("set") || in.at("asof") || (in.at("latest") && in.peek(1).is("by"));
+    return in.accept("as") || (in.atName() && !keyword) ? in.name() : null;
   }
 
   /// Reads an optional alias; the default is the table's name without its schema.
   Name alias(Name table) {
-    boolean keyword = in.at("set") || in.at("asof") || (in.at("latest") && in.peek(1).is("by"));
-    if (in.accept("as") || (in.atName() && !keyword)) {
-      return in.name();
+    Name alias = optionalAlias();
+    if (alias != null) {
+      return alias;
     }
     return new Name(table.text(), table.position());
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.exec.batch;
 
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.SpillFile;
+import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -110,6 +111,11 @@ public final class Workspace {
       spilledBytes += file.size();
       file.close();
     }
+  }
+
+  /// Returns the running statement.
+  public FunctionContext functions() {
+    return context.get();
   }
 
   /// Throws if the statement was cancelled or has timed out.

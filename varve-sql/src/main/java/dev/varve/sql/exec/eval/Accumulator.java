@@ -2,8 +2,9 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -24,26 +25,28 @@ public class Accumulator {
 
   /// Creates the accumulator for a call whose arguments are at the given positions.
   public static Accumulator of(SetCall call, int[] args, Workspace workspace) {
-    return call.distinct() || !call.order().isEmpty() || call.function() == SetFunction.STRING_AGG
+    return call.distinct()
+            || !call.order().isEmpty()
+            || call.function().method() instanceof AggregateFunction.Reduction
         ? new SortingAccumulator(call, args, workspace)
         : streaming(call, args);
   }
 
   /// Creates an accumulator that keeps its groups in memory and can merge them.
   public static Accumulator streaming(SetCall call, int[] args) {
-    SetFunction function = call.function();
+    if (call.function().method() instanceof AggregateFunction.Fold fold) {
+      return new Accumulators.Folding(args, call.firstPassed(), fold);
+    }
+    Intrinsic function = (Intrinsic) call.function().method();
     return switch (function) {
       case COUNT -> new Accumulator(args);
       case SUM, AVG ->
           new Accumulators.Sum(
-              args,
-              call.args().getFirst().type(),
-              call.result().type(),
-              function == SetFunction.AVG);
-      case MIN, BOOL_AND, ANY_VALUE -> new Accumulators.Extreme(args, call.result().type(), -1);
-      case MAX, BOOL_OR -> new Accumulators.Extreme(args, call.result().type(), 1);
+              args, call.args().getFirst().type(), call.result().type(), function == Intrinsic.AVG);
+      case MIN -> new Accumulators.Extreme(args, call.result().type(), -1);
+      case MAX -> new Accumulators.Extreme(args, call.result().type(), 1);
       case VAR_SAMP, VAR_POP, STDDEV_SAMP, STDDEV_POP -> new Accumulators.Variance(args, function);
-      case STRING_AGG -> new Accumulators.Concatenation(args);
+
       default -> throw new IllegalArgumentException(function.toString());
     };
   }

@@ -4,17 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
-import dev.varve.sql.plan.SetFunction;
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.Arrays;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The aggregate functions that take their input in any order.
@@ -206,11 +204,11 @@ final class Accumulators {
 
   /// Variance and standard deviation by Welford's method, which stays accurate for large means.
   static final class Variance extends Accumulator {
-    private final SetFunction function;
+    private final Intrinsic function;
     private double[] means = {};
     private double[] squares = {};
 
-    Variance(int[] args, SetFunction function) {
+    Variance(int[] args, Intrinsic function) {
       super(args);
       this.function = function;
     }
@@ -249,68 +247,70 @@ final class Accumulators {
     public @Nullable Object result(int group) {
       long divisor =
           counts[group]
-              - (function == SetFunction.VAR_SAMP || function == SetFunction.STDDEV_SAMP ? 1 : 0);
+              - (function == Intrinsic.VAR_SAMP || function == Intrinsic.STDDEV_SAMP ? 1 : 0);
       if (divisor <= 0) {
         return null;
       }
       double variance = squares[group] / divisor;
-      return function == SetFunction.VAR_SAMP || function == SetFunction.VAR_POP
+      return function == Intrinsic.VAR_SAMP || function == Intrinsic.VAR_POP
           ? variance
           : Math.sqrt(variance);
     }
   }
 
-  /// `string_agg`. Each value is stored after its separator, and the first separator is cut off.
-  static final class Concatenation extends Accumulator {
-    private @Nullable StringBuilder[] texts = {};
-    private int[] starts = {};
+  /// A function that keeps an object for each group.
+  static final class Folding extends Accumulator {
+    private final int first;
+    private final AggregateFunction.Fold fold;
+    private AggregateFunction.@Nullable State[] states = {};
 
-    Concatenation(int[] args) {
+    Folding(int[] args, int first, AggregateFunction.Fold fold) {
       super(args);
+      this.first = first;
+      this.fold = fold;
     }
 
     @Override
     void grow(int groups) {
-      texts = Arrays.copyOf(texts, groups);
-      starts = Arrays.copyOf(starts, groups);
+      states = Arrays.copyOf(states, groups);
     }
 
     @Override
     void accept(Batch batch, int row, int group) {
-      String separator = Objects.toString(batch.columns[args[1]].get(row), "");
-      append(group, separator + batch.columns[args[0]].get(row), separator.length());
+      AggregateFunction.State state = take(group);
+      state.add(Reductions.arguments(batch, row, args, first));
+      valueBytes += state.bytes();
     }
 
     @Override
     void combine(int into, int from) {
-      append(into, requireNonNull(texts[from]), starts[from]);
+      AggregateFunction.State state = take(into);
+      state.merge(requireNonNull(states[from]));
+      valueBytes += state.bytes();
     }
 
-    private void append(int group, CharSequence more, int start) {
-      if (counts[group] == 0) {
-        texts[group] = new StringBuilder();
-        starts[group] = start;
+    /// Returns a group's state, whose size the caller counts again after changing it.
+    private AggregateFunction.State take(int group) {
+      AggregateFunction.State state = states[group];
+      if (state == null) {
+        state = fold.start();
+        states[group] = state;
+      } else {
+        valueBytes -= state.bytes();
       }
-      StringBuilder text = requireNonNull(texts[group]);
-      if (text.length() + more.length() > SqlType.VALUE_BYTES_MAX) {
-        throw new SqlException(
-            SqlState.PROGRAM_LIMIT_EXCEEDED,
-            "the result of string_agg exceeds " + SqlType.VALUE_BYTES_MAX + " characters");
-      }
-      text.append(more);
-      valueBytes += 3L * more.length();
+      return state;
     }
 
     @Override
     public void clear(int group) {
-      valueBytes -= counts[group] == 0 ? 0 : 3L * requireNonNull(texts[group]).length();
-      texts[group] = null;
       super.clear(group);
+      valueBytes -= states[group] instanceof AggregateFunction.State state ? state.bytes() : 0;
+      states[group] = null;
     }
 
     @Override
     public @Nullable Object result(int group) {
-      return counts[group] == 0 ? null : requireNonNull(texts[group]).substring(starts[group]);
+      return states[group] instanceof AggregateFunction.State state ? state.result() : null;
     }
   }
 }

@@ -8,21 +8,19 @@ import dev.varve.sql.exec.batch.RowOrder;
 import dev.varve.sql.exec.batch.Sorter;
 import dev.varve.sql.exec.batch.Source;
 import dev.varve.sql.exec.batch.Workspace;
+import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate whose state has no fixed size: `DISTINCT`, an order, a percentile or `string_agg`.
-/// Its input goes through an external sort, and the groups are computed one after the other.
+/// An aggregate whose state has no fixed size: `DISTINCT`, an order, or a reduction. Its input goes
+/// through an external sort, and the groups are computed one after the other.
 final class SortingAccumulator extends Accumulator {
   /// The size of the table that removes frequent duplicates before the sort.
   private static final int SEEN_BYTES = 1 << 20;
@@ -37,7 +35,13 @@ final class SortingAccumulator extends Accumulator {
   private final Batch view;
 
   private final Batch kept;
+  private final int[] positions;
   private final @Nullable Accumulator function;
+  private final Reductions reductions;
+
+  /// The rows of the current group that are still to be read.
+  private long remaining;
+
   private int[] rows = {};
   private @Nullable Source sorted;
   private Batch current = new Batch(0);
@@ -65,10 +69,12 @@ final class SortingAccumulator extends Accumulator {
     seen = new KeyTable(types);
     view = new Batch(types);
     kept = new Batch(types);
+    positions = IntStream.range(0, call.args().size()).toArray();
     function =
-        call.function().isPercentile()
+        call.function().method() instanceof AggregateFunction.Reduction
             ? null
-            : streaming(call, Arrays.copyOf(Batch.allRows(), call.args().size()));
+            : streaming(call, positions);
+    reductions = new Reductions(call, workspace, memory);
   }
 
   @Override
@@ -91,7 +97,7 @@ final class SortingAccumulator extends Accumulator {
     int count = 0;
     for (int row = 0; row < batch.size; row++) {
       if (groups[row] >= 0
-          && !view.columns[0].nulls[row]
+          && (positions.length == 0 || !view.columns[0].nulls[row])
           && (rows[row] < 0 || rows[row] >= known)) {
         counts[groups[row]]++;
         rows[count++] = row;
@@ -112,48 +118,44 @@ final class SortingAccumulator extends Accumulator {
 
   @Override
   public @Nullable Object result(int group) {
+    remaining = counts[group];
+    kept.size = 0;
     if (function == null) {
-      return counts[group] == 0 ? null : percentile(counts[group]);
+      Object result =
+          reductions.apply(
+              remaining,
+              () ->
+                  nextOfGroup()
+                      ? Reductions.arguments(current, at, positions, call.firstPassed())
+                      : null);
+      for (; remaining > 0; remaining--) {
+        advance();
+      }
+      return result;
     }
     function.reserve(1);
     function.clear(0);
-    for (long i = 0; i < counts[group]; i++) {
-      advance();
-      if (i == 0 || !call.distinct() || order.compare(current, at, kept, 0) != 0) {
-        function.add(current, at, 0);
-        memory.require(function.bytes(), "one result of an aggregate");
-        kept.size = 0;
-        kept.appendRow(current, at);
-      }
+    while (nextOfGroup()) {
+      function.add(current, at, 0);
     }
     return function.result(0);
   }
 
-  private @Nullable Object percentile(long count) {
-    Object result = null;
-    for (long i = 0; i < count; i++) {
+  /// Moves to the group's next row that `DISTINCT` does not remove.
+  private boolean nextOfGroup() {
+    while (remaining > 0) {
+      remaining--;
       advance();
-      double position =
-          current.columns[1].nulls[at] ? -1 : position(current.columns[1].doubles[at], count);
-      if (i == (long) position) {
-        result = current.columns[0].get(at);
-      } else if (i == (long) Math.ceil(position) && result instanceof Double lower) {
-        result =
-            lower + (position - Math.floor(position)) * (current.columns[0].doubles[at] - lower);
+      if (!call.distinct()) {
+        return true;
+      }
+      if (kept.size == 0 || order.compare(current, at, kept, 0) != 0) {
+        kept.size = 0;
+        kept.appendRow(current, at);
+        return true;
       }
     }
-    return result;
-  }
-
-  private double position(double fraction, long count) {
-    if (!(fraction >= 0 && fraction <= 1)) {
-      throw new SqlException(
-          SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-          "a percentile must be between 0 and 1, not " + fraction);
-    }
-    return call.function() == SetFunction.PERCENTILE_DISC
-        ? Math.max(0, Math.ceil(fraction * count) - 1)
-        : fraction * (count - 1);
+    return false;
   }
 
   @Override

@@ -131,10 +131,8 @@ public final class OperatorBuilder {
               new Node(
                   Sources.rows(environment, types(r.columns()), r.rows().size(), values(r.rows())),
                   r.columns());
-          case Rel.Series r ->
-              new Node(
-                  Sources.series(environment, r.column().type(), constants(Rels.expressions(r))),
-                  List.of(r.column()));
+          case Rel.Functions r ->
+              new Node(new FunctionScan(environment, r, compiler(List.of())), r.columns());
           case Rel.Aggregate r -> aggregate(r, needed);
           case Rel.Sort r -> sort(r, needed, false);
           case Rel.Limit r -> limit(r, needed);

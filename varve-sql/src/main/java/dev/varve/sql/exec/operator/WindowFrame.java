@@ -9,7 +9,9 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.LocalTime;
 import org.jspecify.annotations.Nullable;
 
 /// The current row of a window, its peers and its frame. All positions only move forward, and each
@@ -17,6 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class WindowFrame {
   /// More rows than any input has, and small enough to add to a position.
   static final long FAR = Long.MAX_VALUE / 4;
+
+  private static final long DAY_MICROS = 86_400_000_000L;
+
+  /// A bound outside the range of the key's type.
+  private enum Beyond {
+    BELOW,
+    ABOVE
+  }
 
   final WindowRows rows;
   long partitionStart;
@@ -37,14 +47,21 @@ final class WindowFrame {
     this.orderColumn = orderColumn;
     this.offsets = offsets;
     for (Object offset : offsets) {
-      if (offset == null
+      if (offset == null) {
+        throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "a frame offset must not be null");
+      }
+      if (isNaN(offset)
           || Values.compare(
                   offset, offset instanceof Interval ? new Interval(0, 0, 0) : (Object) 0L)
               < 0) {
         throw new SqlException(
-            SqlState.INVALID_PARAMETER_VALUE, "a frame offset must not be null or negative");
+            SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE, "a frame offset must not be negative");
       }
     }
+  }
+
+  private static boolean isNaN(Object value) {
+    return value instanceof Double number && number.isNaN();
   }
 
   /// Moves to the next row, or returns false at the end of the input.
@@ -88,6 +105,21 @@ final class WindowFrame {
     return end;
   }
 
+  boolean hasExclusion() {
+    return spec.exclusion() != Expr.Exclusion.NO_OTHERS;
+  }
+
+  /// Returns the first row from this one on that `EXCLUDE` does not remove.
+  long included(long row) {
+    return switch (spec.exclusion()) {
+      case NO_OTHERS -> row;
+      case CURRENT_ROW -> row == current ? row + 1 : row;
+      case GROUP -> row >= peersStart && row < peersEnd() ? peersEnd : row;
+      case TIES ->
+          row < peersStart || row >= peersEnd() ? row : row <= current ? current : peersEnd;
+    };
+  }
+
   boolean startsAtPartition() {
     return spec.start().direction() < 0 && spec.start().offset() == null;
   }
@@ -106,7 +138,7 @@ final class WindowFrame {
         spec.unit() == Expr.FrameUnit.RANGE && bound.direction() != 0
             ? rows.value(current, orderColumn)
             : null;
-    Object target = key == null ? null : shift(key, offset, bound.direction());
+    Object target = key == null ? null : shift(key, offset, bound.direction(), side);
     long group = rows.peerGroup(current) + steps;
     long row = from;
     while (rows.has(row)
@@ -117,10 +149,29 @@ final class WindowFrame {
     return row;
   }
 
-  private Object shift(Object key, Object offset, int direction) {
-    char op = (direction > 0) == spec.order().getFirst().descending() ? '-' : '+';
-    return Arithmetic.apply(
-        op, key, offset, Arithmetic.resultType(op, Values.typeOf(key), Values.typeOf(offset)));
+  /// Returns the key at a bound of a `RANGE` frame.
+  private Object shift(Object key, Object offset, int direction, int side) {
+    boolean descending = spec.order().getFirst().descending();
+    char op = (direction > 0) == descending ? '-' : '+';
+    Beyond overflow = op == '+' ? Beyond.ABOVE : Beyond.BELOW;
+    if (key instanceof Double number) {
+      double target = op == '+' ? number + (Double) offset : number - (Double) offset;
+      // An infinite offset from an infinite key leaves this side of the frame open.
+      return Double.isNaN(target) && !number.isNaN()
+          ? ((side == 0) == descending ? Beyond.ABOVE : Beyond.BELOW)
+          : (Object) target;
+    }
+    if (key instanceof LocalTime time) {
+      long micros = ((Interval) offset).micros();
+      long target = time.toNanoOfDay() / 1000 + (op == '+' ? micros : -micros);
+      return target >= 0 && target < DAY_MICROS ? LocalTime.ofNanoOfDay(target * 1000) : overflow;
+    }
+    SqlType type = Arithmetic.resultType(op, Values.typeOf(key), Values.typeOf(offset));
+    try {
+      return Arithmetic.apply(op, key, offset, type);
+    } catch (SqlException _) {
+      return overflow;
+    }
   }
 
   private int compare(long row, Object target) {
@@ -129,6 +180,10 @@ final class WindowFrame {
     if (value == null) {
       return key.nullsFirst() ? -1 : 1;
     }
-    return key.descending() ? Values.compare(target, value) : Values.compare(value, target);
+    int order =
+        target instanceof Beyond
+            ? (target == Beyond.BELOW || isNaN(value) ? 1 : -1)
+            : Integer.signum(Values.compare(value, target));
+    return key.descending() ? -order : order;
   }
 }

@@ -3,22 +3,28 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.PagedRows;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Accumulator;
+import dev.varve.sql.exec.eval.Reductions;
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Computes one window function for each row in turn.
 ///
 /// A sliding aggregate takes constant amortized time for any frame. The frame is split at `middle`:
 /// each row before it has the aggregate from itself to `middle`, and one running aggregate covers
-/// the rest.
+/// the rest. With `EXCLUDE`, and for a reduction, the frame is read again for each row.
 final class WindowFunction {
   private static final int TAIL = 0;
   private static final int RESULT = 1;
 
-  private final SetFunction function;
+  private final SetCall call;
+  private final Workspace workspace;
+  private final @Nullable Intrinsic function;
+  private final Reductions reductions;
   private final int[] args;
   private final WindowFrame frame;
   private final Workspace.Account memory;
@@ -29,12 +35,27 @@ final class WindowFunction {
 
   private long added;
 
+  /// The last frame that was read whole, and its result.
+  private long lastStart = -1;
+
+  private long lastEnd;
+  private @Nullable Object lastResult;
+
   WindowFunction(SetCall call, int[] args, WindowFrame frame, Workspace workspace) {
-    function = call.function();
+    this.call = call;
+    this.workspace = workspace;
+    function =
+        call.function().form() == AggregateFunction.Form.WINDOW
+            ? (Intrinsic) call.function().method()
+            : null;
     this.args = args;
     this.frame = frame;
     memory = workspace.account();
-    aggregate = function.needsWindow() ? null : Accumulator.streaming(call, args);
+    aggregate =
+        function != null || call.function().method() instanceof AggregateFunction.Reduction
+            ? null
+            : Accumulator.streaming(call, args);
+    reductions = new Reductions(call, workspace, memory);
   }
 
   /// Returns the first row that later calls can read.
@@ -42,16 +63,18 @@ final class WindowFunction {
     return switch (function) {
       case ROW_NUMBER, RANK, DENSE_RANK, PERCENT_RANK, CUME_DIST, NTILE -> frame.current;
       case LAG, LEAD -> frame.partitionStart;
-      default ->
-          aggregate != null && frame.startsAtPartition()
+      case null, default ->
+          aggregate != null && frame.startsAtPartition() && !frame.hasExclusion()
               ? frame.end()
               : Math.min(frame.start(), frame.end());
     };
   }
 
   @Nullable Object value() {
-    if (aggregate != null) {
-      return slide(aggregate, frame.start(), frame.end());
+    if (function == null) {
+      return aggregate == null || frame.hasExclusion()
+          ? reread()
+          : slide(aggregate, frame.start(), frame.end());
     }
     long before = frame.peersStart - frame.partitionStart;
     return switch (function) {
@@ -62,13 +85,12 @@ final class WindowFunction {
       case CUME_DIST -> (double) (frame.peersEnd() - frame.partitionStart) / frame.partitionSize();
       case NTILE -> argument(0) instanceof Long tiles ? tile(positive(tiles)) : null;
       case LAG, LEAD ->
-          argument(1) instanceof Long distance
+          (args.length < 2 ? (Object) 1L : argument(1)) instanceof Long distance
               ? neighbour(Math.clamp(distance, -WindowFrame.FAR, WindowFrame.FAR))
               : null;
-      case FIRST_VALUE -> inFrame(frame.start());
-      case LAST_VALUE -> inFrame(frame.end() - 1);
-      case NTH_VALUE ->
-          argument(1) instanceof Long n ? inFrame(frame.start() + positive(n) - 1) : null;
+      case FIRST_VALUE -> nth(1);
+      case LAST_VALUE -> last();
+      case NTH_VALUE -> argument(1) instanceof Long n ? nth(positive(n)) : null;
       default -> throw new IllegalStateException(function.toString());
     };
   }
@@ -80,7 +102,12 @@ final class WindowFunction {
   private long positive(long value) {
     if (value <= 0) {
       throw new SqlException(
-          SqlState.INVALID_PARAMETER_VALUE, "the argument of " + function + " must be positive");
+          function == Intrinsic.NTILE
+              ? SqlState.INVALID_ARGUMENT_FOR_NTILE_FUNCTION
+              : SqlState.INVALID_ARGUMENT_FOR_NTH_VALUE_FUNCTION,
+          "the argument of "
+              + String.valueOf(function).toLowerCase(Locale.ROOT)
+              + " must be positive");
     }
     return Math.min(value, WindowFrame.FAR);
   }
@@ -93,14 +120,61 @@ final class WindowFunction {
   }
 
   private @Nullable Object neighbour(long distance) {
-    long row = frame.current + (function == SetFunction.LAG ? -distance : distance);
+    long row = frame.current + (function == Intrinsic.LAG ? -distance : distance);
     return row >= frame.partitionStart && frame.rows.has(row)
         ? frame.rows.value(row, args[0])
-        : argument(2);
+        : args.length < 3 ? null : argument(2);
   }
 
-  private @Nullable Object inFrame(long row) {
-    return row >= frame.start() && row < frame.end() ? frame.rows.value(row, args[0]) : null;
+  private @Nullable Object nth(long n) {
+    long end = frame.end();
+    long row = frame.hasExclusion() ? frame.included(frame.start()) : frame.start() + n - 1;
+    for (long i = 1; frame.hasExclusion() && i < n && row < end; i++) {
+      row = frame.included(row + 1);
+    }
+    return row < end ? frame.rows.value(row, args[0]) : null;
+  }
+
+  private @Nullable Object last() {
+    long start = frame.start();
+    long row = frame.end() - 1;
+    while (row >= start && frame.included(row) != row) {
+      row--;
+    }
+    return row >= start ? frame.rows.value(row, args[0]) : null;
+  }
+
+  private @Nullable Object reread() {
+    long start = frame.start();
+    long end = frame.end();
+    if (start == lastStart && end == lastEnd && !frame.hasExclusion()) {
+      return lastResult;
+    }
+    workspace.checkCancelled();
+    lastStart = start;
+    lastEnd = end;
+    added = start;
+    if (aggregate == null) {
+      lastResult = reductions.apply(-1, this::nextArguments);
+      return lastResult;
+    }
+    aggregate.reserve(1);
+    aggregate.clear(TAIL);
+    for (long row = frame.included(start); row < end; row = frame.included(row + 1)) {
+      add(aggregate, row, TAIL);
+    }
+    return aggregate.result(TAIL);
+  }
+
+  private @Nullable Object @Nullable [] nextArguments() {
+    for (long row = frame.included(added); row < lastEnd; row = frame.included(row + 1)) {
+      PagedRows.Page page = frame.rows.pages().page(row);
+      if (!page.rows().columns[args[0]].nulls[page.index(row)]) {
+        added = row + 1;
+        return Reductions.arguments(page.rows(), page.index(row), args, call.firstPassed());
+      }
+    }
+    return null;
   }
 
   private @Nullable Object slide(Accumulator state, long start, long end) {

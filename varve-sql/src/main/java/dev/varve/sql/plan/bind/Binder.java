@@ -190,6 +190,12 @@ public final class Binder {
     }
   }
 
+  /// Calls a built-in function on typed arguments.
+  Scalar call(String name, List<Scalar> args) {
+    return new Scalar.Call(
+        name, functions.resolve(name, args.stream().map(Scalar::type).toList()), args);
+  }
+
   boolean allowsQueries() {
     return schema != null;
   }

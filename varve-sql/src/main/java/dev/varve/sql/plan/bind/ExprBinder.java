@@ -6,7 +6,6 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
@@ -302,9 +301,8 @@ final class ExprBinder {
   private Scalar call(Expr.Call call) {
     String name = call.name();
     List<Expr> arguments = call.arguments();
-    SetFunction setFunction = SetFunction.named(name);
-    if (setFunction != null) {
-      return new SetCallBinder(binder, scope, call, setFunction).bind();
+    if (binder.functions.isAggregate(name)) {
+      return new SetCallBinder(binder, scope, call).bind();
     }
     if (JsonCalls.isAggregate(name)) {
       return bind(JsonCalls.aggregate(call));
@@ -319,7 +317,11 @@ final class ExprBinder {
           SqlState.UNDEFINED_FUNCTION,
           Names.quote(name)
               + " is not an aggregate or window function"
-              + Names.suggest(name, SetFunction.names()));
+              + Names.suggest(
+                  name,
+                  binder.functions.names().stream()
+                      .filter(binder.functions::isAggregate)
+                      .toList()));
     }
     if (name.equals("if") && arguments.size() == 3) {
       return choice(
@@ -354,10 +356,7 @@ final class ExprBinder {
 
   private Scalar function(String name, List<Scalar> args) {
     if (!binder.functions.contains(name)) {
-      List<String> known =
-          Rels.concat(
-              Rels.concat(SetFunction.names(), List.of("coalesce", "ifnull")),
-              binder.functions.names());
+      List<String> known = Rels.concat(List.of("coalesce", "ifnull"), binder.functions.names());
       throw new SqlException(
           SqlState.UNDEFINED_FUNCTION,
           "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
@@ -366,6 +365,6 @@ final class ExprBinder {
     for (int i = 0; i < args.size(); i++) {
       args.set(i, types.adopt(args.get(i), function.parameterTypes().get(i)));
     }
-    return new Scalar.Call(name, function, args);
+    return SetReturning.lift(new Scalar.Call(name, function, args), scope);
   }
 }

@@ -14,7 +14,6 @@ import dev.varve.sql.syntax.Query.JoinKind;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -46,8 +45,8 @@ final class FromBinder {
                   .queries()
                   .bind(f.query(), f.lateral() ? new Scope(outer, preceding) : outer)
                   .renamed(f.columns()));
-      case Query.TableCall f ->
-          source(f.alias(), series(f, new Scope(outer, preceding)).renamed(f.columns()));
+      case Query.Functions f ->
+          new FunctionsBinder(binder, new Scope(outer, preceding)).bind(f, this);
       case Query.Join f -> join(f, outer, preceding);
     };
   }
@@ -77,37 +76,6 @@ final class FromBinder {
 
   Relation table(Query.Named from) {
     return new RelationBinder(binder).target(from);
-  }
-
-  private Relation series(Query.TableCall from, Scope scope) {
-    Expr.Call call = from.call();
-    List<Scalar> args = new ExprBinder(binder, scope).bindAll(call.arguments());
-    if (!call.name().matches("(pg_catalog\\.)?generate_series")
-        || args.size() < 2
-        || args.size() > 3) {
-      throw new SqlException(
-              SqlState.UNDEFINED_FUNCTION,
-              "the only function allowed in FROM is generate_series(start, stop [, step])")
-          .at(call.position());
-    }
-    SqlType ends = Coercion.common(args.subList(0, 2), call.name());
-    Scalar step = args.size() == 3 ? args.get(2) : new Scalar.Constant(1L, SqlType.INTEGER);
-    boolean temporal = ends.isDateTime() || step.type().kind() == SqlType.Kind.INTERVAL;
-    SqlType type =
-        temporal
-            ? (ends.kind() == SqlType.Kind.TIMESTAMPTZ ? ends : SqlType.TIMESTAMP)
-            : Coercion.common(
-                List.of(new Scalar.Constant(0L, SqlType.INTEGER), args.get(0), args.get(1), step),
-                call.name());
-    Var column = new Var(from.alias().text(), type);
-    Coercion types = binder.types;
-    Rel plan =
-        new Rel.Series(
-            column,
-            types.require(args.get(0), type, "the start"),
-            types.require(args.get(1), type, "the end"),
-            types.require(step, temporal ? SqlType.INTERVAL : type, "the step"));
-    return new Relation(plan, List.of(column), List.of(from.alias().text()));
   }
 
   private Source join(Query.Join join, Scope outer, List<Field> preceding) {

@@ -45,6 +45,10 @@ final class Grouping {
     keys.computeIfAbsent(key, inputs::add);
   }
 
+  List<Scalar> keys() {
+    return List.copyOf(keys.keySet());
+  }
+
   Var add(SetCall call) {
     return calls
         .computeIfAbsent(
@@ -91,9 +95,10 @@ final class Grouping {
     return Rels.inputs(rel).stream().anyMatch(input -> dependsOnKeys(input, column));
   }
 
-  Rel plan() {
+  /// Plans the grouping of an input that extends the rows of `FROM`.
+  Rel plan(Rel input) {
     perGroup.replaceAll(this::grouped);
     return new Rel.Aggregate(
-        inputs.over(from), List.copyOf(keys.values()), List.copyOf(calls.values()));
+        inputs.over(input), List.copyOf(keys.values()), List.copyOf(calls.values()));
   }
 }

@@ -38,6 +38,10 @@ final class Projection {
     return column;
   }
 
+  List<Scalar> values() {
+    return values;
+  }
+
   void rewrite(UnaryOperator<Scalar> rewriter) {
     values.replaceAll(rewriter);
   }

@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
@@ -8,8 +9,8 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
@@ -266,7 +267,7 @@ final class QueryBinder {
   }
 
   /// Plans `INTERSECT` and `EXCEPT` by counting how often each row occurs on each side.
-  private static Rel countSides(
+  private Rel countSides(
       Query.SetOperation operation, Rel.Branch left, Rel.Branch right, List<Var> columns) {
     List<Var> marks = marks();
     List<SetCall> counts =
@@ -275,10 +276,9 @@ final class QueryBinder {
                 mark ->
                     new SetCall(
                         new Var("count(" + mark + ")", SqlType.BIGINT),
-                        SetFunction.COUNT,
-                        List.of(mark),
-                        false,
-                        List.of()))
+                        AggregateFunction.Form.PLAIN,
+                        AggregateFunction.Intrinsic.COUNT,
+                        List.of(mark)))
             .toList();
     Rel both =
         new Rel.Union(
@@ -298,10 +298,11 @@ final class QueryBinder {
         except
             ? new Scalar.Apply(Op.SUBTRACT, List.of(a, b), SqlType.BIGINT)
             : Scalars.when(Scalars.test(Op.LT, a, b), a, b);
+    Scalar series = binder.call("generate_series", List.of(Scalars.ONE, copies));
     return new Rel.LoopJoin(
         JoinType.INNER,
         counted,
-        new Rel.Series(new Var("copy", SqlType.BIGINT), Scalars.ONE, copies, Scalars.ONE));
+        new Rel.Functions(List.of(TableCall.of(series, new Var("copy", SqlType.BIGINT))), null));
   }
 
   private static List<Var> marks() {

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class Scope {
   /// A column under a table alias. A hidden column is reachable only with the alias.
   record Field(String table, String name, Var column, boolean hidden) {
+    /// Creates the field for an alias that stands for a single value, as that of a function does.
+    static Field whole(String table, Var column) {
+      return new Field(table, "", column, true);
+    }
+
     Field hide() {
       return new Field(table, name, column, true);
     }
@@ -33,6 +38,9 @@ final class Scope {
 
   /// Collects window functions; null while binding a clause that allows none.
   @Nullable Windows windows;
+
+  /// Collects set-returning functions; null while binding a clause that allows none.
+  @Nullable SetReturning sets;
 
   Scope(@Nullable Scope parent, List<Field> fields) {
     this.parent = parent;
@@ -71,6 +79,12 @@ final class Scope {
         throw unknownColumn(name, scope.expand(name.table(), name.position()));
       }
     }
+    for (Scope scope = this; scope != null && name.table() == null; scope = scope.parent) {
+      Field whole = scope.find(new Expr.ColumnName(name.name(), "", name.position()));
+      if (whole != null) {
+        return scope.mention(whole, name.position());
+      }
+    }
     throw name.table() == null
         ? unknownColumn(name, visible())
         : unknownTable(name.table(), name.position());
@@ -107,7 +121,9 @@ final class Scope {
   /// Returns the fields of `*` or `table.*`.
   List<Field> expand(@Nullable String table, int position) {
     List<Field> found =
-        fields.stream().filter(f -> table == null ? !f.hidden : f.table.equals(table)).toList();
+        fields.stream()
+            .filter(f -> table == null ? !f.hidden : f.table.equals(table) && !f.name.isEmpty())
+            .toList();
     if (found.isEmpty()) {
       throw table == null
           ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)

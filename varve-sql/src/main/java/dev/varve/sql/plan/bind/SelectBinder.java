@@ -23,6 +23,7 @@ final class SelectBinder {
   private final Rel rows;
   private final Grouping grouping;
   private final Windows windows;
+  private final SetReturning sets = new SetReturning();
 
   /// The select list. Sort keys that it lacks are appended as values without names.
   private final SelectList list;
@@ -40,6 +41,7 @@ final class SelectBinder {
     windows = new Windows(rows, select.windows());
     scope.grouping = grouping;
     scope.windows = windows;
+    scope.sets = sets;
     list = SelectList.bind(select.items(), binder, scope);
   }
 
@@ -47,7 +49,9 @@ final class SelectBinder {
     List<Integer> sortEntries = order.stream().map(key -> entry(key.expr())).toList();
     List<Integer> distinctEntries = select.distinctOn().stream().map(this::entry).toList();
     scope.windows = null;
-    Rel plan = windows.over(group());
+    list.values().forEach(sets::check);
+    Rel grouped = group();
+    Rel plan = sets.over(windows.over(sets.over(grouped, windows.reads())));
     Projection projection = new Projection(plan);
     List<Var> columns = list.values().stream().map(projection::add).toList();
     plan = projection.over(plan);
@@ -88,16 +92,20 @@ final class SelectBinder {
   }
 
   private Rel group() {
+    scope.sets = null;
     List<Scalar> having = new ArrayList<>(exprs.conditions(select.having()));
     scope.grouping = null;
+    scope.sets = sets;
     select.groupBy().forEach(key -> grouping.addKey(groupKey(key)));
     if (grouping.isEmpty() && having.isEmpty()) {
       return rows;
     }
+    Rel input = sets.over(rows, grouping.keys());
+    sets.rewrite(grouping::grouped);
     list.values().replaceAll(grouping::grouped);
     having.replaceAll(grouping::grouped);
     windows.group(grouping);
-    return Rels.filter(grouping.plan(), having);
+    return Rels.filter(grouping.plan(input), having);
   }
 
   /// In `GROUP BY`, unlike in `ORDER BY`, an input column hides an output column of the same name.

@@ -35,6 +35,10 @@ record SelectList(List<Scalar> values, List<String> names) {
     return item.alias() == null ? nameOf(item.expr(), "?column?") : item.alias();
   }
 
+  static String nameOf(Expr expr) {
+    return nameOf(expr, "?column?");
+  }
+
   private static String nameOf(Expr expr, String otherwise) {
     return switch (expr) {
       case Expr.ColumnName e -> e.name();

@@ -1,11 +1,16 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.AggregateFunction.Form;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
+import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
@@ -21,63 +26,189 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds one call of an aggregate or window function and adds it to its query.
 final class SetCallBinder {
+  /// The functions that take a value and a fraction if they have no `WITHIN GROUP`.
+  private static final Set<String> PERCENTILES = Set.of("percentile_cont", "percentile_disc");
+
+  private static final Set<String> HYPOTHETICAL =
+      Set.of("rank", "dense_rank", "percent_rank", "cume_dist");
+
+  private final Binder binder;
   private final Coercion types;
   private final ExprBinder exprs;
   private final Scope scope;
   private final Expr.Call call;
-  private final SetFunction function;
+  private final String name;
   private final List<Scalar> args = new ArrayList<>();
+  private final List<Scalar> sortValues = new ArrayList<>();
 
-  SetCallBinder(Binder binder, Scope scope, Expr.Call call, SetFunction function) {
-    types = binder.types;
-    exprs = new ExprBinder(binder, scope);
+  SetCallBinder(Binder binder, Scope scope, Expr.Call call) {
+    this.binder = binder;
     this.scope = scope;
     this.call = call;
-    this.function = function;
+    types = binder.types;
+    exprs = new ExprBinder(binder, scope);
+    name = call.name();
   }
 
-  Var bind() {
+  Scalar bind() {
     Windows windows = scope.windows;
+    Grouping grouping = scope.grouping;
+    SetReturning sets = scope.sets;
     scope.windows = null;
-    Var result = call.over() == null ? aggregate() : window(windows, call.over());
+    scope.sets = null;
+    scope.grouping = call.over() == null ? null : grouping;
+    boolean star =
+        name.equals("count")
+            && !call.distinct()
+            && call.arguments().size() == 1
+            && call.arguments().getFirst() instanceof Expr.Star s
+            && s.table() == null;
+    args.addAll(exprs.bindAll(star ? List.of() : call.arguments()));
+    sortValues.addAll(exprs.bindAll(call.order().stream().map(Query.Order::expr).toList()));
+    Scalar filter = call.filter() == null ? null : exprs.condition(call.filter());
+    scope.grouping = grouping;
+    scope.sets = sets;
+    if (name.equals("count") && !star && args.isEmpty()) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "count needs an argument or *");
+    }
+    Scalar result = resolved(star, filter, windows);
     scope.windows = windows;
     return result;
   }
 
-  private Var window(@Nullable Windows windows, Expr.Window over) {
+  private Scalar resolved(boolean star, @Nullable Scalar filter, @Nullable Windows windows) {
+    BoundFunction bound = resolve();
+    if (!(bound.overload().body() instanceof AggregateFunction function)) {
+      return new Scalar.Call(name, bound, args); // An overload that the application added.
+    }
+    checkForm(function);
+    Var result = new Var(name + "(" + (star ? "*" : PlanText.list(args, ", ")) + ")", bound.type());
+    if (function.method() == Intrinsic.COUNT && args.size() == 2) {
+      // regr_count counts the complete pairs.
+      Scalar second = args.removeLast();
+      args.set(
+          0,
+          Scalars.when(
+              Scalars.not(Scalars.test(Op.IS_NULL, second)), args.getFirst(), Scalars.NULL));
+    }
+    List<Scalar> direct =
+        function.isOrderedSet()
+            ? List.copyOf(args.subList(0, args.size() - sortValues.size()))
+            : List.of();
+    boolean strict = !bound.overload().traits().contains(ScalarFunction.Trait.ACCEPTS_NULL);
+    boolean marked = function.isOrderedSet() || (!strict && function.form() == Form.PLAIN);
+    if (function.isOrderedSet()) {
+      sortValues.clear();
+      sortValues.addAll(args.subList(direct.size(), args.size()));
+    }
+    if (marked || (star && filter != null)) {
+      args.addFirst(marked && strict ? args.getLast() : Scalars.ONE);
+    }
+    if (filter != null && Scalars.isVolatile(filter)) {
+      args.set(0, Scalars.when(filter, args.getFirst(), Scalars.NULL));
+    } else if (filter != null) {
+      // The other arguments may fail on the rows that are filtered out.
+      args.replaceAll(value -> Scalars.when(filter, value, Scalars.NULL));
+      sortValues.replaceAll(value -> Scalars.when(filter, value, Scalars.NULL));
+    }
+    if (call.over() == null) {
+      return aggregate(result, function, marked, direct);
+    }
     if (windows == null) {
       throw new SqlException(
           SqlState.WINDOWING_ERROR,
           "a window function is allowed only in the select list and ORDER BY, and cannot be"
               + " nested");
     }
-    if (call.distinct()
-        || !call.order().isEmpty()
-        || function.isPercentile()
-        || (function.needsWindow() && call.filter() != null)) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "this form of " + call.name() + " is not supported with OVER");
-    }
-    Var result = arguments();
-    windows.add(result, function, args, over, exprs);
+    windows.add(result, function, args, marked, call.over(), exprs);
     return result;
   }
 
-  private Var aggregate() {
-    if (function.needsWindow()) {
-      throw new SqlException(SqlState.WINDOWING_ERROR, call.name() + " needs an OVER clause");
+  /// Chooses the overload and converts the arguments. The sort values of `WITHIN GROUP` are the
+  /// last.
+  private BoundFunction resolve() {
+    if (HYPOTHETICAL.contains(name) && !(args.isEmpty() && sortValues.isEmpty())) {
+      pairWithSortValues();
+    } else if (PERCENTILES.contains(name) && sortValues.isEmpty() && args.size() == 2) {
+      sortValues.add(args.removeFirst());
+      args.addAll(sortValues);
+    } else if (name.equals("median") && sortValues.isEmpty()) {
+      sortValues.addAll(args);
+    } else if (PERCENTILES.contains(name) || name.equals("median") || name.equals("mode")) {
+      args.addAll(sortValues);
+    } else if ((name.equals("lag") || name.equals("lead")) && args.size() == 3) {
+      List<Scalar> values = types.unify(List.of(args.getFirst(), args.getLast()), name);
+      args.set(0, values.getFirst());
+      args.set(2, values.getLast());
+    } else if ((name.equals("string_agg") || name.equals("group_concat"))
+        && !args.isEmpty()
+        && (args.size() == 1 || args.getFirst().type().kind() != SqlType.Kind.BYTES)) {
+      args.set(0, types.cast(args.getFirst(), SqlType.TEXT));
     }
-    Grouping own = scope.grouping;
-    scope.grouping = null;
-    Var result = arguments();
-    List<Scalar> sortValues =
-        function.isPercentile()
-            ? List.of()
-            : exprs.bindAll(call.order().stream().map(Query.Order::expr).toList());
-    scope.grouping = own;
-    Grouping grouping = owner(Rels.concat(args, sortValues)).grouping;
-    if (grouping == null || grouping.containsAggregate(Rels.concat(args, sortValues))) {
+    BoundFunction bound = binder.functions.resolve(name, args.stream().map(Scalar::type).toList());
+    for (int i = 0; i < args.size(); i++) {
+      args.set(i, converted(args.get(i), bound.parameterTypes().get(i)));
+    }
+    return bound;
+  }
+
+  private void pairWithSortValues() {
+    if (args.size() != sortValues.size()) {
+      throw undefined();
+    }
+    for (int i = 0; i < args.size(); i++) {
+      List<Scalar> pair = types.unify(List.of(args.get(i), sortValues.get(i)), "WITHIN GROUP");
+      args.set(i, pair.getFirst());
+      sortValues.set(i, pair.getLast());
+    }
+    args.addAll(sortValues);
+  }
+
+  /// A value keeps its modifiers, and an integer its width, so that it stays unboxed. Unlike a
+  /// scalar function, an aggregate does not read a text column as a number.
+  private Scalar converted(Scalar value, SqlType type) {
+    SqlType given = value.type();
+    if (Coercion.isUntyped(value)) {
+      return types.cast(value, type);
+    }
+    if (given.kind() == SqlType.Kind.TEXT
+        && type.kind() != SqlType.Kind.TEXT
+        && SqlType.common(given, type) == null) {
+      throw undefined();
+    }
+    boolean alike =
+        given.kind() == type.kind() && (given.isNumeric() || given.kind() == SqlType.Kind.TEXT);
+    return alike || (given.kind() == SqlType.Kind.SMALLINT && type.isInteger())
+        ? value
+        : types.cast(value, type);
+  }
+
+  private void checkForm(AggregateFunction function) {
+    if (call.over() == null && function.form() == Form.WINDOW) {
+      throw new SqlException(SqlState.WINDOWING_ERROR, name + " needs an OVER clause");
+    }
+    if (call.over() != null
+        && (call.distinct()
+            || !call.order().isEmpty()
+            || function.isOrderedSet()
+            || (function.form() == Form.WINDOW && call.filter() != null))) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "this form of " + name + " is not supported with OVER");
+    }
+    if (function.form() == Form.ORDERED_SET && sortValues.size() != 1) {
+      throw new SqlException(
+          SqlState.WRONG_OBJECT_TYPE, name + " needs WITHIN GROUP with one sort key");
+    }
+    if (function.isOrderedSet() && call.distinct()) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, name + " cannot have DISTINCT");
+    }
+  }
+
+  private Var aggregate(
+      Var result, AggregateFunction function, boolean marked, List<Scalar> direct) {
+    List<Scalar> read = Rels.concat(args, sortValues);
+    Grouping grouping = owner(read).grouping;
+    if (grouping == null || grouping.containsAggregate(read)) {
       throw new SqlException(
           SqlState.GROUPING_ERROR,
           "an aggregate is allowed only in the select list, HAVING and ORDER BY, and cannot be"
@@ -85,28 +216,26 @@ final class SetCallBinder {
     }
     List<Var> inputs = args.stream().map(grouping::input).toList();
     List<SortKey> order = new ArrayList<>();
-    for (Query.Order key : call.order()) {
+    for (int i = 0; i < sortValues.size(); i++) {
       Var column =
-          function.isPercentile()
-              ? inputs.getFirst()
-              : grouping.input(sortValues.get(order.size()));
-      order.add(new SortKey(column, key.descending(), key.nullsFirst()));
+          function.isOrderedSet()
+              ? inputs.get(inputs.size() - sortValues.size() + i)
+              : grouping.input(sortValues.get(i));
+      Query.Order key = call.order().isEmpty() ? null : call.order().get(i);
+      order.add(
+          key == null
+              ? SortKey.ascending(column)
+              : new SortKey(column, key.descending(), key.nullsFirst()));
     }
     if (call.distinct() && !inputs.containsAll(SortKey.columns(order))) {
       throw new SqlException(
           SqlState.INVALID_COLUMN_REFERENCE,
           "an aggregate with DISTINCT can be ordered only by its arguments");
     }
-    if (function.isPercentile()) {
-      if (call.distinct()) {
-        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a percentile cannot have DISTINCT");
-      }
-      grouping.requireGrouped(args.get(1));
-      order = order.isEmpty() ? List.of(SortKey.ascending(inputs.getFirst())) : order;
-    }
+    direct.forEach(grouping::requireGrouped);
     boolean distinct =
-        call.distinct() && function != SetFunction.MIN && function != SetFunction.MAX;
-    return grouping.add(new SetCall(result, function, inputs, distinct, order));
+        call.distinct() && function.method() != Intrinsic.MIN && function.method() != Intrinsic.MAX;
+    return grouping.add(new SetCall(result, function, inputs, marked, distinct, order));
   }
 
   /// An aggregate belongs to the innermost query whose columns it reads.
@@ -118,97 +247,11 @@ final class SetCallBinder {
         .orElse(scope);
   }
 
-  /// Binds the arguments and returns the result column.
-  private Var arguments() {
-    boolean star =
-        function == SetFunction.COUNT
-            && !call.distinct()
-            && call.arguments().size() == 1
-            && call.arguments().getFirst() instanceof Expr.Star s
-            && s.table() == null;
-    if (!star) {
-      if (function.isPercentile()) {
-        call.order().forEach(key -> args.add(exprs.bind(key.expr())));
-      }
-      args.addAll(exprs.bindAll(call.arguments()));
-      if (!function.accepts(args.size()) || (function.isPercentile() && call.order().size() > 1)) {
-        throw undefined();
-      }
-    }
-    Var result =
-        new Var(call.name() + "(" + (star ? "*" : PlanText.list(args, ", ")) + ")", resolveTypes());
-    if (call.filter() != null) {
-      args.addFirst(
-          Scalars.when(
-              exprs.condition(call.filter()),
-              star ? Scalars.ONE : args.removeFirst(),
-              Scalars.NULL));
-    }
-    return result;
-  }
-
-  private SqlType resolveTypes() {
-    SqlType first = args.isEmpty() ? SqlType.NULL : args.getFirst().type();
-    switch (function) {
-      case STRING_AGG -> second(new Scalar.Constant(",", SqlType.TEXT));
-      case PERCENTILE_CONT, PERCENTILE_DISC, MEDIAN ->
-          second(new Scalar.Constant(0.5, SqlType.DOUBLE));
-      case LAG, LEAD, NTH_VALUE -> second(Scalars.ONE);
-      default -> {}
-    }
-    return switch (function) {
-      case COUNT, ROW_NUMBER, RANK, DENSE_RANK -> SqlType.BIGINT;
-      case PERCENT_RANK, CUME_DIST -> SqlType.DOUBLE;
-      case MIN, MAX, ANY_VALUE, FIRST_VALUE, LAST_VALUE, NTH_VALUE, PERCENTILE_DISC -> first;
-      case SUM, AVG ->
-          sumType(Coercion.isUntyped(args.getFirst()) ? require(0, SqlType.INTEGER) : first);
-      case BOOL_AND, BOOL_OR -> require(0, SqlType.BOOLEAN);
-      case VAR_SAMP, VAR_POP, STDDEV_SAMP, STDDEV_POP, PERCENTILE_CONT, MEDIAN ->
-          require(0, SqlType.DOUBLE);
-      case NTILE -> require(0, SqlType.INTEGER);
-      case STRING_AGG -> {
-        args.set(0, types.cast(args.getFirst(), SqlType.TEXT));
-        yield SqlType.TEXT;
-      }
-      case LAG, LEAD -> {
-        List<Scalar> values =
-            types.unify(
-                List.of(args.getFirst(), args.size() > 2 ? args.removeLast() : Scalars.NULL),
-                call.name());
-        args.set(0, values.getFirst());
-        args.add(values.getLast());
-        yield values.getFirst().type();
-      }
-    };
-  }
-
-  private SqlType sumType(SqlType input) {
-    return switch (input.kind()) {
-      case SMALLINT, INTEGER -> function == SetFunction.SUM ? SqlType.BIGINT : SqlType.DECIMAL;
-      case BIGINT, DECIMAL -> SqlType.DECIMAL;
-      case REAL, DOUBLE -> SqlType.DOUBLE;
-      case INTERVAL -> input;
-      default -> throw undefined();
-    };
-  }
-
-  private void second(Scalar byDefault) {
-    if (args.size() < 2) {
-      args.add(byDefault);
-    }
-    require(1, byDefault.type());
-  }
-
-  private SqlType require(int index, SqlType type) {
-    args.set(index, types.require(args.get(index), type, "an argument of " + call.name()));
-    return type;
-  }
-
   private SqlException undefined() {
     return new SqlException(
         SqlState.UNDEFINED_FUNCTION,
         "function "
-            + call.name()
+            + name
             + args.stream().map(a -> a.type().name()).collect(Collectors.joining(", ", "(", ")"))
             + " does not exist");
   }

@@ -1,12 +1,12 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
@@ -25,7 +25,10 @@ import java.util.Map;
 final class Windows {
   private static final Expr.Frame DEFAULT_FRAME =
       new Expr.Frame(
-          Expr.FrameUnit.RANGE, new Expr.FrameBound(-1, null), new Expr.FrameBound(0, null));
+          Expr.FrameUnit.RANGE,
+          new Expr.FrameBound(-1, null),
+          new Expr.FrameBound(0, null),
+          Expr.Exclusion.NO_OTHERS);
 
   /// The arguments and keys, computed before the first window.
   final Projection inputs;
@@ -43,12 +46,18 @@ final class Windows {
     Var number = new Var("row_number()", SqlType.BIGINT);
     Rel.FrameBound current = new Rel.FrameBound(0, null);
     Rel.WindowSpec spec =
-        new Rel.WindowSpec(partition, order, Expr.FrameUnit.ROWS, current, current);
+        new Rel.WindowSpec(
+            partition, order, Expr.FrameUnit.ROWS, current, current, Expr.Exclusion.NO_OTHERS);
     Rel numbered =
         window(
             input,
             spec,
-            List.of(new SetCall(number, SetFunction.ROW_NUMBER, List.of(), false, List.of())));
+            List.of(
+                new SetCall(
+                    number,
+                    AggregateFunction.Form.WINDOW,
+                    AggregateFunction.Intrinsic.ROW_NUMBER,
+                    List.of())));
     return new Rel.Filter(numbered, List.of(Scalars.test(Op.EQ, number, Scalars.ONE)));
   }
 
@@ -64,7 +73,12 @@ final class Windows {
   }
 
   void add(
-      Var result, SetFunction function, List<Scalar> args, Expr.Window over, ExprBinder exprs) {
+      Var result,
+      AggregateFunction function,
+      List<Scalar> args,
+      boolean marked,
+      Expr.Window over,
+      ExprBinder exprs) {
     Expr.Window window = resolve(over);
     List<Var> partition = exprs.bindAll(window.partition()).stream().map(inputs::add).toList();
     List<SortKey> order =
@@ -81,12 +95,18 @@ final class Windows {
             order,
             frame.unit(),
             bound(frame.unit(), frame.start(), order, exprs),
-            bound(frame.unit(), frame.end(), order, exprs));
+            bound(frame.unit(), frame.end(), order, exprs),
+            frame.exclusion());
     calls
         .computeIfAbsent(spec, _ -> new ArrayList<>())
         .add(
             new SetCall(
-                result, function, args.stream().map(inputs::add).toList(), false, List.of()));
+                result,
+                function,
+                args.stream().map(inputs::add).toList(),
+                marked,
+                false,
+                List.of()));
   }
 
   private static Rel.FrameBound bound(
@@ -97,16 +117,24 @@ final class Windows {
     SqlType type = SqlType.BIGINT;
     if (unit == Expr.FrameUnit.RANGE) {
       SqlType key = order.size() == 1 ? order.getFirst().column().type() : SqlType.NULL;
-      if (!key.isNumeric() && !key.isDateTime()) {
+      if (order.size() != 1) {
         throw new SqlException(
-            SqlState.WINDOWING_ERROR,
-            "RANGE with an offset needs exactly one ORDER BY key, a number, date or timestamp");
+            SqlState.WINDOWING_ERROR, "RANGE with an offset needs exactly one ORDER BY key");
       }
-      type = key.isNumeric() ? SqlType.DECIMAL : SqlType.INTERVAL;
+      if (!key.isNumeric()
+          && !key.isDateTime()
+          && key.kind() != SqlType.Kind.TIME
+          && key.kind() != SqlType.Kind.INTERVAL) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "RANGE with an offset is not supported for a key of type " + key);
+      }
+      type = key.isFloat() ? SqlType.DOUBLE : key.isNumeric() ? SqlType.DECIMAL : SqlType.INTERVAL;
     }
     Scalar offset = exprs.typed(bound.offset(), type, "a frame offset");
     if (!Scalars.columns(List.of(offset)).isEmpty()) {
-      throw new SqlException(SqlState.WINDOWING_ERROR, "a frame offset cannot refer to columns");
+      throw new SqlException(
+          SqlState.INVALID_COLUMN_REFERENCE, "a frame offset cannot refer to columns");
     }
     return new Rel.FrameBound(bound.direction(), offset);
   }
@@ -137,6 +165,11 @@ final class Windows {
         base.partition(),
         Rels.concat(base.order(), window.order()),
         window.frame() == null ? base.frame() : window.frame());
+  }
+
+  /// Returns the expressions that the windows compute from their input.
+  List<Scalar> reads() {
+    return inputs.values();
   }
 
   List<Var> results() {

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -8,12 +10,11 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
-import dev.varve.sql.plan.SetFunction;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -106,13 +107,8 @@ public final class Optimizer {
                   UNKNOWN_ROWS,
                   filters);
           case Rel.Rows r -> leaf(r, r.rows().size(), filters);
-          case Rel.Series r ->
-              leaf(
-                  r,
-                  Math.abs(number(r.stop(), UNKNOWN_ROWS) - number(r.start(), 1))
-                          / Math.max(1, number(r.step(), 1))
-                      + 1,
-                  filters);
+          case Rel.Functions r ->
+              leaf(r, r.calls().stream().mapToDouble(Optimizer::rows).max().orElse(1), filters);
           case Rel.WorkScan r -> leaf(r, 1, filters);
           case Rel.HashJoin _, Rel.HashLookup _ ->
               throw new IllegalArgumentException("already optimized");
@@ -123,12 +119,23 @@ public final class Optimizer {
   }
 
   private static double number(Scalar value, double otherwise) {
+    return constant(value) instanceof Long number ? number.doubleValue() : otherwise;
+  }
+
+  private static double rows(TableCall call) {
+    TableFunction function = TableCall.functionOf(call.call());
+    return function == null
+        ? 1
+        : function
+            .estimate()
+            .applyAsDouble(call.call().args().stream().map(Optimizer::constant).toArray());
+  }
+
+  private static @Nullable Object constant(Scalar value) {
     if (value.is(Op.CAST)) {
-      return number(value.arg(0), otherwise);
+      return constant(value.arg(0));
     }
-    return value instanceof Scalar.Constant(Long number, SqlType _)
-        ? number.doubleValue()
-        : otherwise;
+    return value instanceof Scalar.Constant constant ? constant.value() : null;
   }
 
   private Rel.Branch branch(Rel.Branch branch) {
@@ -280,8 +287,8 @@ public final class Optimizer {
     List<Rel.Branch> branches = new ArrayList<>();
     double cost = 0;
     for (SetCall call : aggregate.calls()) {
-      boolean max = call.function() == SetFunction.MAX;
-      if (!max && call.function() != SetFunction.MIN) {
+      boolean max = call.is(AggregateFunction.Intrinsic.MAX);
+      if (!max && !call.is(AggregateFunction.Intrinsic.MIN)) {
         return null;
       }
       Var column = call.args().getFirst();

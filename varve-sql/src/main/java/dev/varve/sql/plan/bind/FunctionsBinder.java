@@ -1,0 +1,105 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.function.TableFunction.Field;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.TableCall;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Binds functions in `FROM`. They may read the entries before them.
+record FunctionsBinder(Binder binder, Scope scope) {
+  FromBinder.Source bind(Query.Functions from, FromBinder clause) {
+    Expr first = from.items().getFirst().call();
+    Name alias =
+        from.alias() != null ? from.alias() : new Name(SelectList.nameOf(first), first.position());
+    List<TableCall> calls = new ArrayList<>();
+    for (Query.FunctionItem item : from.items()) {
+      try {
+        calls.add(
+            call(item, from.items().size() == 1 ? alias.text() : SelectList.nameOf(item.call())));
+      } catch (SqlException e) {
+        throw e.at(item.call().position());
+      }
+    }
+    Rel.Functions plan =
+        new Rel.Functions(calls, from.ordinality() ? new Var("ordinality", SqlType.BIGINT) : null);
+    List<Var> columns = plan.columns();
+    Binder.checkWidth(columns.size(), first.position());
+    FromBinder.Source source =
+        clause.source(
+            alias,
+            new Relation(plan, columns, columns.stream().map(Var::toString).toList())
+                .renamed(from.columns()));
+    if (columns.size() > 1 || !calls.getFirst().fields().isEmpty()) {
+      return source;
+    }
+    Scope.Field whole = Scope.Field.whole(alias.text(), columns.getFirst());
+    return new FromBinder.Source(plan, Rels.concat(source.fields(), List.of(whole)));
+  }
+
+  private TableCall call(Query.FunctionItem item, String name) {
+    Scalar call = bindCall(item.call());
+    TableFunction function = TableCall.functionOf(call);
+    List<Field> fields = function == null ? List.of() : function.columns();
+    if (function != null && function.shape() == TableFunction.Shape.RECORDS) {
+      fields = defined(item.columns());
+    } else if (!item.columns().isEmpty()) {
+      throw new SqlException(
+          SqlState.SYNTAX_ERROR,
+          "a column definition list is allowed only for a function that returns record");
+    } else if (function == null || function.shape() == TableFunction.Shape.VALUES) {
+      return TableCall.of(
+          call,
+          fields.isEmpty()
+              ? new Var(name, call.type())
+              : new Var(fields.getFirst().name(), fields.getFirst().type()));
+    }
+    return new TableCall(
+        call, fields, fields.stream().map(f -> new Var(f.name(), f.type())).toList());
+  }
+
+  private Scalar bindCall(Expr expr) {
+    SetReturning found = new SetReturning();
+    scope.sets = found;
+    Scalar value = new ExprBinder(binder, scope).bind(expr);
+    return found.outermost(value);
+  }
+
+  private List<Field> defined(List<Query.ColumnDefinition> columns) {
+    if (columns.isEmpty()) {
+      throw new SqlException(
+          SqlState.SYNTAX_ERROR,
+          "a function that returns record needs a column definition list, as in AS t(a integer)");
+    }
+    Set<String> names = new HashSet<>();
+    List<Field> fields = new ArrayList<>();
+    for (Query.ColumnDefinition column : columns) {
+      if (!names.add(column.name().text())) {
+        throw new SqlException(
+                SqlState.DUPLICATE_COLUMN,
+                "column " + Names.quote(column.name().text()) + " is listed twice")
+            .at(column.name().position());
+      }
+      Expr typed =
+          new Expr.Cast(
+              new Expr.Literal(null, column.name().position()),
+              column.type(),
+              column.name().position());
+      fields.add(new Field(column.name().text(), new ExprBinder(binder, scope).bind(typed).type()));
+    }
+    return fields;
+  }
+}

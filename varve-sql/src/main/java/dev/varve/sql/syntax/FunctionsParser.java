@@ -1,0 +1,83 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Parses functions in `FROM`.
+record FunctionsParser(Tokens in, QueryParser queries) {
+  private static final Set<String> NILADIC = Tokens.words("current_date current_timestamp");
+
+  static boolean isNext(Tokens in) {
+    return in.peek(in.peek(1).is(".") ? 3 : 1).is("(")
+        || (in.peek().is("rows") && in.peek(1).is("from"))
+        || NILADIC.stream().anyMatch(in.peek()::is);
+  }
+
+  Query.Functions functions() {
+    List<Query.FunctionItem> items = new ArrayList<>();
+    if (in.accept("rows", "from")) {
+      in.parenthesized(this::item).forEach(item -> items.addAll(expand(item)));
+    } else {
+      items.addAll(expand(new Query.FunctionItem(call(), List.of())));
+    }
+    boolean ordinality = in.accept("with", "ordinality");
+    Name alias = null;
+    if (in.at("as") && in.peek(1).is("(")) {
+      in.next();
+    } else {
+      alias = queries.optionalAlias();
+      if (alias == null || !atDefinitions()) {
+        return new Query.Functions(
+            items, ordinality, alias, alias == null ? List.of() : in.optionalNames());
+      }
+    }
+    if (items.size() > 1 || !items.getFirst().columns().isEmpty() || ordinality) {
+      throw in.error(
+          SqlState.SYNTAX_ERROR,
+          "with several functions or WITH ORDINALITY, each column definition list goes after its"
+              + " function in ROWS FROM");
+    }
+    return new Query.Functions(
+        List.of(new Query.FunctionItem(items.getFirst().call(), definitions())),
+        false,
+        alias,
+        List.of());
+  }
+
+  private Query.FunctionItem item() {
+    return new Query.FunctionItem(call(), in.accept("as") ? definitions() : List.of());
+  }
+
+  private Expr call() {
+    if (!isNext(in)) {
+      throw in.expected("a function call");
+    }
+    return queries.exprs.operand();
+  }
+
+  /// `unnest` of several arrays stands for one call for each.
+  private static List<Query.FunctionItem> expand(Query.FunctionItem item) {
+    if (!(item.call() instanceof Expr.Call call)
+        || !call.name().equals("unnest")
+        || call.arguments().size() < 2
+        || !item.columns().isEmpty()) {
+      return List.of(item);
+    }
+    return call.arguments().stream()
+        .map(
+            array ->
+                new Query.FunctionItem(
+                    new Expr.Call("unnest", List.of(array), call.position()), List.of()))
+        .toList();
+  }
+
+  private boolean atDefinitions() {
+    return in.at("(") && !in.peek(2).is(",") && !in.peek(2).is(")");
+  }
+
+  private List<Query.ColumnDefinition> definitions() {
+    return in.parenthesized(() -> new Query.ColumnDefinition(in.name(), queries.exprs.type()));
+  }
+}
