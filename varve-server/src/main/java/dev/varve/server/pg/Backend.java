@@ -301,7 +301,7 @@ final class Backend {
   private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
     Statement statement = command.statement();
     // A change commits only after the rows that it returns have been sent.
-    boolean returning = statement instanceof Statement.Dml && command.returnsRows();
+    boolean returning = statement.changesRows() && command.returnsRows();
     // A node without a session can still answer statements about settings.
     boolean control = statement instanceof Statement.Control;
     boolean grouped =

@@ -9,7 +9,6 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Splitter;
-import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -79,7 +78,7 @@ public final class ScriptSession implements AutoCloseable {
   private void execute(SqlClient open, String sql, boolean last) {
     closeResult();
     Command command = open.prepare(sql);
-    checked = command.statement() instanceof Statement.Dml;
+    checked = command.statement().changesRows();
     open.checkReturnedRows(last ? this::admit : _ -> {});
     open.start();
     result = open.execute(command, new Object[0]);

@@ -15,6 +15,7 @@ public final class Tags {
       case Statement.Insert _ -> "INSERT 0";
       case Statement.Update _ -> "UPDATE";
       case Statement.Delete _ -> "DELETE";
+      case Statement.Merge _ -> "MERGE";
       case Statement.Explain _ -> "EXPLAIN";
       case Statement.Begin begin -> begin.start() ? "START TRANSACTION" : "BEGIN";
       case Statement.Commit _ -> "COMMIT";

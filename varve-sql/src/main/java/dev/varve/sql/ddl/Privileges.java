@@ -1,5 +1,6 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.exec.batch.Source;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
@@ -11,11 +12,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
-import dev.varve.sql.plan.Use;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
-import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
@@ -50,9 +49,8 @@ public final class Privileges {
       Statement inner =
           statement instanceof Statement.Explain explain ? explain.statement() : statement;
       privileges.reads(plan, Privilege.SELECT);
-      if (inner instanceof Statement.Dml dml) {
-        privileges.change(dml);
-      } else if (((Query) inner).forUpdate()) {
+      privileges.changes(plan);
+      if (inner instanceof Query query && query.forUpdate()) {
         privileges.reads(plan, Privilege.UPDATE);
       }
     }
@@ -108,49 +106,20 @@ public final class Privileges {
   }
 
   private void reads(Prepared plan, Privilege privilege) {
-    for (Use use : plan.uses()) {
-      Entry entry = schema.entry(use.relation());
-      if (use.through() == 0) {
-        requireUsage(entry);
-      }
-      require(
-          use.through() == 0 ? user : current(schema.entry(use.through())).grants().owner(),
-          privilege,
-          entry);
-    }
+    plan.uses().forEach(use -> require(privilege, use.relation(), use.through()));
   }
 
-  private void change(Statement.Dml dml) {
-    Name table = dml.target().name();
-    boolean readsTarget = !dml.returning().isEmpty();
-    switch (dml) {
-      case Statement.Insert insert -> {
-        require(Privilege.INSERT, table);
-        if (insert.onConflict() != null && !insert.onConflict().assignments().isEmpty()) {
-          require(Privilege.UPDATE, table);
-          readsTarget = true;
-        }
-      }
-      case Statement.Update update -> {
-        require(Privilege.UPDATE, table);
-        readsTarget |=
-            update.where() != null
-                || !update.assignments().stream().allMatch(each -> isConstant(each.value()));
-      }
-      case Statement.Delete delete -> {
-        require(Privilege.DELETE, table);
-        readsTarget |= delete.where() != null;
-      }
-    }
-    if (readsTarget) {
-      require(Privilege.SELECT, table);
-    }
+  private void changes(Prepared plan) {
+    plan.changes().forEach(write -> require(write.privilege(), write.relation(), write.through()));
   }
 
-  private static boolean isConstant(Expr value) {
-    return value instanceof Expr.Literal
-        || value instanceof Expr.Parameter
-        || value instanceof Expr.Default;
+  private void require(Privilege privilege, int relation, int through) {
+    Entry entry = schema.entry(relation);
+    if (through == 0) {
+      requireUsage(entry);
+    }
+    require(
+        through == 0 ? user : current(schema.entry(through)).grants().owner(), privilege, entry);
   }
 
   private void definition(FunctionRegistry functions, Ddl statement) {

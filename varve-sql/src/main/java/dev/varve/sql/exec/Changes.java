@@ -8,10 +8,12 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -23,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Compiles the per-row work of `INSERT`, `UPDATE`, `DELETE` and `FOR UPDATE`.
+/// Compiles the per-row work of `INSERT`, `UPDATE`, `DELETE`, `MERGE` and `FOR UPDATE`.
 ///
 /// The expressions read the source row as outer columns. A stored row replaces the target's columns
 /// there, which is how `RETURNING` and `ON CONFLICT` see it.
@@ -31,11 +33,36 @@ final class Changes {
   private final Environment environment;
   private final OperatorBuilder builder;
   private final Command command;
+  private final Version before;
+  private final Version after;
 
   Changes(Environment environment, OperatorBuilder builder, Command command) {
     this.environment = environment;
     this.builder = builder;
     this.command = command;
+    before = new Version(command.versions().before());
+    after = new Version(command.versions().after());
+  }
+
+  /// The columns of `old` or `new`.
+  private final class Version {
+    private final Environment.Slot[] stored = slots(command.versions().stored());
+    private final Environment.Slot[] copies;
+
+    Version(List<Var> columns) {
+      copies = slots(columns);
+    }
+
+    /// Copies the target's columns if the row exists in this version.
+    void take(boolean exists) {
+      for (int i = 0; i < copies.length; i++) {
+        copies[i].value = exists ? stored[i].value : null;
+      }
+    }
+  }
+
+  private Environment.Slot[] slots(List<Var> columns) {
+    return columns.stream().map(environment::slot).toArray(Environment.Slot[]::new);
   }
 
   /// Returns an action that applies the change to the current row and says whether the row counts.
@@ -49,8 +76,13 @@ final class Changes {
       }
       case Command.Delete c -> {
         Environment.Slot key = keyOf(c.target());
-        yield () -> writer(c.target()).delete((byte[]) requireNonNull(key.value));
+        yield () -> {
+          before.take(true);
+          after.take(false);
+          return writer(c.target()).delete((byte[]) requireNonNull(key.value));
+        };
       }
+      case Command.Merge c -> merge(c);
       case Command.Lock c -> () -> lock(c.targets());
     };
   }
@@ -64,7 +96,10 @@ final class Changes {
   }
 
   private Correlation returning(Rel.Scan target) {
-    return new Correlation(environment, Scalars.columns(command.outputs()), target.columns());
+    return new Correlation(
+        environment,
+        Scalars.columns(Rels.concat(command.outputs(), command.versions().stored())),
+        target.columns());
   }
 
   private boolean lock(List<Rel.Scan> targets) {
@@ -79,11 +114,83 @@ final class Changes {
   private Predicate<byte[]> update(Rel.Scan target, List<Scalar> newRow) {
     Evaluator[] values = builder.constants(newRow);
     Correlation stored = returning(target);
+    Runnable[] sources = rowSources(newRow);
     return key -> {
+      for (Runnable source : sources) {
+        source.run();
+      }
+      before.take(true);
       @Nullable Object[] row = Evaluator.values(values);
       boolean changed = writer(target).update(key, row);
       stored.bind(row);
+      after.take(true);
       return changed;
+    };
+  }
+
+  /// Compiles the queries of `SET (a, b) = (query)` that a row reads.
+  private Runnable[] rowSources(List<Scalar> newRow) {
+    List<Runnable> actions = new ArrayList<>();
+    for (Command.RowSource source : command.rowSources()) {
+      if (!Collections.disjoint(Scalars.columns(newRow), source.columns())) {
+        Evaluator query = builder.constants(List.of(source.query()))[0];
+        Correlation columns = new Correlation(environment, source.columns(), source.columns());
+        actions.add(
+            () ->
+                columns.bind(
+                    query.value() instanceof Object[] row
+                        ? row
+                        : new Object[source.columns().size()]));
+      }
+    }
+    return actions.toArray(Runnable[]::new);
+  }
+
+  private record Clause(
+      Statement.Match match, Evaluator condition, String name, @Nullable BooleanSupplier action) {}
+
+  private BooleanSupplier merge(Command.Merge merge) {
+    List<Clause> clauses = merge.clauses().stream().map(this::clause).toList();
+    Environment.Slot key = keyOf(merge.target());
+    Environment.Slot source = environment.slot(merge.hasSource());
+    Environment.Slot actionName = environment.slot(merge.action());
+    return () -> {
+      Statement.Match match =
+          key.value == null
+              ? Statement.Match.SOURCE_ONLY
+              : source.value == null ? Statement.Match.TARGET_ONLY : Statement.Match.BOTH;
+      for (Clause clause : clauses) {
+        if (clause.match == match && clause.condition.value() instanceof Boolean holds && holds) {
+          actionName.value = clause.name;
+          return clause.action != null && once(clause.action.getAsBoolean());
+        }
+      }
+      return false;
+    };
+  }
+
+  private boolean once(boolean changed) {
+    if (!changed && !environment.statement().isStale()) {
+      throw new SqlException(
+          SqlState.CARDINALITY_VIOLATION,
+          "MERGE cannot change a row twice; make sure that at most one source row matches each"
+              + " target row");
+    }
+    return changed;
+  }
+
+  private Clause clause(Command.When when) {
+    Evaluator condition = builder.constants(List.of(when.condition()))[0];
+    return switch (when.change()) {
+      case null -> new Clause(when.match(), condition, "", null);
+      case Command.Insert c ->
+          new Clause(when.match(), condition, "INSERT", insert(c, when.values()));
+      case Command.Change c ->
+          new Clause(
+              when.match(),
+              condition,
+              c instanceof Command.Update ? "UPDATE" : "DELETE",
+              compile(c));
     };
   }
 
@@ -107,6 +214,8 @@ final class Changes {
       @Nullable Object[] row = Evaluator.values(values);
       writer(target).insert(row);
       stored.bind(row);
+      before.take(false);
+      after.take(true);
       return true;
     };
   }
@@ -122,6 +231,8 @@ final class Changes {
       TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiter());
       stored.bind(conflict == null ? row : conflict.row());
       if (conflict == null || upsert.row().isEmpty()) {
+        before.take(false);
+        after.take(true);
         return conflict == null;
       }
       if (conflict.writtenByThisStatement()) {

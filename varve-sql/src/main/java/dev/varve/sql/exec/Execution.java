@@ -1,25 +1,20 @@
 package dev.varve.sql.exec;
 
-import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
-import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.plan.Scalar;
-import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +37,14 @@ final class Execution {
       Runnable onUnusable) {
     this.onUnusable = onUnusable;
     builder = new OperatorBuilder(environment, measurements);
-    Supplier<Result> direct = measurements == null ? direct(command) : null;
+    Supplier<Result> direct =
+        measurements == null && command.nested().isEmpty() ? direct(command) : null;
     body =
         direct != null
             ? direct
-            : command.change() == null ? query(command) : change(command, command.change());
+            : command.change() == null && command.nested().isEmpty()
+                ? query(command)
+                : change(command);
   }
 
   boolean isIdle() {
@@ -129,38 +127,34 @@ final class Execution {
     };
   }
 
-  /// All changes are made before the first row is returned.
-  private Supplier<Result> change(Command command, Command.Change change) {
-    Set<Var> read = Scalars.columns(command.expressions());
-    OperatorBuilder.Node source = builder.build(command.source(), read);
-    Operator rows = source.operator();
-    root = rows;
-    Correlation current = new Correlation(environment, read, source.layout());
-    BooleanSupplier action = new Changes(environment, builder, command).compile(change);
-    Evaluator[] outputs = builder.constants(command.outputs());
-    List<SqlType> types = command.outputs().stream().map(Scalar::type).toList();
-    Batch output = new Batch(types);
+  /// All changes are made before the first row is returned. A change in `WITH` whose results
+  /// nothing reads comes after the statement's own.
+  private Supplier<Result> change(Command command) {
+    List<Runnable> before = new ArrayList<>();
+    List<Runnable> after = new ArrayList<>();
+    for (Command.Nested nested : command.nested()) {
+      boolean read = nested.rows().used();
+      ChangeLoop loop = new ChangeLoop(environment, builder, nested.command());
+      Environment.Slot slot = environment.slot(nested.rows());
+      environment.onFinish(() -> slot.value = null);
+      (read ? before : after)
+          .add(
+              () -> {
+                Spool returned = read ? loop.newSpool() : null;
+                slot.value = returned;
+                environment.statement().unreported(() -> loop.run(returned, false));
+              });
+    }
+    ChangeLoop loop = new ChangeLoop(environment, builder, command);
+    boolean isQuery = command.change() == null || command.change() instanceof Command.Lock;
     return () -> {
-      Spool returned = outputs.length == 0 ? null : new Spool(environment.workspace, types);
-      long count = 0;
-      rows.open(Operator.ALL_ROWS);
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        for (int row = 0; row < batch.size; row++) {
-          current.bind(batch, row);
-          if (!action.getAsBoolean()) {
-            continue;
-          }
-          count++;
-          if (returned != null) {
-            returned.add(output.clear().appendValues(returnedRow(outputs)), 0);
-          }
-        }
-      }
-      rows.close();
+      before.forEach(Runnable::run);
+      Spool returned = isQuery || !command.outputs().isEmpty() ? loop.newSpool() : null;
+      long count = loop.run(returned, true);
+      after.forEach(Runnable::run);
       return returned == null
           ? finished(null, count)
-          : new StreamResult(
-              returned.read(), change instanceof Command.Lock ? -1 : count, this::end);
+          : new StreamResult(returned.read(), isQuery ? -1 : count, this::end);
     };
   }
 }

@@ -13,9 +13,11 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Use;
+import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -49,6 +51,8 @@ public final class Prepared {
   private final Statement.@Nullable Explain explain;
 
   private final List<Use> uses;
+  private final List<Write> writes;
+  private final boolean isQuery;
   private final List<SqlType> parameterTypes;
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
@@ -65,6 +69,8 @@ public final class Prepared {
     bytes = BASE_BYTES + binder.bytes();
 
     uses = binder.uses();
+    writes = binder.writes();
+    isQuery = statement instanceof Query;
     parameterTypes = binder.parameterTypes();
     estimates = explain == null ? new IdentityHashMap<>(0) : optimizer.estimatedRows();
     if (explain != null
@@ -110,19 +116,25 @@ public final class Prepared {
     return explain == null ? command.columns() : PLAN_COLUMNS;
   }
 
-  /// Returns whether the statement has result columns.
+  /// Returns whether the statement has a result set.
   public boolean returnsRows() {
-    return !columns().isEmpty();
+    return isQuery || !columns().isEmpty();
   }
 
   /// Returns whether the statement changes or locks rows.
   public boolean writes() {
-    return command.change() != null && (explain == null || explain.analyze());
+    return (command.change() != null || !command.nested().isEmpty())
+        && (explain == null || explain.analyze());
   }
 
   /// Returns the tables and views in all `FROM` clauses.
   public List<Use> uses() {
     return uses;
+  }
+
+  /// Returns the privileges that the statement's changes need.
+  public List<Write> changes() {
+    return writes;
   }
 
   /// Returns the parameter types, with unknown ones inferred where the context allows.

@@ -38,6 +38,7 @@ final class Builtins {
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);
     SeriesFunctions.addTo(this);
+    Sampling.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 public record TableFunction(
     Shape shape, List<Field> columns, Records body, ToDoubleFunction<@Nullable Object[]> estimate)
     implements ScalarFunction.Body {
-  private static final ToDoubleFunction<@Nullable Object[]> UNKNOWN = _ -> 100;
-
   /// Where the result columns come from.
   public enum Shape {
     /// The declared result type. Each element of the iterator is a value of that type.
@@ -54,27 +52,34 @@ public record TableFunction(
 
   /// Creates a function that returns values of its declared type.
   public static TableFunction values(Function<Arguments, Iterator<?>> body) {
-    return new TableFunction(Shape.VALUES, List.of(), (a, _) -> body.apply(a), UNKNOWN);
+    return new TableFunction(
+        Shape.VALUES, List.of(), (a, _) -> body.apply(a), TableFunction::guess);
   }
 
   /// Creates a function with one named column, as in `value jsonb`.
   public static TableFunction values(String column, Function<Arguments, Iterator<?>> body) {
-    return new TableFunction(Shape.VALUES, fields(column), (a, _) -> body.apply(a), UNKNOWN);
+    return new TableFunction(
+        Shape.VALUES, fields(column), (a, _) -> body.apply(a), TableFunction::guess);
   }
 
   /// Creates a function with several named columns, as in `key text, value jsonb`.
   public static TableFunction rows(String columns, Function<Arguments, Iterator<?>> body) {
-    return new TableFunction(Shape.ROWS, fields(columns), (a, _) -> body.apply(a), UNKNOWN);
+    return new TableFunction(
+        Shape.ROWS, fields(columns), (a, _) -> body.apply(a), TableFunction::guess);
   }
 
   /// Creates a function whose caller defines the columns.
   public static TableFunction records(Records body) {
-    return new TableFunction(Shape.RECORDS, List.of(), body, UNKNOWN);
+    return new TableFunction(Shape.RECORDS, List.of(), body, TableFunction::guess);
   }
 
   /// Returns the same function with an estimate for the optimizer.
   public TableFunction estimating(ToDoubleFunction<@Nullable Object[]> rows) {
     return new TableFunction(shape, columns, body, rows);
+  }
+
+  private static double guess(@Nullable Object[] arguments) {
+    return 100;
   }
 
   private static List<Field> fields(String declaration) {

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.syntax.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +10,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// For a change, the outputs see the target's columns as they were stored.
 public record Command(
-    Rel source, @Nullable Change change, List<Scalar> outputs, List<ResultColumn> columns) {
+    Rel source,
+    @Nullable Change change,
+    List<Scalar> outputs,
+    List<ResultColumn> columns,
+    Versions versions,
+    List<RowSource> rowSources,
+    List<Nested> nested) {
+  /// Creates a command without `old`, `new`, row assignments or changes in `WITH`.
+  public Command(
+      Rel source, @Nullable Change change, List<Scalar> outputs, List<ResultColumn> columns) {
+    this(
+        source,
+        change,
+        outputs,
+        columns,
+        new Versions(List.of(), List.of(), List.of()),
+        List.of(),
+        List.of());
+  }
+
+  /// Returns the command with another source and other changes in its `WITH`.
+  public Command with(Rel rows, List<Nested> others) {
+    return new Command(rows, change, outputs, columns, versions, rowSources, others);
+  }
+
+  /// The columns that `RETURNING` reads as `old` and `new`, and those of the target that they copy.
+  public record Versions(List<Var> stored, List<Var> before, List<Var> after) {}
+
+  /// The query of `SET (a, b) = (query)`. It runs once for each row, and fills `columns`.
+  public record RowSource(Subquery query, List<Var> columns) {}
+
+  /// A change in `WITH`. Its results go to the slot `rows`, which is marked used if anything reads
+  /// them.
+  public record Nested(Command command, Var rows) {}
+
   /// An action on each row of the source.
   public sealed interface Change {}
 
@@ -27,23 +63,49 @@ public record Command(
   /// Deletes the target's row.
   public record Delete(Rel.Scan target) implements Change {}
 
+  /// Applies the first clause that fits a row of the join.
+  ///
+  /// @param hasSource null if the row has no source side
+  /// @param action receives the name of the action
+  public record Merge(Rel.Scan target, Var hasSource, Var action, List<When> clauses)
+      implements Change {}
+
+  /// A clause of `MERGE`. `values` are those of an [Insert].
+  public record When(
+      Statement.Match match, Scalar condition, @Nullable Change change, List<Scalar> values) {}
+
   /// Locks the rows of `SELECT ... FOR UPDATE`.
   public record Lock(List<Rel.Scan> targets) implements Change {}
 
   /// Returns all expressions that are evaluated on the source's rows.
   public List<Scalar> expressions() {
-    List<? extends Scalar> own =
-        switch (change) {
-          case null -> List.of();
-          case Insert c ->
-              c.upsert() == null
-                  ? c.values()
-                  : Rels.<Scalar>concat(
-                      c.values(), Rels.concat(c.upsert().row(), List.of(c.upsert().condition())));
-          case Update c -> Rels.concat(c.row(), List.of(c.target().columns().getLast()));
-          case Delete c -> List.of(c.target().columns().getLast());
-          case Lock c -> c.targets().stream().map(target -> target.columns().getLast()).toList();
-        };
-    return Rels.concat(own, outputs);
+    List<Scalar> all = new ArrayList<>(expressions(change));
+    all.addAll(outputs);
+    all.addAll(versions.stored);
+    rowSources.forEach(rowSource -> all.add(rowSource.query));
+    return all;
+  }
+
+  private static List<? extends Scalar> expressions(@Nullable Change change) {
+    return switch (change) {
+      case null -> List.of();
+      case Insert c ->
+          c.upsert() == null
+              ? c.values()
+              : Rels.<Scalar>concat(
+                  c.values(), Rels.concat(c.upsert().row(), List.of(c.upsert().condition())));
+      case Update c -> Rels.concat(c.row(), List.of(c.target().columns().getLast()));
+      case Delete c -> List.of(c.target().columns().getLast());
+      case Merge c -> {
+        List<Scalar> all = new ArrayList<>(List.of(c.hasSource(), c.target().columns().getLast()));
+        for (When clause : c.clauses()) {
+          all.add(clause.condition);
+          all.addAll(clause.values);
+          all.addAll(expressions(clause.change));
+        }
+        yield all;
+      }
+      case Lock c -> c.targets().stream().map(target -> target.columns().getLast()).toList();
+    };
   }
 }

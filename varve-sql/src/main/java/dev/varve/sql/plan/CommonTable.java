@@ -6,10 +6,12 @@ import java.util.List;
 public final class CommonTable {
   private final String name;
   private final Subquery query;
+  private final boolean materialized;
   private int references;
 
-  public CommonTable(String name, Rel plan, List<Var> columns) {
+  public CommonTable(String name, Rel plan, List<Var> columns, boolean materialized) {
     this.name = name;
+    this.materialized = materialized;
     query = new Subquery(Subquery.Kind.VALUE, plan, columns, Op.EQ, List.of());
   }
 
@@ -32,6 +34,6 @@ public final class CommonTable {
 
   /// Returns whether the definition can replace its reader.
   public boolean canInline() {
-    return references == 1 && !query.isVolatile();
+    return references == 1 && !materialized && !query.isVolatile();
   }
 }

@@ -31,10 +31,15 @@ public final class PlanText {
       case Command.Insert c -> text.lines.add("Insert into " + c.target().table().name());
       case Command.Update c -> text.lines.add("Update " + c.target().table().name());
       case Command.Delete c -> text.lines.add("Delete from " + c.target().table().name());
+      case Command.Merge c -> text.lines.add("Merge into " + c.target().table().name());
       case Command.Lock _ -> text.lines.add("Lock rows");
     }
     text.add(command.source(), command.change() == null ? "" : "  ", false);
     text.addSubqueries(command.expressions(), "  ");
+    for (Command.Nested nested : command.nested()) {
+      text.lines.add("  CTE " + nested.rows());
+      lines(nested.command(), annotation).forEach(line -> text.lines.add("    " + line));
+    }
     return text.lines;
   }
 
@@ -69,6 +74,7 @@ public final class PlanText {
       case Rel.Rows _ -> "Values";
       case Rel.Functions r -> "Function Scan on " + list(Rels.expressions(r), ", ");
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();
+      case Rel.Returned r -> "CTE Scan on " + r.rows();
       case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
       case Rel.Barrier r -> "Security Barrier on " + r.view();
@@ -182,7 +188,7 @@ public final class PlanText {
               + ")";
       case Subquery s ->
           switch (s.kind()) {
-            case VALUE -> "(subquery)";
+            case VALUE, ROW -> "(subquery)";
             case EXISTS -> "EXISTS (subquery)";
             case ANY -> list(s.args(), ", ") + " " + s.op().symbol() + " ANY (subquery)";
           };

@@ -43,6 +43,9 @@ public sealed interface Rel {
   /// Reads a `WITH` query.
   record CommonScan(CommonTable table, List<Var> columns) implements Rel {}
 
+  /// Reads the results of a [Command.Nested].
+  record Returned(Var rows, List<Var> columns) implements Rel {}
+
   /// Reads the previous iteration of a [Recursive], which it receives like an outer column.
   record WorkScan(Var iteration, List<Var> columns) implements Rel {}
 

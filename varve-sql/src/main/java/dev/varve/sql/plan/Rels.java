@@ -76,6 +76,7 @@ public final class Rels {
       case Rel.Functions r -> r.columns();
       case Rel.CommonScan r -> r.columns();
       case Rel.WorkScan r -> r.columns();
+      case Rel.Returned r -> r.columns();
       case Rel.Union r -> r.columns();
       case Rel.Recursive r -> concat(r.columns(), List.of(r.iteration()));
       case Rel.Aggregate r -> results(r.calls());

@@ -13,6 +13,8 @@ public final class Subquery implements Scalar {
   /// How the rows become a value.
   public enum Kind {
     VALUE,
+    /// The only row as an array, or null.
+    ROW,
     EXISTS,
     /// Whether the operands compare as the operator demands with the columns of any row.
     ANY
@@ -62,7 +64,9 @@ public final class Subquery implements Scalar {
 
   @Override
   public SqlType type() {
-    return kind == Kind.VALUE ? columns.getFirst().type() : SqlType.BOOLEAN;
+    return kind == Kind.VALUE
+        ? columns.getFirst().type()
+        : kind == Kind.ROW ? SqlType.NULL : SqlType.BOOLEAN;
   }
 
   /// Returns the columns of enclosing queries that the plan reads.

@@ -255,8 +255,7 @@ public final class Session implements AutoCloseable {
           Privileges.check(context, statement, plan);
           // Once the changes are made, nothing may keep the caller from reading what they return.
           SqlResult result =
-              start(
-                  plan, context, values, statement instanceof Statement.Dml ? null : cancellation);
+              start(plan, context, values, statement.changesRows() ? null : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });

@@ -137,8 +137,21 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     }
   }
 
+  /// Returns whether the statement only collects its locks, and will then run again.
+  public boolean isStale() {
+    return stale;
+  }
+
   /// Reports each row that the statement inserts or updates directly.
   public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
+    rowListener = listener;
+  }
+
+  /// Makes changes that are not reported to [#onRow].
+  public void unreported(Runnable changes) {
+    BiConsumer<Table, @Nullable Object[]> listener = rowListener;
+    rowListener = null;
+    changes.run();
     rowListener = listener;
   }
 

@@ -125,86 +125,14 @@ public final class Parser {
   }
 
   private Statement queryOrDml() {
-    List<Query.CommonTable> with = queries.with();
-    if (in.accept("insert")) {
-      return insert(with);
+    List<Query.CommonTable> with = queries.with(true);
+    Statement.Dml change = new DmlParser(in, queries).statement(with);
+    if (change != null) {
+      return change;
     }
-    if (in.accept("update")) {
-      return new Statement.Update(
-          with,
-          target(),
-          assignments(),
-          in.accept("from") ? queries.from() : null,
-          queries.clause("where"),
-          returning());
-    }
-    if (in.accept("delete")) {
-      in.expect("from");
-      return new Statement.Delete(
-          with,
-          target(),
-          in.accept("using") ? queries.from() : null,
-          queries.clause("where"),
-          returning());
-    }
-    if (!in.at("select") && !in.at("values") && !in.at("(")) {
+    if (!in.at("select") && !in.at("values") && !in.at("table") && !in.at("(")) {
       throw in.expected("a statement");
     }
     return queries.query(with);
-  }
-
-  private Query.Named target() {
-    Name table = in.tableName();
-    return new Query.Named(table, queries.alias(table), List.of());
-  }
-
-  private Statement insert(List<Query.CommonTable> with) {
-    in.expect("into");
-    Name table = in.tableName();
-    Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
-    List<Name> columns = queries.atSubquery() ? List.of() : in.optionalNames();
-    Query source =
-        in.accept("default", "values")
-            ? new Query(new Query.ValueRows(List.of(List.of()), table.position()))
-            : queries.query();
-    return new Statement.Insert(
-        with, target, columns, source, in.accept("on") ? onConflict() : null, returning());
-  }
-
-  private Statement.OnConflict onConflict() {
-    int at = in.position();
-    in.expect("conflict");
-    List<Name> columns = in.optionalNames();
-    Name constraint = columns.isEmpty() && in.accept("on", "constraint") ? in.name() : null;
-    in.expect("do");
-    if (in.accept("nothing")) {
-      return new Statement.OnConflict(columns, constraint, List.of(), null, at);
-    }
-    in.expect("update");
-    return new Statement.OnConflict(
-        columns, constraint, assignments(), queries.clause("where"), at);
-  }
-
-  private List<Statement.Assignment> assignments() {
-    in.expect("set");
-    List<Statement.Assignment> assignments = new ArrayList<>();
-    do {
-      boolean row = in.at("(");
-      List<Name> columns = row ? in.optionalNames() : List.of(in.name());
-      in.expect("=");
-      List<Expr> values =
-          row ? in.parenthesized(queries.exprs::expression) : List.of(queries.exprs.expression());
-      if (values.size() != columns.size()) {
-        throw in.expected("as many values as columns");
-      }
-      for (int i = 0; i < values.size(); i++) {
-        assignments.add(new Statement.Assignment(columns.get(i), values.get(i)));
-      }
-    } while (in.accept(","));
-    return assignments;
-  }
-
-  private List<Query.Item> returning() {
-    return in.accept("returning") ? in.list(queries::item) : List.of();
   }
 }

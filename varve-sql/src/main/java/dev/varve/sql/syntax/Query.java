@@ -11,15 +11,21 @@ public record Query(
     List<Order> order,
     @Nullable Expr limit,
     @Nullable Expr offset,
+    boolean withTies,
     boolean forUpdate)
     implements Statement {
   /// Creates a query that consists of a body alone.
   public Query(Body body) {
-    this(List.of(), body, List.of(), null, null, false);
+    this(List.of(), body, List.of(), null, null, false, false);
   }
 
-  /// One entry of `WITH`.
-  public record CommonTable(Name name, List<Name> columns, Query query, boolean recursive) {}
+  /// One entry of `WITH`: a query, or at the top level also a statement that changes rows.
+  public record CommonTable(
+      Name name,
+      List<Name> columns,
+      Statement statement,
+      boolean recursive,
+      boolean materialized) {}
 
   /// One key of `ORDER BY`.
   public record Order(Expr expr, boolean descending, boolean nullsFirst) {}
@@ -30,7 +36,8 @@ public record Query(
   /// The part of a query that produces rows.
   public sealed interface Body {}
 
-  /// A `SELECT` block.
+  /// A `SELECT` block. `groupBy` may hold the operations `rollup`, `cube`, `grouping sets` and
+  /// `row`; `GROUP BY DISTINCT` wraps the list in an operation `distinct`.
   public record Select(
       boolean distinct,
       List<Expr> distinctOn,
@@ -41,7 +48,12 @@ public record Query(
       @Nullable Expr having,
       Map<String, Expr.Window> windows,
       List<Expr> latestBy)
-      implements Body {}
+      implements Body {
+    /// Creates a block with only a select list and `FROM`.
+    public Select(List<Item> items, From from) {
+      this(false, List.of(), items, from, null, List.of(), null, Map.of(), List.of());
+    }
+  }
 
   /// `VALUES (...), (...)`.
   public record ValueRows(List<List<Expr>> rows, int position) implements Body {}
@@ -80,6 +92,13 @@ public record Query(
 
   /// A column that the caller of a function defines.
   public record ColumnDefinition(Name name, TypeName type) {}
+
+  /// A join under an alias, which names all its columns or only those of `USING`.
+  public record Aliased(From from, Name alias, List<Name> columns, boolean onlyUsing)
+      implements From {}
+
+  /// A table with `TABLESAMPLE`.
+  public record Sampled(Named table, Expr percent, @Nullable Expr seed) implements From {}
 
   /// A join. A comma or `CROSS JOIN` is an inner join without a condition.
   public record Join(

@@ -2,6 +2,8 @@ package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Query.JoinKind;
 import dev.varve.sql.syntax.Query.SetKind;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class QueryParser {
   private static final Set<String> CONTINUATIONS =
       Tokens.words("union intersect except order limit offset fetch");
+
+  private static final Set<String> LIST_ENDS =
+      Tokens.words("from where group having union intersect except order limit offset ) ;");
 
   /// The most rows of `VALUES` that are always kept as a tree.
   private static final int SHORT_VALUES = 256;
@@ -38,6 +43,7 @@ final class QueryParser {
     if (open == 0
         || !(first.is("select")
             || first.is("with")
+            || first.is("table")
             || (first.is("values") && in.peek(open + 1).is("(")))) {
       return false;
     }
@@ -62,27 +68,40 @@ final class QueryParser {
     return query;
   }
 
-  List<Query.CommonTable> with() {
+  /// @param top whether the clause belongs to the outermost statement, where it may change rows
+  List<Query.CommonTable> with(boolean top) {
     if (!in.accept("with")) {
       return List.of();
     }
     boolean recursive = in.accept("recursive");
-    return in.list(() -> commonTable(recursive));
+    return in.list(() -> commonTable(recursive, top));
   }
 
-  private Query.CommonTable commonTable(boolean recursive) {
+  private Query.CommonTable commonTable(boolean recursive, boolean top) {
     Name name = in.name();
     List<Name> columns = in.optionalNames();
     in.expect("as");
-    if (!in.accept("not", "materialized")) {
-      in.accept("materialized");
-    }
+    boolean materialized = !in.accept("not", "materialized") && in.accept("materialized");
     in.chain();
-    return new Query.CommonTable(name, columns, parenthesized(), recursive);
+    int outer = in.enter();
+    in.expect("(");
+    List<Query.CommonTable> with = with(false);
+    Statement statement = new DmlParser(in, this).statement(with);
+    if (statement != null && !top) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "WITH can change rows only at the top level of a query, INSERT, UPDATE, DELETE or"
+                  + " MERGE")
+          .at(name.position());
+    }
+    statement = statement == null ? query(with) : statement;
+    in.expect(")");
+    in.leave(outer);
+    return new Query.CommonTable(name, columns, statement, recursive, materialized);
   }
 
   Query query() {
-    return query(with());
+    return query(with(false));
   }
 
   Query query(List<Query.CommonTable> with) {
@@ -92,13 +111,18 @@ final class QueryParser {
       body = setOperation(body, this::intersection);
     }
     List<Query.Order> order = orderBy();
-    Expr limit = limit();
+    Limit limit = limit();
     Expr offset = clause("offset");
     if (offset != null) {
       in.acceptAny("row", "rows");
       limit = limit == null ? limit() : limit;
     }
-    return new Query(with, body, order, limit, offset, locking());
+    boolean withTies = limit != null && limit.withTies;
+    if (withTies && order.isEmpty()) {
+      throw in.error(SqlState.SYNTAX_ERROR, "WITH TIES needs ORDER BY");
+    }
+    return new Query(
+        with, body, order, limit == null ? null : limit.count, offset, withTies, locking());
   }
 
   /// Every form locks the rows of all tables exclusively, which is at least what it asks for.
@@ -120,15 +144,22 @@ final class QueryParser {
     return true;
   }
 
-  private @Nullable Expr limit() {
+  private record Limit(Expr count, boolean withTies) {}
+
+  private @Nullable Limit limit() {
     if (in.accept("fetch", "first") || in.accept("fetch", "next")) {
       Expr count =
           in.at("row") || in.at("rows") ? new Expr.Literal(1L, in.position()) : exprs.operand();
       in.acceptAny("row", "rows");
-      in.expect("only");
-      return count;
+      boolean withTies = in.accept("with", "ties");
+      if (!withTies) {
+        in.expect("only");
+      }
+      return new Limit(count, withTies);
     }
-    return in.accept("limit", "all") ? null : clause("limit");
+    return in.accept("limit", "all") || !in.accept("limit")
+        ? null
+        : new Limit(exprs.expression(), false);
   }
 
   @Nullable Expr clause(String keyword) {
@@ -164,6 +195,12 @@ final class QueryParser {
     if (in.accept("values")) {
       return new Query.ValueRows(in.longList(List.of(), SHORT_VALUES, this, QueryParser::row), at);
     }
+    if (in.accept("table")) {
+      Name table = relationName();
+      return new Query.Select(
+          List.of(new Query.Item(new Expr.Star(null, at), null)),
+          new Query.Named(table, table, List.of()));
+    }
     in.expect("select");
     List<Expr> distinctOn =
         in.accept("distinct", "on") ? in.parenthesized(exprs::expression) : List.of();
@@ -171,13 +208,45 @@ final class QueryParser {
     return new Query.Select(
         distinct,
         distinctOn,
-        in.list(this::item),
+        !distinct && distinctOn.isEmpty() && atListEnd() ? List.of() : in.list(this::item),
         in.accept("from") ? from() : null,
         clause("where"),
-        by("group", exprs::expression),
+        groupBy(),
         clause("having"),
         windows(),
         by("latest", exprs::expression));
+  }
+
+  private boolean atListEnd() {
+    return in.peek().kind() == Token.Kind.END || LIST_ENDS.stream().anyMatch(in.peek()::is);
+  }
+
+  private List<Expr> groupBy() {
+    if (!in.accept("group")) {
+      return List.of();
+    }
+    in.expect("by");
+    int at = in.position();
+    boolean distinct = !in.accept("all") && in.accept("distinct");
+    List<Expr> elements = in.list(this::groupingElement);
+    return distinct ? List.of(new Expr.Operation("distinct", elements, at)) : elements;
+  }
+
+  private Expr groupingElement() {
+    int at = in.position();
+    if (in.accept("(", ")")) {
+      return new Expr.Operation("row", List.of(), at);
+    }
+    if ((in.at("rollup") || in.at("cube")) && in.peek(1).is("(")) {
+      return new Expr.Operation(in.next().text(), in.parenthesized(exprs::expression), at);
+    }
+    if (!in.accept("grouping", "sets")) {
+      return exprs.expression();
+    }
+    int outer = in.enter();
+    List<Expr> sets = in.parenthesized(this::groupingElement);
+    in.leave(outer);
+    return new Expr.Operation("grouping sets", sets, at);
   }
 
   private List<Expr> row() {
@@ -216,6 +285,12 @@ final class QueryParser {
   private Query.Order order() {
     Expr expr = exprs.expression();
     boolean descending = !in.accept("asc") && in.accept("desc");
+    if (!descending && in.accept("using")) {
+      descending = in.at(">");
+      if (!in.acceptAny("<", ">")) {
+        throw in.error(SqlState.WRONG_OBJECT_TYPE, "ORDER BY ... USING needs the operator < or >");
+      }
+    }
     return new Query.Order(
         expr,
         descending,
@@ -242,7 +317,7 @@ final class QueryParser {
     return from;
   }
 
-  private Query.From joined() {
+  Query.From joined() {
     Query.From from = table();
     while (Stream.of("join", "inner", "left", "right", "full", "cross", "natural", "asof")
         .anyMatch(in::at)) {
@@ -285,7 +360,9 @@ final class QueryParser {
     Query.From right = joined();
     in.leave(outer);
     if (in.accept("using")) {
-      return new Query.Join(kind, left, right, null, in.parenthesized(in::name), false, at);
+      Query.From join =
+          new Query.Join(kind, left, right, null, in.parenthesized(in::name), false, at);
+      return in.accept("as") ? new Query.Aliased(join, in.name(), List.of(), true) : join;
     }
     in.expect("on");
     return new Query.Join(kind, left, right, exprs.expression(), List.of(), false, at);
@@ -301,17 +378,51 @@ final class QueryParser {
     if (in.accept("(")) {
       Query.From nested = from();
       in.expect(")");
-      return nested;
+      Name alias = optionalAlias();
+      return alias == null ? nested : new Query.Aliased(nested, alias, in.optionalNames(), false);
     }
     if (FunctionsParser.isNext(in)) {
       return new FunctionsParser(in, this).functions();
     }
+    Name name = relationName();
+    Query.Named table = new Query.Named(name, alias(name), in.optionalNames());
+    return in.accept("tablesample") ? sample(table) : table;
+  }
+
+  /// Reads a table's name. No table has descendants, so `ONLY` and `*` change nothing.
+  Name relationName() {
+    Token following = in.peek(1);
+    if (following.kind() == Token.Kind.QUOTED_NAME
+        || (following.kind() == Token.Kind.WORD
+            && !Tokens.RESERVED.contains(following.text())
+            && !following.is("set"))) {
+      in.accept("only");
+    }
     Name name = in.tableName();
-    return new Query.Named(name, alias(name), in.optionalNames());
+    in.accept("*");
+    return name;
+  }
+
+  private Query.From sample(Query.Named table) {
+    if (!in.acceptAny("bernoulli", "system")) {
+      throw in.error(SqlState.UNDEFINED_OBJECT, "the sampling method must be BERNOULLI or SYSTEM");
+    }
+    return new Query.Sampled(table, argument(), in.accept("repeatable") ? argument() : null);
+  }
+
+  private Expr argument() {
+    in.expect("(");
+    Expr value = exprs.expression();
+    in.expect(")");
+    return value;
   }
 
   @Nullable Name optionalAlias() {
-    boolean keyword = in.at("set") || in.at("asof") || (in.at("latest") && in.peek(1).is("by"));
+    boolean keyword =
+        (in.at("tablesample") && in.peek(2).is("(") && !in.peek(1).is("join"))
+            || in.at("set")
+            || in.at("asof")
+            || (in.at("latest") && in.peek(1).is("by"));
     return in.accept("as") || (in.atName() && !keyword) ? in.name() : null;
   }
 

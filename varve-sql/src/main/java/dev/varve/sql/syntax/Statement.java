@@ -1,5 +1,6 @@
 package dev.varve.sql.syntax;
 
+import dev.varve.sql.exec.batch.Source;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// rest.
 public sealed interface Statement
     permits Query, Ddl, Statement.Dml, Statement.Explain, Statement.Control {
+  /// Returns whether the statement, or one in its `WITH`, changes rows.
+  default boolean changesRows() {
+    return this instanceof Dml
+        || (this instanceof Query query
+            && query.with().stream().anyMatch(table -> table.statement() instanceof Dml));
+  }
+
   /// A statement that changes rows.
   sealed interface Dml extends Statement {
     /// Returns the common table expressions before the statement.
@@ -17,7 +25,15 @@ public sealed interface Statement
     Query.Named target();
 
     /// Returns the `RETURNING` list, which may be empty.
-    List<Query.Item> returning();
+    Returning returning();
+  }
+
+  /// `RETURNING`, with the names that `WITH (OLD AS ..., NEW AS ...)` gives.
+  record Returning(List<Query.Item> items, @Nullable Name oldAlias, @Nullable Name newAlias) {
+    /// Returns whether the clause is absent.
+    public boolean isEmpty() {
+      return items.isEmpty();
+    }
   }
 
   /// `INSERT`. `DEFAULT VALUES` is a source of one empty row.
@@ -27,7 +43,7 @@ public sealed interface Statement
       List<Name> columns,
       Query source,
       @Nullable OnConflict onConflict,
-      List<Query.Item> returning)
+      Returning returning)
       implements Dml {}
 
   /// `ON CONFLICT`; without assignments it means `DO NOTHING`.
@@ -38,7 +54,8 @@ public sealed interface Statement
       @Nullable Expr where,
       int position) {}
 
-  /// One entry of `SET`.
+  /// One entry of `SET`. The columns of `(a, b) = (query)` each have an operation `column of` with
+  /// the same subquery, the column's index and the number of columns.
   record Assignment(Name column, Expr value) {}
 
   /// `UPDATE`.
@@ -48,7 +65,7 @@ public sealed interface Statement
       List<Assignment> assignments,
       Query.@Nullable From from,
       @Nullable Expr where,
-      List<Query.Item> returning)
+      Returning returning)
       implements Dml {}
 
   /// `DELETE`.
@@ -57,8 +74,29 @@ public sealed interface Statement
       Query.Named target,
       Query.@Nullable From using,
       @Nullable Expr where,
-      List<Query.Item> returning)
+      Returning returning)
       implements Dml {}
+
+  /// `MERGE`.
+  record Merge(
+      List<Query.CommonTable> with,
+      Query.Named target,
+      Query.From source,
+      Expr on,
+      List<When> clauses,
+      Returning returning)
+      implements Dml {}
+
+  /// The sides of the join that a row of `MERGE` has.
+  enum Match {
+    BOTH,
+    SOURCE_ONLY,
+    TARGET_ONLY
+  }
+
+  /// A `WHEN` clause. Its action is an [Insert], [Update] or [Delete] of one row, or null for `DO
+  /// NOTHING`.
+  record When(Match match, @Nullable Expr condition, @Nullable Dml action) {}
 
   /// `EXPLAIN [ANALYZE]` of a query or of DML.
   record Explain(Statement statement, boolean analyze) implements Statement {}

@@ -304,13 +304,13 @@ final class Accumulators {
     @Override
     public void clear(int group) {
       super.clear(group);
-      valueBytes -= states[group] instanceof AggregateFunction.State state ? state.bytes() : 0;
+      valueBytes -= states[group] == null ? 0 : states[group].bytes();
       states[group] = null;
     }
 
     @Override
     public @Nullable Object result(int group) {
-      return states[group] instanceof AggregateFunction.State state ? state.result() : null;
+      return states[group] == null ? null : states[group].result();
     }
   }
 }

@@ -146,6 +146,10 @@ public final class OperatorBuilder {
               replay(
                   r.columns(),
                   () -> ((Spool) requireNonNull(environment.slot(r.iteration()).value)).read());
+          case Rel.Returned r ->
+              replay(
+                  r.columns(),
+                  () -> ((Spool) requireNonNull(environment.slot(r.rows()).value)).read());
           case Rel.Recursive r ->
               new Node(
                   new Recursion(

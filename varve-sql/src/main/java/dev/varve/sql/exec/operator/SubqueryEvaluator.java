@@ -12,6 +12,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a subquery, and keeps its result until a column that it reads from outside changes.
@@ -91,9 +92,14 @@ final class SubqueryEvaluator extends Evaluator {
     plan.open(subquery.kind() == Subquery.Kind.EXISTS ? 1 : Operator.ALL_ROWS);
     switch (subquery.kind()) {
       case EXISTS -> value = plan.next() != null;
-      case VALUE -> {
+      case VALUE, ROW -> {
         Batch batch = plan.next();
-        value = batch == null ? null : batch.columns[0].get(0);
+        value =
+            batch == null
+                ? null
+                : subquery.kind() == Subquery.Kind.VALUE
+                    ? batch.columns[0].get(0)
+                    : Arrays.stream(batch.columns).map(column -> column.get(0)).toArray();
         if (batch != null && (batch.size > 1 || plan.next() != null)) {
           throw new SqlException(
               SqlState.CARDINALITY_VIOLATION,

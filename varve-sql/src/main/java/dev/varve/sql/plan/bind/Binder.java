@@ -11,6 +11,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.Write;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
@@ -21,6 +22,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -49,6 +51,14 @@ public final class Binder {
   final Coercion types;
   final Resolver resolver = new Resolver(this);
   final Set<Use> uses = new LinkedHashSet<>();
+
+  final Set<Write> writes = new LinkedHashSet<>();
+
+  /// The changes in `WITH`, each after those that it reads.
+  final List<Command.Nested> nested = new ArrayList<>();
+
+  /// The id and plan of each view that was expanded, inner views first.
+  final List<Map.Entry<Integer, Rel>> expanded = new ArrayList<>();
 
   /// The user who runs the statement, or null for an administrator.
   final @Nullable String reader;
@@ -85,10 +95,14 @@ public final class Binder {
 
   /// Binds a query or a statement that changes rows.
   public Command bind(Statement statement) {
-    if (statement instanceof Statement.Dml dml) {
-      return new DmlBinder(this, dml).bind();
-    }
-    Query query = (Query) statement;
+    Command command =
+        statement instanceof Statement.Dml dml
+            ? new DmlBinder(this, dml, Scope.empty()).bind()
+            : bindQuery((Query) statement);
+    return nested.isEmpty() ? command : command.with(command.source(), List.copyOf(nested));
+  }
+
+  private Command bindQuery(Query query) {
     Relation rows = queries.bindOutermost(query, Scope.empty());
     SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
     return new Command(
@@ -155,6 +169,11 @@ public final class Binder {
   /// Returns the tables and views in all `FROM` clauses.
   public List<Use> uses() {
     return List.copyOf(uses);
+  }
+
+  /// Returns the privileges that the statement's changes need.
+  public List<Write> writes() {
+    return List.copyOf(writes);
   }
 
   /// Returns the parameter types, with unknown ones inferred where the context allows.

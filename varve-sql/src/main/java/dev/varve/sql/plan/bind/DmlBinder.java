@@ -1,7 +1,10 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
@@ -9,6 +12,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Expr;
@@ -22,14 +26,16 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Binds one `INSERT`, `UPDATE` or `DELETE`.
+/// Binds one `INSERT`, `UPDATE`, `DELETE` or `MERGE`.
 final class DmlBinder {
   private static final Scalar DEFAULT = new Scalar.Constant(TableWriter.DEFAULT, SqlType.NULL);
 
@@ -39,17 +45,18 @@ final class DmlBinder {
   private final Scope outer;
   private final Rel.Scan target;
   private final List<Scope.Field> targetFields;
+  private final Target named;
+  private final IdentityHashMap<Expr, Command.RowSource> rowSources = new IdentityHashMap<>(0);
   private Scope scope;
 
-  DmlBinder(Binder binder, Statement.Dml statement) {
+  DmlBinder(Binder binder, Statement.Dml statement, Scope enclosing) {
     this.binder = binder;
     this.statement = statement;
     from = new FromBinder(binder);
-    outer = binder.queries().with(statement.with(), Scope.empty());
-    FromBinder.Source source =
-        from.source(statement.target().alias(), from.table(statement.target()));
-    target = (Rel.Scan) source.plan();
-    targetFields = source.fields();
+    outer = binder.queries().with(statement.with(), enclosing);
+    named = new Target(binder, from, statement.target());
+    target = named.scan;
+    targetFields = named.fields();
     scope = new Scope(outer, targetFields);
   }
 
@@ -60,20 +67,94 @@ final class DmlBinder {
           command(
               rows(s.from(), s.where()),
               new Command.Update(target, newRow(s.assignments(), scope)));
-      case Statement.Delete s -> command(rows(s.using(), s.where()), new Command.Delete(target));
+      case Statement.Delete s -> command(rows(s.using(), s.where()), delete());
+      case Statement.Merge s -> merge(s);
     };
   }
 
   private Command command(Rel source, Command.Change change) {
-    SelectList returning = SelectList.bind(statement.returning(), binder, scope);
-    return new Command(source, change, returning.values(), returning.describe());
+    ReturningBinder returning = new ReturningBinder(binder, statement.returning(), named, scope);
+    if (!statement.returning().isEmpty()
+        || targetFields.stream().anyMatch(field -> field.column().used())) {
+      named.require(Privilege.SELECT);
+    }
+    return new Command(
+        source,
+        change,
+        returning.list.values(),
+        returning.list.describe(),
+        returning.versions,
+        List.copyOf(rowSources.values()),
+        List.of());
+  }
+
+  private Command.Change delete() {
+    named.require(Privilege.DELETE);
+    return new Command.Delete(target);
+  }
+
+  private Command merge(Statement.Merge merge) {
+    named.require(Privilege.SELECT);
+    FromBinder.Source source = from.bind(merge.source(), outer, List.of());
+    List<Scope.Field> both = Rels.concat(source.fields(), targetFields);
+    scope = new Scope(outer, both);
+    List<Scalar> on = new ExprBinder(binder, scope).conditions(merge.on());
+    Set<Statement.Match> matches =
+        merge.clauses().stream().map(Statement.When::match).collect(Collectors.toSet());
+    boolean keepsSource = matches.contains(Statement.Match.SOURCE_ONLY);
+    boolean keepsTarget = matches.contains(Statement.Match.TARGET_ONLY);
+    both.forEach(field -> field.column().markNullable());
+    Var hasSource = new Var("source row", SqlType.BOOLEAN);
+    Rel sourceRows = new Rel.Compute(source.plan(), List.of(hasSource), List.of(Scalars.TRUE));
+    Rel rows =
+        keepsTarget
+            ? new Rel.Join(
+                keepsSource ? JoinType.FULL : JoinType.LEFT, named.source.plan(), sourceRows, on)
+            : new Rel.Join(
+                keepsSource ? JoinType.LEFT : JoinType.INNER, sourceRows, named.source.plan(), on);
+    List<Command.When> clauses = new ArrayList<>();
+    for (Statement.When clause : merge.clauses()) {
+      List<Scope.Field> visible =
+          switch (clause.match()) {
+            case BOTH -> both;
+            case SOURCE_ONLY -> source.fields();
+            case TARGET_ONLY -> targetFields;
+          };
+      clauses.add(when(clause, new Scope(outer, visible)));
+    }
+    Var action = new Var("merge_action()", SqlType.TEXT);
+    scope.mergeAction = action;
+    return command(rows, new Command.Merge(target, hasSource, action, clauses));
+  }
+
+  private Command.When when(Statement.When clause, Scope visible) {
+    Scalar condition =
+        Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.condition()));
+    List<Scalar> values = new ArrayList<>();
+    Command.Change change = null;
+    if (clause.action() instanceof Statement.Insert insert) {
+      List<Expr> row = ((Query.ValueRows) insert.source().body()).rows().getFirst();
+      List<Integer> ordinals = insertColumns(insert, row.size());
+      for (int i = 0; i < row.size(); i++) {
+        values.add(value(row.get(i), ordinals.get(i), visible));
+      }
+      change = new Command.Insert(target, ordinals, List.of(), null);
+    } else if (clause.action() instanceof Statement.Update update) {
+      change = new Command.Update(target, newRow(update.assignments(), visible));
+    } else if (clause.action() != null) {
+      change = delete();
+    }
+    return new Command.When(clause.match(), condition, change, values);
   }
 
   private Rel rows(Query.@Nullable From others, @Nullable Expr where) {
-    Rel plan = target;
+    Rel plan = named.source.plan();
+    if (where != null) {
+      named.require(Privilege.SELECT);
+    }
     if (others != null) {
       FromBinder.Source source = from.bind(others, outer, List.of());
-      plan = new Rel.Join(JoinType.INNER, target, source.plan(), List.of());
+      plan = new Rel.Join(JoinType.INNER, plan, source.plan(), List.of());
       scope = new Scope(outer, Rels.concat(targetFields, source.fields()));
     }
     return Rels.filter(plan, new ExprBinder(binder, scope).conditions(where));
@@ -81,10 +162,9 @@ final class DmlBinder {
 
   private List<Integer> ordinals(List<Name> names) {
     Set<Integer> ordinals = new LinkedHashSet<>();
-    Scope columns = new Scope(null, targetFields);
+
     for (Name name : names) {
-      if (!ordinals.add(
-          columns.resolve(new Expr.ColumnName(null, name.text(), name.position())).ordinal())) {
+      if (!ordinals.add(named.ordinal(name))) {
         throw new SqlException(
                 SqlState.DUPLICATE_COLUMN,
                 "column " + Names.quote(name.text()) + " is listed twice")
@@ -96,7 +176,9 @@ final class DmlBinder {
 
   private List<Scalar> newRow(List<Statement.Assignment> assignments, Scope visible) {
 
-    List<Scalar> row = new ArrayList<>(target.columns().subList(0, targetFields.size()));
+    named.require(Privilege.UPDATE);
+    List<Scalar> row =
+        new ArrayList<>(target.columns().subList(0, target.table().columns().size()));
     List<Integer> ordinals =
         ordinals(assignments.stream().map(Statement.Assignment::column).toList());
     for (int i = 0; i < ordinals.size(); i++) {
@@ -109,9 +191,41 @@ final class DmlBinder {
     if (expr instanceof Expr.Default) {
       return DEFAULT;
     }
-    Scalar value = new ExprBinder(binder, visible).bind(expr);
+    Scalar value =
+        expr instanceof Expr.Operation part && part.operator().equals("column of")
+            ? columnOf(part.operands(), visible)
+            : new ExprBinder(binder, visible).bind(expr);
     checkAssignable(value, ordinal, expr.position());
     return value;
+  }
+
+  /// Binds one column of `SET (a, b) = (query)`.
+  private Scalar columnOf(List<Expr> operands, Scope visible) {
+    Expr.Subquery query = (Expr.Subquery) operands.getFirst();
+    Command.RowSource source = rowSources.get(query);
+    if (source == null) {
+      Relation rows = binder.queries().bind(query.query(), visible);
+      if (rows.columns().size() != number(operands.get(2))) {
+        throw new SqlException(
+                SqlState.SYNTAX_ERROR,
+                "the subquery returns "
+                    + rows.columns().size()
+                    + " values for "
+                    + number(operands.get(2))
+                    + " columns")
+            .at(query.position());
+      }
+      source =
+          new Command.RowSource(
+              new Subquery(Subquery.Kind.ROW, rows.plan(), rows.columns(), Op.EQ, List.of()),
+              QueryBinder.fresh(rows.names(), rows.columns().stream().map(Var::type).toList()));
+      rowSources.put(query, source);
+    }
+    return source.columns().get(number(operands.get(1)));
+  }
+
+  private static int number(Expr literal) {
+    return ((Long) requireNonNull(((Expr.Literal) literal).value())).intValue();
   }
 
   private void checkAssignable(Scalar value, int ordinal, int position) {
@@ -147,10 +261,16 @@ final class DmlBinder {
   }
 
   private List<Integer> insertColumns(Statement.Insert insert, int width) {
+    named.require(Privilege.INSERT);
+    int at = insert.target().name().position();
     List<Integer> ordinals =
-        insert.columns().isEmpty()
-            ? IntStream.range(0, Math.min(width, targetFields.size())).boxed().toList()
-            : ordinals(insert.columns());
+        ordinals(
+            insert.columns().isEmpty()
+                ? targetFields.stream()
+                    .limit(width)
+                    .map(field -> new Name(field.name(), at))
+                    .toList()
+                : insert.columns());
     checkWidth(width, ordinals, insert.target().name().position());
     return ordinals;
   }
@@ -183,27 +303,45 @@ final class DmlBinder {
             ? new LongList(binder, count, bind).rows()
             : IntStream.range(0, count).mapToObj(bind).toList();
     return new Rel.Rows(
-        ordinals.stream().map(i -> new Var(targetFields.get(i).name(), SqlType.NULL)).toList(),
+        ordinals.stream()
+            .map(i -> new Var(target.table().columns().get(i).name(), SqlType.NULL))
+            .toList(),
         rows);
   }
 
   private Command.Upsert upsert(Statement.OnConflict clause) {
+    if (!clause.assignments().isEmpty()) {
+      named.require(Privilege.SELECT);
+      if (named.hidesRows()) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "ON CONFLICT DO UPDATE could reach a row that the view hides; use MERGE")
+            .at(clause.position());
+      }
+    }
+    List<Var> proposed =
+        target.table().columns().stream()
+            .map(c -> new Var("excluded." + c.name(), c.type()))
+            .toList();
     List<Scope.Field> excluded =
         targetFields.stream()
+            .filter(named::isStored)
             .map(
                 f ->
-                    new Scope.Field(
-                        "excluded",
-                        f.name(),
-                        new Var("excluded." + f.name(), f.column().type()),
-                        true))
+                    new Scope.Field("excluded", f.name(), proposed.get(f.column().ordinal()), true))
             .toList();
     Scope visible = new Scope(outer, Rels.concat(targetFields, excluded));
+    List<Scalar> row =
+        clause.assignments().isEmpty()
+            ? List.of()
+            : newRow(clause.assignments(), visible).stream().map(named::overStoredRow).toList();
+    rowSources.values().forEach(source -> named.overStoredRow(source.query()));
     return new Command.Upsert(
         arbiter(clause),
-        excluded.stream().map(Scope.Field::column).toList(),
-        clause.assignments().isEmpty() ? List.of() : newRow(clause.assignments(), visible),
-        Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));
+        proposed,
+        row,
+        named.overStoredRow(
+            Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where()))));
   }
 
   private @Nullable Index arbiter(Statement.OnConflict clause) {

@@ -301,6 +301,12 @@ final class ExprBinder {
   private Scalar call(Expr.Call call) {
     String name = call.name();
     List<Expr> arguments = call.arguments();
+    if (name.equals("merge_action") && arguments.isEmpty()) {
+      return scope.mergeAction();
+    }
+    if (name.equals("grouping") && !arguments.isEmpty()) {
+      return SetCallBinder.grouping(scope, bindAll(arguments));
+    }
     if (binder.functions.isAggregate(name)) {
       return new SetCallBinder(binder, scope, call).bind();
     }

@@ -5,6 +5,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Scope.Field;
 import dev.varve.sql.syntax.Expr;
@@ -14,6 +15,7 @@ import dev.varve.sql.syntax.Query.JoinKind;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Binds one `FROM` clause.
 final class FromBinder {
@@ -47,6 +50,8 @@ final class FromBinder {
                   .renamed(f.columns()));
       case Query.Functions f ->
           new FunctionsBinder(binder, new Scope(outer, preceding)).bind(f, this);
+      case Query.Aliased f -> aliased(f, outer, preceding);
+      case Query.Sampled f -> sampled(f, outer);
       case Query.Join f -> join(f, outer, preceding);
     };
   }
@@ -66,9 +71,11 @@ final class FromBinder {
   private Relation named(Query.Named from, Scope outer) {
     String name = from.name().text();
     for (Scope scope : outer.chain()) {
-      Supplier<Relation> commonTable = scope.commonTables.get(name);
-      if (commonTable != null && from.name().schema() == null) {
-        return commonTable.get();
+      Supplier<@Nullable Relation> commonTable = scope.commonTables.get(name);
+      Relation rows =
+          commonTable == null || from.name().schema() != null ? null : commonTable.get();
+      if (rows != null) {
+        return rows;
       }
     }
     return new RelationBinder(binder).read(from);
@@ -76,6 +83,53 @@ final class FromBinder {
 
   Relation table(Query.Named from) {
     return new RelationBinder(binder).target(from);
+  }
+
+  private Source aliased(Query.Aliased from, Scope outer, List<Field> preceding) {
+    Source join =
+        (from.onlyUsing() ? this : new FromBinder(binder)).bind(from.from(), outer, preceding);
+    List<Field> named =
+        from.onlyUsing()
+            ? join.fields.subList(0, ((Query.Join) from.from()).using().size())
+            : join.fields.stream().filter(field -> !field.hidden()).toList();
+    Relation rows =
+        new Relation(
+            join.plan,
+            named.stream().map(Field::column).toList(),
+            named.stream().map(Field::name).toList());
+    Source source = source(from.alias(), rows.renamed(from.columns()));
+    return from.onlyUsing()
+        ? new Source(
+            join.plan, Rels.concat(join.fields, source.fields.stream().map(Field::hide).toList()))
+        : source;
+  }
+
+  /// Keeps the rows whose key has a small enough hash. Without a seed, each run draws one.
+  private Source sampled(Query.Sampled from, Scope outer) {
+    Source table = bind(from.table(), outer, List.of());
+    if (!(table.plan instanceof Rel.Scan scan)
+        || scan.table().isVirtual()
+        || binder.expanded.stream().anyMatch(view -> view.getValue() == table.plan)) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "TABLESAMPLE applies only to tables")
+          .at(from.table().name().position());
+    }
+    ExprBinder exprs = new ExprBinder(binder, new Scope(outer, List.of()));
+    List<Var> drawn = List.of(new Var("seed", SqlType.DOUBLE));
+    Scalar seed =
+        from.seed() != null
+            ? exprs.typed(from.seed(), SqlType.DOUBLE, "the seed")
+            : new Subquery(
+                Subquery.Kind.VALUE,
+                new Rel.Rows(drawn, List.of(List.of(binder.call("random", List.of())))),
+                drawn,
+                Op.EQ,
+                List.of());
+    Scalar percent = exprs.typed(from.percent(), SqlType.DOUBLE, "the percentage");
+    return new Source(
+        Rels.filter(
+            scan,
+            List.of(binder.call("is_in_sample", List.of(scan.columns().getLast(), percent, seed)))),
+        table.fields);
   }
 
   private Source join(Query.Join join, Scope outer, List<Field> preceding) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -10,7 +11,9 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,12 @@ final class Grouping {
   private final Map<List<Object>, SetCall> calls = new LinkedHashMap<>();
   private final List<Scalar> perGroup = new ArrayList<>();
 
+  /// The calls of `GROUPING`, by their arguments.
+  private final Map<List<Scalar>, Var> masks = new LinkedHashMap<>();
+
+  /// The grouping sets; empty without `GROUP BY`.
+  private List<Set<Scalar>> sets = List.of();
+
   Grouping(Rel from, Scope scope) {
     this.from = from;
     this.scope = scope;
@@ -34,15 +43,25 @@ final class Grouping {
   }
 
   boolean isEmpty() {
-    return keys.isEmpty() && calls.isEmpty();
+    return sets.isEmpty() && calls.isEmpty() && masks.isEmpty();
   }
 
   Var input(Scalar value) {
     return inputs.add(value);
   }
 
-  void addKey(Scalar key) {
-    keys.computeIfAbsent(key, inputs::add);
+  void groupBy(List<Set<Scalar>> groupingSets) {
+    sets = groupingSets;
+    sets.forEach(set -> set.forEach(key -> keys.computeIfAbsent(key, inputs::add)));
+  }
+
+  /// Returns the column that has a bit for each of these keys, set where the key is not grouped.
+  Var mask(List<Scalar> of) {
+    if (of.size() >= Integer.SIZE) {
+      throw new SqlException(SqlState.TOO_MANY_ARGUMENTS, "GROUPING takes at most 31 arguments");
+    }
+    return masks.computeIfAbsent(
+        of, _ -> new Var("grouping(" + PlanText.list(of, ", ") + ")", SqlType.INTEGER));
   }
 
   List<Scalar> keys() {
@@ -63,7 +82,8 @@ final class Grouping {
 
   boolean containsAggregate(List<Scalar> values) {
     Set<Var> read = Scalars.columns(values);
-    return calls.values().stream().anyMatch(call -> read.contains(call.result()));
+    return calls.values().stream().anyMatch(call -> read.contains(call.result()))
+        || !Collections.disjoint(read, masks.values());
   }
 
   /// Rewrites an expression over rows into one over groups.
@@ -79,18 +99,23 @@ final class Grouping {
                       + " must appear in GROUP BY or in an aggregate function")
               .at(scope.mentions.getOrDefault(column, -1));
         }
-        addKey(column);
+        keys.put(column, column);
+        sets.forEach(set -> set.add(column));
       }
     }
     return result;
   }
 
-  /// Returns whether the primary key of the column's table is among the keys.
+  /// Returns whether the primary key of the column's table is in every grouping set.
   private boolean dependsOnKeys(Rel rel, Var column) {
     if (rel instanceof Rel.Scan scan && scan.columns().contains(column)) {
       Index key = scan.table().primaryKey();
       return key != null
-          && key.columns().stream().allMatch(i -> keys.containsKey(scan.columns().get(i)));
+          && key.columns().stream()
+              .allMatch(
+                  i ->
+                      !sets.isEmpty()
+                          && sets.stream().allMatch(set -> set.contains(scan.columns().get(i))));
     }
     return Rels.inputs(rel).stream().anyMatch(input -> dependsOnKeys(input, column));
   }
@@ -98,7 +123,23 @@ final class Grouping {
   /// Plans the grouping of an input that extends the rows of `FROM`.
   Rel plan(Rel input) {
     perGroup.replaceAll(this::grouped);
-    return new Rel.Aggregate(
-        inputs.over(input), List.copyOf(keys.values()), List.copyOf(calls.values()));
+    if (!masks.keySet().stream().allMatch(keys.keySet()::containsAll)) {
+      throw new SqlException(
+          SqlState.GROUPING_ERROR,
+          "the arguments of GROUPING must be keys of its query's GROUP BY");
+    }
+    if (sets.size() > 1) {
+      return new GroupingSets(sets, keys, masks)
+          .plan(inputs.over(input), List.copyOf(calls.values()));
+    }
+    Rel plan =
+        new Rel.Aggregate(
+            inputs.over(input), List.copyOf(keys.values()), List.copyOf(calls.values()));
+    return masks.isEmpty()
+        ? plan
+        : new Rel.Compute(
+            plan,
+            List.copyOf(masks.values()),
+            Collections.nCopies(masks.size(), new Scalar.Constant(0L, SqlType.INTEGER)));
   }
 }

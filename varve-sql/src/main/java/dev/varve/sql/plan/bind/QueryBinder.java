@@ -1,7 +1,6 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.function.AggregateFunction;
-import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -15,18 +14,16 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Reparsed;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `WITH`, `VALUES`, set operations and row limits.
+/// Binds `VALUES`, set operations and row limits.
 final class QueryBinder {
   private final Binder binder;
   private int depth;
@@ -52,13 +49,35 @@ final class QueryBinder {
     Scope scope = with(query.with(), outer);
     Relation rows = body(query.body(), query.order(), scope);
     if (query.limit() != null || query.offset() != null) {
-      rows =
-          rows.withPlan(
-              new Rel.Limit(
-                  rows.plan(), count(query.limit(), scope), count(query.offset(), scope)));
+      rows = rows.withPlan(limit(rows.plan(), query, scope));
     }
     depth--;
     return rows;
+  }
+
+  private Rel limit(Rel input, Query query, Scope scope) {
+    Scalar count = count(query.limit(), scope);
+    Scalar offset = count(query.offset(), scope);
+    if (!query.withTies()) {
+      return new Rel.Limit(input, count, offset);
+    }
+    if (count instanceof Scalar.Constant constant && constant.value() == null) {
+      throw new SqlException(
+          SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE,
+          "the row count of WITH TIES must not be null");
+    }
+    Scalar all = new Scalar.Constant(Long.MAX_VALUE, SqlType.BIGINT);
+    Scalar skipped = new Scalar.Apply(Op.COALESCE, List.of(offset, Scalars.ZERO), SqlType.BIGINT);
+    Scalar last =
+        new Scalar.Apply(
+            Op.COALESCE,
+            List.of(new Scalar.Apply(Op.ADD, List.of(count, skipped), SqlType.BIGINT), all),
+            SqlType.BIGINT);
+    // The limit still rejects a negative count, and returns nothing for 0.
+    return new Rel.Limit(
+        Windows.upToRank((Rel.Sort) input, last),
+        Scalars.when(Scalars.test(Op.LE, count, Scalars.ZERO), count, all),
+        offset);
   }
 
   private Scalar count(@Nullable Expr expr, Scope scope) {
@@ -71,89 +90,10 @@ final class QueryBinder {
   }
 
   Scope with(List<Query.CommonTable> tables, Scope outer) {
-    Scope scope = new Scope(outer, List.of());
-    for (Query.CommonTable table : tables) {
-      String name = table.name().text();
-      Relation rows =
-          table.recursive()
-                  && table.query().body() instanceof Query.SetOperation union
-                  && union.kind() == Query.SetKind.UNION
-              ? recursive(table, union, scope)
-              : bind(table.query(), scope).renamed(table.columns());
-      CommonTable definition = new CommonTable(name, rows.plan(), rows.columns());
-      Supplier<Relation> reader =
-          () -> {
-            Rel.CommonScan scan = definition.reference();
-            return new Relation(scan, scan.columns(), rows.names());
-          };
-      if (scope.commonTables.put(name, reader) != null) {
-        throw new SqlException(
-                SqlState.DUPLICATE_ALIAS, "WITH defines " + Names.quote(name) + " twice")
-            .at(table.name().position());
-      }
-    }
-    return scope;
+    return new WithBinder(binder, new Scope(outer, List.of())).bind(tables);
   }
 
-  private Relation recursive(Query.CommonTable table, Query.SetOperation union, Scope outer) {
-    Query query = table.query();
-    Scope scope = with(query.with(), outer);
-    Relation seed = body(union.left(), List.of(), scope).renamed(table.columns());
-    Var iteration = new Var(table.name().text(), SqlType.NULL);
-    List<SqlType> types = seed.columns().stream().map(Var::type).toList();
-    // The step is bound again until its column types stop widening.
-    while (true) {
-      Relation step =
-          body(
-              union.right(),
-              List.of(),
-              workScope(scope, iteration, seed.names(), types, union.position()));
-      if (!Rels.correlation(step.plan()).contains(iteration)) {
-        return bind(query, outer).renamed(table.columns());
-      }
-      if (!query.order().isEmpty() || query.limit() != null || query.offset() != null) {
-        throw new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "a recursive query cannot have ORDER BY or LIMIT; put them on the query that reads"
-                    + " it")
-            .at(union.position());
-      }
-      List<SqlType> wider = commonTypes(seed.cast(types), step, union);
-      if (wider.equals(types)) {
-        List<Var> columns = fresh(seed.names(), types);
-        return new Relation(
-            new Rel.Recursive(
-                seed.cast(types).branch(),
-                step.cast(types).branch(),
-                iteration,
-                !union.all(),
-                columns),
-            columns,
-            seed.names());
-      }
-      types = wider;
-    }
-  }
-
-  private static Scope workScope(
-      Scope outer, Var iteration, List<String> names, List<SqlType> types, int position) {
-    Scope scope = new Scope(outer, List.of());
-    List<Var> columns = new ArrayList<>();
-    scope.commonTables.put(
-        iteration.toString(),
-        () -> {
-          if (!columns.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_RECURSION, "a recursive query may refer to itself only once")
-                .at(position);
-          }
-          columns.addAll(fresh(names, types));
-          return new Relation(new Rel.WorkScan(iteration, columns), columns, names);
-        });
-    return scope;
-  }
-
-  private Relation body(Query.Body body, List<Query.Order> order, Scope scope) {
+  Relation body(Query.Body body, List<Query.Order> order, Scope scope) {
     return switch (body) {
       case Query.Select b -> new SelectBinder(binder, b, scope).bind(order);
       case Query.Nested b -> sorted(bind(b.query(), scope), order, scope);
@@ -214,8 +154,7 @@ final class QueryBinder {
         new Rel.Rows(columns, rows), columns, columns.stream().map(Var::toString).toList());
   }
 
-  private static List<SqlType> commonTypes(
-      Relation left, Relation right, Query.SetOperation operation) {
+  static List<SqlType> commonTypes(Relation left, Relation right, Query.SetOperation operation) {
     try {
       if (left.columns().size() != right.columns().size()) {
         throw new SqlException(
@@ -233,7 +172,7 @@ final class QueryBinder {
     }
   }
 
-  private static List<Var> fresh(List<String> names, List<SqlType> types) {
+  static List<Var> fresh(List<String> names, List<SqlType> types) {
     return IntStream.range(0, names.size())
         .mapToObj(i -> new Var(names.get(i), types.get(i)))
         .toList();
@@ -261,7 +200,11 @@ final class QueryBinder {
             : List.of(left);
     Rel plan = new Rel.Union(Rels.concat(branches, List.of(right)), columns);
     return new Relation(
-        operation.all() ? plan : new Rel.Aggregate(plan, columns, List.of()),
+        operation.all()
+            ? plan
+            : columns.isEmpty()
+                ? new Rel.Limit(plan, Scalars.ONE, Scalars.NULL)
+                : new Rel.Aggregate(plan, columns, List.of()),
         columns,
         first.names());
   }

@@ -46,9 +46,12 @@ record RelationBinder(Binder binder) {
     return rows;
   }
 
-  /// Binds the table that a statement changes.
+  /// Binds the table or view that a statement changes.
   Relation target(Query.Named from) {
     Entry entry = binder.resolver.relation(from.name());
+    if (entry.kind() == EntryKind.VIEW) {
+      return view(entry, (View) entry.definition(), from.name().position());
+    }
     if (entry.kind() != EntryKind.TABLE) {
       throw wrongKind(entry, from.name(), "changed");
     }
@@ -103,10 +106,9 @@ record RelationBinder(Binder binder) {
             SqlState.UNDEFINED_COLUMN,
             "a column of view " + Names.quote(view.name()) + " no longer exists");
       }
-      return new Relation(
-          guarded(entry, view, enclosing, rows.plan()),
-          rows.columns().subList(0, names.size()),
-          names);
+      Rel plan = guarded(entry, view, enclosing, rows.plan());
+      binder.expanded.add(Map.entry(view.id(), plan));
+      return new Relation(plan, rows.columns().subList(0, names.size()), names);
     } catch (SqlException e) {
       // The error's own position is in the view's text.
       throw new SqlException(e.state(), e.reason()).at(position);

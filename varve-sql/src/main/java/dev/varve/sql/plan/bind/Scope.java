@@ -28,7 +28,9 @@ final class Scope {
 
   final @Nullable Scope parent;
   final List<Field> fields;
-  final Map<String, Supplier<Relation>> commonTables = new HashMap<>();
+
+  /// The readers of `WITH` queries. One that returns null leaves the name to the scopes around it.
+  final Map<String, Supplier<@Nullable Relation>> commonTables = new HashMap<>();
 
   /// Where each column was last mentioned outside an aggregate, for grouping errors.
   final Map<Var, Integer> mentions = new HashMap<>();
@@ -41,6 +43,9 @@ final class Scope {
 
   /// Collects set-returning functions; null while binding a clause that allows none.
   @Nullable SetReturning sets;
+
+  /// The column behind `merge_action()`, in the `RETURNING` list of a `MERGE`.
+  @Nullable Var mergeAction;
 
   Scope(@Nullable Scope parent, List<Field> fields) {
     this.parent = parent;
@@ -90,6 +95,16 @@ final class Scope {
         : unknownTable(name.table(), name.position());
   }
 
+  Var mergeAction() {
+    for (Scope scope : chain()) {
+      if (scope.mergeAction != null) {
+        return scope.mergeAction;
+      }
+    }
+    throw new SqlException(
+        SqlState.SYNTAX_ERROR, "merge_action() is allowed only in the RETURNING list of MERGE");
+  }
+
   Var mention(Field field, int position) {
     field.column.markUsed();
     if (grouping != null) {
@@ -120,16 +135,18 @@ final class Scope {
 
   /// Returns the fields of `*` or `table.*`.
   List<Field> expand(@Nullable String table, int position) {
-    List<Field> found =
-        fields.stream()
-            .filter(f -> table == null ? !f.hidden : f.table.equals(table) && !f.name.isEmpty())
-            .toList();
-    if (found.isEmpty()) {
-      throw table == null
-          ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)
-          : unknownTable(table, position);
+    for (Scope scope = this; scope != null; scope = table == null ? null : scope.parent) {
+      List<Field> found =
+          scope.fields.stream()
+              .filter(f -> table == null ? !f.hidden : f.table.equals(table) && !f.name.isEmpty())
+              .toList();
+      if (!found.isEmpty()) {
+        return found;
+      }
     }
-    return found;
+    throw table == null
+        ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)
+        : unknownTable(table, position);
   }
 
   private List<Field> visible() {

@@ -14,9 +14,11 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /// Binds one `SELECT` block together with its `ORDER BY`.
 final class SelectBinder {
+  private final Binder binder;
   private final Query.Select select;
   private final Scope scope;
   private final ExprBinder exprs;
@@ -29,6 +31,7 @@ final class SelectBinder {
   private final SelectList list;
 
   SelectBinder(Binder binder, Query.Select select, Scope outer) {
+    this.binder = binder;
     this.select = select;
     FromBinder.Source from =
         select.from() == null
@@ -96,7 +99,12 @@ final class SelectBinder {
     List<Scalar> having = new ArrayList<>(exprs.conditions(select.having()));
     scope.grouping = null;
     scope.sets = sets;
-    select.groupBy().forEach(key -> grouping.addKey(groupKey(key)));
+    if (!select.groupBy().isEmpty()) {
+      List<Set<Scalar>> groupingSets = GroupingSets.expand(select.groupBy(), this::groupKey);
+      grouping.groupBy(groupingSets);
+      binder.charge(
+          8L * (groupingSets.size() - 1) * (grouping.keys().size() + list.values().size() + 64));
+    }
     if (grouping.isEmpty() && having.isEmpty()) {
       return rows;
     }

@@ -46,7 +46,8 @@ record SelectList(List<Scalar> values, List<String> names) {
       case Expr.Cast e -> nameOf(e.operand(), e.type().name());
       case Expr.Case _ -> "case";
       case Expr.Exists _ -> "exists";
-      case Expr.Subquery e when e.query().body() instanceof Query.Select select ->
+      case Expr.Subquery e
+          when e.query().body() instanceof Query.Select select && !select.items().isEmpty() ->
           nameOf(select.items().getFirst());
       default -> otherwise;
     };

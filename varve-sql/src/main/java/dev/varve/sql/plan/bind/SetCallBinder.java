@@ -207,7 +207,7 @@ final class SetCallBinder {
   private Var aggregate(
       Var result, AggregateFunction function, boolean marked, List<Scalar> direct) {
     List<Scalar> read = Rels.concat(args, sortValues);
-    Grouping grouping = owner(read).grouping;
+    Grouping grouping = owner(scope, read).grouping;
     if (grouping == null || grouping.containsAggregate(read)) {
       throw new SqlException(
           SqlState.GROUPING_ERROR,
@@ -238,8 +238,19 @@ final class SetCallBinder {
     return grouping.add(new SetCall(result, function, inputs, marked, distinct, order));
   }
 
+  /// Binds `GROUPING(keys)`.
+  static Var grouping(Scope scope, List<Scalar> keys) {
+    Grouping grouping = owner(scope, keys).grouping;
+    if (grouping == null) {
+      throw new SqlException(
+          SqlState.GROUPING_ERROR,
+          "GROUPING is allowed only in the select list, HAVING and ORDER BY");
+    }
+    return grouping.mask(keys);
+  }
+
   /// An aggregate belongs to the innermost query whose columns it reads.
-  private Scope owner(List<Scalar> values) {
+  private static Scope owner(Scope scope, List<Scalar> values) {
     Set<Var> read = Scalars.columns(values);
     return scope.chain().stream()
         .filter(s -> s.fields.stream().anyMatch(f -> read.contains(f.column())))

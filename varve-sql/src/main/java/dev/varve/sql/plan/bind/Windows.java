@@ -61,6 +61,29 @@ final class Windows {
     return new Rel.Filter(numbered, List.of(Scalars.test(Op.EQ, number, Scalars.ONE)));
   }
 
+  /// Keeps the rows of a sorted input up to a position, and those that tie with the last of them.
+  static Rel upToRank(Rel.Sort input, Scalar last) {
+    Var rank = new Var("rank()", SqlType.BIGINT);
+    Rel.FrameBound current = new Rel.FrameBound(0, null);
+    Rel ranked =
+        new Rel.Window(
+            input,
+            new Rel.WindowSpec(
+                List.of(),
+                input.keys(),
+                Expr.FrameUnit.ROWS,
+                current,
+                current,
+                Expr.Exclusion.NO_OTHERS),
+            List.of(
+                new SetCall(
+                    rank,
+                    AggregateFunction.Form.WINDOW,
+                    AggregateFunction.Intrinsic.RANK,
+                    List.of())));
+    return new Rel.Filter(ranked, List.of(Scalars.test(Op.LE, rank, last)));
+  }
+
   private static Rel window(Rel input, Rel.WindowSpec spec, List<SetCall> calls) {
     List<SortKey> keys =
         Rels.concat(spec.partition().stream().map(SortKey::ascending).toList(), spec.order());

@@ -47,11 +47,11 @@ public final class Optimizer {
   /// Optimizes a command and all its subqueries.
   public Command optimize(Command command) {
     optimizeSubqueries(command.expressions());
-    return new Command(
+    return command.with(
         optimize(command.source(), Goal.NONE),
-        command.change(),
-        command.outputs(),
-        command.columns());
+        command.nested().stream()
+            .map(n -> new Command.Nested(optimize(n.command()), n.rows()))
+            .toList());
   }
 
   private Rel optimize(Rel logical, Goal goal) {
@@ -109,6 +109,8 @@ public final class Optimizer {
           case Rel.Rows r -> leaf(r, r.rows().size(), filters);
           case Rel.Functions r ->
               leaf(r, r.calls().stream().mapToDouble(Optimizer::rows).max().orElse(1), filters);
+          case Rel.Returned r ->
+              withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
           case Rel.WorkScan r -> leaf(r, 1, filters);
           case Rel.HashJoin _, Rel.HashLookup _ ->
               throw new IllegalArgumentException("already optimized");

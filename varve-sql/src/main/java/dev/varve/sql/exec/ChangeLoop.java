@@ -1,0 +1,77 @@
+package dev.varve.sql.exec;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Spool;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.exec.operator.Correlation;
+import dev.varve.sql.exec.operator.Operator;
+import dev.varve.sql.exec.operator.OperatorBuilder;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies a command's change to each row of its source, and stores what it returns.
+final class ChangeLoop {
+  private final Environment environment;
+  private final Operator rows;
+  private final Correlation current;
+  private final BooleanSupplier action;
+  private final Evaluator[] outputs;
+  private final List<SqlType> types;
+  private final Batch output;
+
+  /// Compiles a command. One without a change returns every row.
+  ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
+    this.environment = environment;
+    Set<Var> read = Scalars.columns(command.expressions());
+    OperatorBuilder.Node source = builder.build(command.source(), read);
+    rows = source.operator();
+    environment.onFinish(rows::close);
+    current = new Correlation(environment, read, source.layout());
+    action =
+        command.change() == null
+            ? () -> true
+            : new Changes(environment, builder, command).compile(command.change());
+    outputs = builder.constants(command.outputs());
+    types = command.outputs().stream().map(Scalar::type).toList();
+    output = new Batch(types);
+  }
+
+  Spool newSpool() {
+    return new Spool(environment.workspace, types);
+  }
+
+  /// Returns the number of rows changed.
+  ///
+  /// @param returned receives the results, if they are wanted
+  /// @param toCaller whether the results leave the statement
+  long run(@Nullable Spool returned, boolean toCaller) {
+    long count = 0;
+    rows.open(Operator.ALL_ROWS);
+    for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+      for (int row = 0; row < batch.size; row++) {
+        current.bind(batch, row);
+        if (!action.getAsBoolean()) {
+          continue;
+        }
+        count++;
+        if (returned != null) {
+          @Nullable Object[] values = Evaluator.values(outputs);
+          if (toCaller) {
+            environment.functions().caller().checkReturned(values);
+          }
+          returned.add(output.clear().appendValues(values), 0);
+        }
+      }
+    }
+    rows.close();
+    return count;
+  }
+}

@@ -1,0 +1,138 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.Write;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The table that a statement changes, named directly or through views that each read one table or
+/// view without grouping or a limit.
+final class Target {
+  /// The rows that the statement may change, and their columns under the statement's alias.
+  final FromBinder.Source source;
+
+  final Rel.Scan scan;
+  private final Binder binder;
+  private final Name name;
+
+  /// The ids of the views from the outermost on, followed by the table.
+  private final List<Integer> relations = new ArrayList<>();
+
+  /// The definitions of the views' computed columns.
+  private final Map<Scalar, Scalar> computed = new HashMap<>();
+
+  private boolean hidesRows;
+
+  Target(Binder binder, FromBinder from, Query.Named target) {
+    this.binder = binder;
+    name = target.name();
+    source = from.source(target.alias(), from.table(target));
+    scan = descend(source.plan());
+    if (!relations.isEmpty()
+        && (scan.table().isVirtual()
+            || binder.schema().entry(scan.table().id()).kind() != EntryKind.TABLE)) {
+      throw notUpdatable();
+    }
+    if (!scan.table().isVirtual()) {
+      relations.add(scan.table().id());
+    }
+    // What the views read is their owners' concern.
+    scan.columns().forEach(Var::clearUsed);
+  }
+
+  private Rel.Scan descend(Rel rel) {
+    binder.expanded.reversed().stream()
+        .filter(view -> view.getValue() == rel)
+        .forEach(view -> relations.add(view.getKey()));
+    if (rel instanceof Rel.Scan found) {
+      return found;
+    }
+    if (!(rel instanceof Rel.Filter
+        || rel instanceof Rel.Compute
+        || rel instanceof Rel.Sort
+        || rel instanceof Rel.Barrier)) {
+      throw notUpdatable();
+    }
+    hidesRows |= rel instanceof Rel.Barrier;
+    Rel.Scan found = descend(((Rel.Unary) rel).input());
+    for (int i = 0; rel instanceof Rel.Compute compute && i < compute.columns().size(); i++) {
+      computed.put(compute.columns().get(i), Scalars.replace(compute.values().get(i), computed));
+    }
+    return found;
+  }
+
+  private SqlException notUpdatable() {
+    return new SqlException(
+            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            "cannot change view "
+                + Names.quote(name.text())
+                + ": it must read one table or view, without WITH, DISTINCT, grouping, windows,"
+                + " set operations or a limit")
+        .at(name.position());
+  }
+
+  List<Scope.Field> fields() {
+    return source.fields();
+  }
+
+  /// Returns whether a view on the way is a security barrier.
+  boolean hidesRows() {
+    return hidesRows;
+  }
+
+  /// Records that the caller needs a privilege on the target, and each view's owner on the next
+  /// relation.
+  void require(Privilege privilege) {
+    for (int i = 0; i < relations.size(); i++) {
+      binder.writes.add(new Write(relations.get(i), privilege, i == 0 ? 0 : relations.get(i - 1)));
+    }
+  }
+
+  /// Returns whether a field is a column of the table itself.
+  boolean isStored(Scope.Field field) {
+    return !computed.containsKey(field.column());
+  }
+
+  /// Returns the position in the table of a column that is assigned to.
+  int ordinal(Name column) {
+    Scope scope = new Scope(null, fields());
+    Expr.ColumnName reference = new Expr.ColumnName(null, column.text(), column.position());
+    Scope.Field field = scope.find(reference);
+    if (field != null && !isStored(field)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot change column " + Names.quote(column.text()) + ", which the view computes")
+          .at(column.position());
+    }
+    // Assigning to a column is no mention of it, which would need the SELECT privilege.
+    return (field == null ? scope.resolve(reference) : field.column()).ordinal();
+  }
+
+  /// Rewrites an expression so that it follows a row that was not read through the views.
+  Scalar overStoredRow(Scalar value) {
+    if (computed.isEmpty()) {
+      return value;
+    }
+    Scalar result = Scalars.replace(value, computed);
+    if (Scalars.columns(List.of(result)).stream().anyMatch(computed::containsKey)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "a subquery here cannot read a column that the view computes")
+          .at(name.position());
+    }
+    return result;
+  }
+}

@@ -1,0 +1,227 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Binds one `WITH` clause. With `RECURSIVE`, an entry may read later ones, which are bound first.
+final class WithBinder {
+  private final Binder binder;
+  private final QueryBinder queries;
+  private final Scope scope;
+  private final Map<String, Supplier<Relation>> readers = new HashMap<>();
+
+  /// The entries that are being bound, innermost last.
+  private final List<String> open = new ArrayList<>();
+
+  /// The entry that was read where it is not defined yet.
+  private @Nullable Name premature;
+
+  WithBinder(Binder binder, Scope scope) {
+    this.binder = binder;
+    this.scope = scope;
+    queries = binder.queries();
+  }
+
+  Scope bind(List<Query.CommonTable> tables) {
+    Set<String> names = new HashSet<>();
+    for (Query.CommonTable table : tables) {
+      if (!names.add(table.name().text())) {
+        throw new SqlException(
+                SqlState.DUPLICATE_ALIAS,
+                "WITH defines " + Names.quote(table.name().text()) + " twice")
+            .at(table.name().position());
+      }
+      if (table.recursive()) {
+        scope.commonTables.put(table.name().text(), () -> read(table));
+      }
+    }
+    for (Query.CommonTable table : tables) {
+      Supplier<Relation> reader = reader(table);
+      scope.commonTables.put(table.name().text(), () -> reader.get());
+    }
+    return scope;
+  }
+
+  /// An entry that is not defined yet leaves its name to a table, if there is one.
+  private @Nullable Relation read(Query.CommonTable table) {
+    if (open.contains(table.name().text())) {
+      premature = table.name();
+      return null;
+    }
+    return reader(table).get();
+  }
+
+  private Supplier<Relation> reader(Query.CommonTable table) {
+    String name = table.name().text();
+    Supplier<Relation> reader = readers.get(name);
+    if (reader == null) {
+      open.add(name);
+      try {
+        reader =
+            table.statement() instanceof Statement.Dml dml
+                ? change(table, dml)
+                : query(table, (Query) table.statement());
+      } catch (SqlException e) {
+        throw e.state() == SqlState.UNDEFINED_TABLE && premature != null ? misplaced(premature) : e;
+      }
+      open.removeLast();
+      readers.put(name, reader);
+    }
+    return reader;
+  }
+
+  private SqlException misplaced(Name name) {
+    return (open.getLast().equals(name.text())
+            ? new SqlException(
+                SqlState.INVALID_RECURSION,
+                "recursive query "
+                    + Names.quote(name.text())
+                    + " may refer to itself only after the last UNION [ALL]")
+            : new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "mutual recursion between WITH queries is not supported"))
+        .at(name.position());
+  }
+
+  private Supplier<Relation> change(Query.CommonTable table, Statement.Dml dml) {
+    Command command = new DmlBinder(binder, dml, scope).bind();
+    Var rows = new Var(table.name().text(), SqlType.NULL);
+    binder.nested.add(new Command.Nested(command, rows));
+    List<String> names = command.columns().stream().map(ResultColumn::name).toList();
+    return () -> {
+      if (names.isEmpty()) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "WITH query "
+                    + Names.quote(table.name().text())
+                    + " has no RETURNING clause, so it cannot be read")
+            .at(table.name().position());
+      }
+      rows.markUsed();
+      List<Var> columns =
+          QueryBinder.fresh(names, command.outputs().stream().map(Scalar::type).toList());
+      return new Relation(new Rel.Returned(rows, columns), columns, names).renamed(table.columns());
+    };
+  }
+
+  private Supplier<Relation> query(Query.CommonTable table, Query query) {
+    Relation rows = table.recursive() ? recursive(table, query, scope) : null;
+    Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
+    CommonTable definition =
+        new CommonTable(table.name().text(), named.plan(), named.columns(), table.materialized());
+    return () -> {
+      Rel.CommonScan scan = definition.reference();
+      return new Relation(scan, scan.columns(), named.names());
+    };
+  }
+
+  /// Returns null if the query is not a union whose last part reads the query itself.
+  private @Nullable Relation recursive(Query.CommonTable table, Query query, Scope outer) {
+    if (query.body() instanceof Query.Nested nested && query.equals(new Query(nested))) {
+      return recursive(table, nested.query(), outer);
+    }
+    if (!(query.body() instanceof Query.SetOperation union)
+        || union.kind() != Query.SetKind.UNION) {
+      return null;
+    }
+    Scope inner = queries.with(query.with(), outer);
+    Relation seed = queries.body(union.left(), List.of(), inner).renamed(table.columns());
+    Var iteration = new Var(table.name().text(), SqlType.NULL);
+    List<SqlType> types = seed.columns().stream().map(Var::type).toList();
+    // The step is bound again until its column types stop widening.
+    while (true) {
+      Relation step =
+          queries.body(
+              union.right(),
+              List.of(),
+              workScope(inner, iteration, seed.names(), types, union.position()));
+      if (!Rels.correlation(step.plan()).contains(iteration)) {
+        return null;
+      }
+      check(query, union, step.plan(), iteration);
+      List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
+      if (wider.equals(types)) {
+        List<Var> columns = QueryBinder.fresh(seed.names(), types);
+        return new Relation(
+            new Rel.Recursive(
+                seed.cast(types).branch(),
+                step.cast(types).branch(),
+                iteration,
+                !union.all(),
+                columns),
+            columns,
+            seed.names());
+      }
+      types = wider;
+    }
+  }
+
+  private static void check(Query query, Query.SetOperation union, Rel step, Var iteration) {
+    if (!query.order().isEmpty() || query.limit() != null || query.offset() != null) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "a recursive query cannot have ORDER BY or LIMIT; put them on the query that reads"
+                  + " it")
+          .at(union.position());
+    }
+    if (union.all() && !canRunDry(step, iteration)) {
+      throw new SqlException(
+              SqlState.INVALID_RECURSION,
+              "the recursion cannot end: an aggregate, outer join or subquery returns rows whatever"
+                  + " the previous step returned")
+          .at(union.position());
+    }
+  }
+
+  /// Returns whether the previous iteration has a say in whether there are rows.
+  private static boolean canRunDry(Rel rel, Var iteration) {
+    return switch (rel) {
+      case Rel.Aggregate r -> !r.keys().isEmpty() && Rels.correlation(r).contains(iteration);
+      case Rel.Compute r -> canRunDry(r.input(), iteration);
+      case Rel.Sort r -> canRunDry(r.input(), iteration);
+      case Rel.Window r -> canRunDry(r.input(), iteration);
+      case Rel.Join r when r.type() == JoinType.LEFT -> canRunDry(r.left(), iteration);
+      case Rel.Join r when r.type() == JoinType.FULL -> false;
+      default -> Rels.correlation(rel).contains(iteration);
+    };
+  }
+
+  private static Scope workScope(
+      Scope outer, Var iteration, List<String> names, List<SqlType> types, int position) {
+    Scope scope = new Scope(outer, List.of());
+    List<Var> columns = new ArrayList<>();
+    scope.commonTables.put(
+        iteration.toString(),
+        () -> {
+          if (!columns.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_RECURSION, "a recursive query may refer to itself only once")
+                .at(position);
+          }
+          columns.addAll(QueryBinder.fresh(names, types));
+          return new Relation(new Rel.WorkScan(iteration, columns), columns, names);
+        });
+    return scope;
+  }
+}

@@ -1,0 +1,191 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Parses `INSERT`, `UPDATE`, `DELETE` and `MERGE`.
+record DmlParser(Tokens in, QueryParser queries) {
+  private static final Statement.Returning NOTHING = new Statement.Returning(List.of(), null, null);
+
+  /// Returns null if none of these statements is next.
+  Statement.@Nullable Dml statement(List<Query.CommonTable> with) {
+    if (in.accept("insert")) {
+      return insert(with);
+    }
+    if (in.accept("update")) {
+      return new Statement.Update(
+          with,
+          target(),
+          assignments(),
+          in.accept("from") ? queries.from() : null,
+          queries.clause("where"),
+          returning());
+    }
+    if (in.accept("delete")) {
+      in.expect("from");
+      return new Statement.Delete(
+          with,
+          target(),
+          in.accept("using") ? queries.from() : null,
+          queries.clause("where"),
+          returning());
+    }
+    return in.accept("merge") ? merge(with) : null;
+  }
+
+  private Query.Named target() {
+    Name table = queries.relationName();
+    return new Query.Named(table, queries.alias(table), List.of());
+  }
+
+  private Statement.Dml insert(List<Query.CommonTable> with) {
+    in.expect("into");
+    Name table = in.tableName();
+    Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
+    List<Name> columns = queries.atSubquery() ? List.of() : in.optionalNames();
+    Query source =
+        in.accept("default", "values")
+            ? new Query(new Query.ValueRows(List.of(List.of()), table.position()))
+            : queries.query();
+    return new Statement.Insert(
+        with, target, columns, source, in.accept("on") ? onConflict() : null, returning());
+  }
+
+  private Statement.OnConflict onConflict() {
+    int at = in.position();
+    in.expect("conflict");
+    List<Name> columns = in.optionalNames();
+    Name constraint = columns.isEmpty() && in.accept("on", "constraint") ? in.name() : null;
+    in.expect("do");
+    if (in.accept("nothing")) {
+      return new Statement.OnConflict(columns, constraint, List.of(), null, at);
+    }
+    in.expect("update");
+    return new Statement.OnConflict(
+        columns, constraint, assignments(), queries.clause("where"), at);
+  }
+
+  private Statement.Dml merge(List<Query.CommonTable> with) {
+    in.expect("into");
+    Query.Named target = target();
+    in.expect("using");
+    Query.From source = queries.joined();
+    in.expect("on");
+    Expr on = queries.exprs.expression();
+    List<Statement.When> clauses = new ArrayList<>();
+    do {
+      int at = in.position();
+      Statement.When clause = when(target);
+      if (clauses.stream().anyMatch(c -> c.match() == clause.match() && c.condition() == null)) {
+        throw new SqlException(
+                SqlState.SYNTAX_ERROR,
+                "this WHEN clause is unreachable after one without a condition")
+            .at(at);
+      }
+      clauses.add(clause);
+      in.chain();
+    } while (in.at("when"));
+    return new Statement.Merge(with, target, source, on, clauses, returning());
+  }
+
+  private Statement.When when(Query.Named target) {
+    in.expect("when");
+    boolean matched = !in.accept("not");
+    in.expect("matched");
+    Statement.Match match = Statement.Match.BOTH;
+    if (!matched && in.accept("by", "source")) {
+      match = Statement.Match.TARGET_ONLY;
+    } else if (!matched) {
+      in.accept("by", "target");
+      match = Statement.Match.SOURCE_ONLY;
+    }
+    Expr condition = queries.clause("and");
+    in.expect("then");
+    return new Statement.When(
+        match, condition, in.accept("do", "nothing") ? null : action(target, match));
+  }
+
+  private Statement.Dml action(Query.Named target, Statement.Match match) {
+    if (match == Statement.Match.SOURCE_ONLY) {
+      in.expect("insert");
+      List<Name> columns = in.optionalNames();
+      int at = in.position();
+      List<Expr> row = List.of();
+      if (!in.accept("default", "values")) {
+        in.expect("values");
+        row = in.parenthesized(queries.exprs::expression);
+      }
+      return new Statement.Insert(
+          List.of(),
+          target,
+          columns,
+          new Query(new Query.ValueRows(List.of(row), at)),
+          null,
+          NOTHING);
+    }
+    if (in.accept("delete")) {
+      return new Statement.Delete(List.of(), target, null, null, NOTHING);
+    }
+    in.expect("update");
+    return new Statement.Update(List.of(), target, assignments(), null, null, NOTHING);
+  }
+
+  private List<Statement.Assignment> assignments() {
+    in.expect("set");
+    List<Statement.Assignment> assignments = new ArrayList<>();
+    do {
+      boolean row = in.at("(");
+      List<Name> columns = row ? in.optionalNames() : List.of(in.name());
+      in.expect("=");
+      List<Expr> values = row ? rowOf(columns.size()) : List.of(queries.exprs.expression());
+      if (values.size() != columns.size()) {
+        throw in.expected("as many values as columns");
+      }
+      for (int i = 0; i < values.size(); i++) {
+        assignments.add(new Statement.Assignment(columns.get(i), values.get(i)));
+      }
+    } while (in.accept(","));
+    return assignments;
+  }
+
+  private List<Expr> rowOf(int width) {
+    int at = in.position();
+    if (in.accept("row") || !queries.atSubquery()) {
+      return in.parenthesized(queries.exprs::expression);
+    }
+    Expr query = new Expr.Subquery(queries.parenthesized(), at);
+    return LongStream.range(0, width)
+        .<Expr>mapToObj(
+            i ->
+                new Expr.Operation(
+                    "column of",
+                    List.of(query, new Expr.Literal(i, at), new Expr.Literal((long) width, at)),
+                    at))
+        .toList();
+  }
+
+  private Statement.Returning returning() {
+    if (!in.accept("returning")) {
+      return NOTHING;
+    }
+    Name oldAlias = null;
+    Name newAlias = null;
+    if (in.accept("with", "(")) {
+      do {
+        if (oldAlias == null && in.accept("old", "as")) {
+          oldAlias = in.name();
+        } else if (newAlias == null && in.accept("new", "as")) {
+          newAlias = in.name();
+        } else {
+          throw in.expected("OLD AS or NEW AS, each at most once");
+        }
+      } while (in.accept(","));
+      in.expect(")");
+    }
+    return new Statement.Returning(in.list(queries::item), oldAlias, newAlias);
+  }
+}
