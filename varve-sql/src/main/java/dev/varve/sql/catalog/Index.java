@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /// An index. The primary key is the index whose space holds the rows.
 ///
@@ -38,8 +39,7 @@ public record Index(
     INDEX,
     /// `UNIQUE`.
     UNIQUE,
-    /// `PRIMARY KEY`. The role is `UNIQUE` if the rows cannot be stored by this key, because it is
-    /// deferrable or belongs to a time series.
+    /// `PRIMARY KEY`. A deferrable one has the role `UNIQUE`, because it cannot hold the rows.
     PRIMARY_KEY
   }
 
@@ -152,5 +152,28 @@ public record Index(
   public Index withShape(IndexShape value) {
     return new Index(
         id, name, space, kind, role, columns, descending, options, ready, value, origin, deferral);
+  }
+
+  /// Returns a copy that enforces a constraint.
+  public Index asConstraint(Role newRole, Origin declaration, Deferral when) {
+    return new Index(
+        id,
+        name,
+        space,
+        kind,
+        newRole,
+        columns,
+        descending,
+        options,
+        ready,
+        shape,
+        declaration,
+        when);
+  }
+
+  /// Returns a copy whose key and included columns are at mapped positions.
+  public Index withPositions(UnaryOperator<List<Integer>> map) {
+    return withColumns(map.apply(columns))
+        .withShape(shape.withIncluded(map.apply(shape.included())));
   }
 }

@@ -1,9 +1,12 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.type.SqlType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The optional clauses of an ordered index. A *part* is a position in [Index#columns].
@@ -29,5 +32,29 @@ public record IndexShape(
     expressions = Map.copyOf(expressions);
     nullsLow = Set.copyOf(nullsLow);
     included = List.copyOf(included);
+  }
+
+  /// Returns the text of the key's expressions and of the predicate.
+  public List<String> texts() {
+    return Stream.concat(
+            expressions.values().stream().map(Expression::sql), Stream.ofNullable(predicate))
+        .toList();
+  }
+
+  /// Returns a copy with other included columns.
+  public IndexShape withIncluded(List<Integer> value) {
+    return new IndexShape(expressions, nullsLow, nullsNotDistinct, value, predicate);
+  }
+
+  /// Returns a copy with other expressions and another predicate.
+  public IndexShape map(UnaryOperator<Expression> change) {
+    Map<Integer, Expression> changed = new HashMap<>(expressions);
+    changed.replaceAll((_, expression) -> change.apply(expression));
+    return new IndexShape(
+        changed,
+        nullsLow,
+        nullsNotDistinct,
+        included,
+        predicate == null ? null : change.apply(new Expression(predicate, SqlType.BOOLEAN)).sql());
   }
 }

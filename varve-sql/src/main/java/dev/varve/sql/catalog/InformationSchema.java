@@ -169,7 +169,7 @@ public final class InformationSchema {
             t.name(),
             i.name(),
             i.kind(),
-            String.join(", ", t.columnNames(i.columns())),
+            String.join(", ", TableSql.partNames(t, i)),
             yes(i.unique()),
             yes(i.primary()),
             yes(i.ready()));
@@ -180,10 +180,15 @@ public final class InformationSchema {
   private void constraints() {
     for (Table t : tables) {
       t.readableIndexes().stream()
-          .filter(Index::unique)
+          .filter(Index::isConstraint)
           .forEach(
               i ->
-                  add(i.name(), CATALOG, SCHEMA, t.name(), i.primary() ? "PRIMARY KEY" : "UNIQUE"));
+                  add(
+                      i.name(),
+                      CATALOG,
+                      SCHEMA,
+                      t.name(),
+                      i.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE"));
       t.foreignKeys().forEach(k -> add(k.name(), CATALOG, SCHEMA, t.name(), "FOREIGN KEY"));
       t.checks().forEach(c -> add(c.name(), CATALOG, SCHEMA, t.name(), "CHECK"));
     }
@@ -192,7 +197,7 @@ public final class InformationSchema {
   private void keyColumns() {
     for (Table t : tables) {
       t.readableIndexes().stream()
-          .filter(Index::unique)
+          .filter(Index::isConstraint)
           .forEach(i -> key(t, i.name(), i.columns(), false));
       t.foreignKeys().forEach(k -> key(t, k.name(), k.columns(), true));
     }

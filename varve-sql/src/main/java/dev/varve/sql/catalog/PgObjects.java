@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A schema's tables, views, indexes and constraints, with the object identifiers and definitions
@@ -63,7 +61,7 @@ public final class PgObjects {
             new Relation(
                 oid(index),
                 index.name(),
-                index.columns().stream().map(table.columns()::get).toList(),
+                TableSql.columns(table, index),
                 schema.entry(table.id()),
                 table,
                 index,
@@ -88,23 +86,21 @@ public final class PgObjects {
   }
 
   private void addConstraints(Table table) {
-    for (Index index : table.readableIndexes()) {
-      if (index.unique()) {
+    for (Index index : table.finishedIndexes()) {
+      if (index.isConstraint()) {
         add(
             index.name(),
-            index.primary() ? "p" : "u",
+            index.origin() == Index.Origin.PRIMARY_KEY ? "p" : "u",
             table,
             index.columns(),
             oid(index),
             null,
-            (index.primary() ? "PRIMARY KEY " : "UNIQUE ") + names(table, index.columns()));
+            TableSql.key(table, index));
       }
     }
     table
         .checks()
-        .forEach(
-            check ->
-                add(check.name(), "c", table, List.of(), 0, null, "CHECK (" + check.sql() + ")"));
+        .forEach(check -> add(check.name(), "c", table, List.of(), 0, null, TableSql.check(check)));
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = schema.table(key.parentId());
       Index index = parent.index(key.parentIndexId());
@@ -115,13 +111,7 @@ public final class PgObjects {
           key.columns(),
           oid(index),
           key,
-          "FOREIGN KEY "
-              + names(table, key.columns())
-              + " REFERENCES "
-              + Parser.quote(parent.name())
-              + names(parent, index.columns())
-              + action(" ON UPDATE ", key.onUpdate())
-              + action(" ON DELETE ", key.onDelete()));
+          TableSql.foreignKey(table, key, parent, Parser.quote(parent.name())));
     }
   }
 
@@ -143,16 +133,6 @@ public final class PgObjects {
             index,
             key,
             definition));
-  }
-
-  private static String action(String event, ForeignKey.Action action) {
-    return action == ForeignKey.Action.NO_ACTION ? "" : event + action.sql();
-  }
-
-  private static String names(Table table, List<Integer> columns) {
-    return table.columnNames(columns).stream()
-        .map(Parser::quote)
-        .collect(Collectors.joining(", ", "(", ")"));
   }
 
   static long oid(Definition definition) {
@@ -202,26 +182,12 @@ public final class PgObjects {
         || column > relation.columns.size()) {
       return null;
     }
-    if (column > 0) {
-      return Parser.quote(relation.columns.get((int) column - 1).name());
+    if (column == 0) {
+      return TableSql.index(
+          relation.table, relation.index, "public." + Parser.quote(relation.table.name()));
     }
-    Index index = relation.index;
-    StringJoiner columns = new StringJoiner(", ", " (", ")");
-    for (int i = 0; i < relation.columns.size(); i++) {
-      columns.add(
-          Parser.quote(relation.columns.get(i).name())
-              + (index.descending().get(i) ? " DESC" : ""));
-    }
-    StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
-    new TreeMap<>(index.options())
-        .forEach((name, value) -> options.add(name + "='" + value.replace("'", "''") + "'"));
-    return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
-        + Parser.quote(index.name())
-        + " ON public."
-        + Parser.quote(relation.table.name())
-        + " USING "
-        + index.kind()
-        + columns
-        + options;
+    return column <= relation.index.columns().size()
+        ? TableSql.part(relation.table, relation.index, (int) column - 1)
+        : Parser.quote(relation.columns.get((int) column - 1).name());
   }
 }

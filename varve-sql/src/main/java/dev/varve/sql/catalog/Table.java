@@ -114,9 +114,29 @@ public record Table(
     return !indexes.isEmpty() && indexes.get(0).primary() ? indexes.get(0) : null;
   }
 
-  /// Returns the indexes that queries may use, the primary key first.
+  /// Returns the primary key, even if it is deferrable and so does not hold the rows, or null.
+  public @Nullable Index declaredPrimaryKey() {
+    return indexes.stream()
+        .filter(i -> i.origin() == Index.Origin.PRIMARY_KEY)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns the indexes on columns that queries may use for any row, the primary key first.
   public List<Index> readableIndexes() {
+    return indexes.stream().filter(index -> index.ready() && !index.isComputed()).toList();
+  }
+
+  /// Returns the indexes that are not being built, including partial and expression indexes.
+  public List<Index> finishedIndexes() {
     return indexes.stream().filter(Index::ready).toList();
+  }
+
+  /// Returns the name of a column's `NOT NULL` constraint, or null if it has none.
+  public @Nullable String notNullName(Column column) {
+    return column.notNull() && column.notNullName() == null
+        ? name + "_" + column.name() + "_not_null"
+        : column.notNullName();
   }
 
   /// Returns the index with this id.

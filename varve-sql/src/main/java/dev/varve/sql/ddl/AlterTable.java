@@ -3,102 +3,199 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
-import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// Applies one action of `ALTER TABLE` to a locked table.
+/// Applies the actions of `ALTER TABLE` to a locked table.
 final class AlterTable {
+  /// The order in which PostgreSQL runs the actions of one statement.
+  private enum Pass {
+    DROP,
+    TYPE,
+    ADD_COLUMN,
+    ATTRIBUTE,
+    KEY,
+    OTHER
+  }
+
   private final DdlContext ddl;
-  private final Table table;
-  private final TableDraft draft;
+  private final int tableId;
 
   AlterTable(DdlContext ddl, int tableId) {
     this.ddl = ddl;
-    table = ddl.schema().table(tableId);
-    draft = new TableDraft(ddl, table);
+    this.tableId = tableId;
   }
 
-  void apply(Ddl.Change change) {
-    Dependents dependents = new Dependents(ddl);
-    if (change instanceof Ddl.DropColumn || change instanceof Ddl.SetType) {
-      dependents.refine(table.id());
+  private TableDraft draft() {
+    return new TableDraft(ddl, ddl.schema().table(tableId));
+  }
+
+  private Constraints constraints() {
+    return new Constraints(ddl, tableId);
+  }
+
+  private void edit(Consumer<TableDraft> change) {
+    TableDraft draft = draft();
+    change.accept(draft);
+    draft.save();
+  }
+
+  void apply(List<Ddl.Change> written) {
+    List<Ddl.Change> changes = new ArrayList<>(written);
+    if (canReorder(changes)) {
+      changes.sort(Comparator.comparing(AlterTable::pass));
     }
-    dependents.alter(
-        table, change instanceof Ddl.DropColumn drop && drop.cascade(), () -> run(change));
+    for (int i = 0; i < changes.size(); i++) {
+      Ddl.Change change = changes.get(i);
+      List<Ddl.SetType> types =
+          changes.stream()
+              .skip(i)
+              .takeWhile(Ddl.SetType.class::isInstance)
+              .map(Ddl.SetType.class::cast)
+              .toList();
+      Dependents dependents = new Dependents(ddl);
+      if (change instanceof Ddl.DropColumn || change instanceof Ddl.SetType) {
+        dependents.refine(tableId);
+      }
+      dependents.alter(
+          ddl.schema().table(tableId),
+          change instanceof Ddl.DropColumn drop && drop.cascade(),
+          types.isEmpty() ? () -> apply(change) : () -> new ColumnTypes(ddl, tableId).apply(types));
+      i += Math.max(0, types.size() - 1);
+    }
   }
 
-  private void run(Ddl.Change change) {
+  /// Actions stay in their written order if one renames something, or drops or retypes what does
+  /// not exist yet. PostgreSQL rejects such statements.
+  private boolean canReorder(List<Ddl.Change> changes) {
+    TableDraft draft = draft();
+    Predicate<Name> exists = column -> draft.original.columnIndex(column.text()) >= 0;
+    return changes.stream()
+        .allMatch(
+            change ->
+                switch (change) {
+                  case Ddl.RenameTo _, Ddl.RenameColumn _, Ddl.RenameConstraint _ -> false;
+                  case Ddl.DropColumn drop -> drop.ifExists() || exists.test(drop.column());
+                  case Ddl.SetType set -> exists.test(set.column());
+                  case Ddl.SetDefault set -> set.value() != null || exists.test(set.column());
+                  case Ddl.SetNotNull set -> set.notNull() || exists.test(set.column());
+                  case Ddl.DropConstraint drop ->
+                      drop.ifExists()
+                          || new ConstraintNames(draft).all().contains(drop.name().text());
+                  default -> true;
+                });
+  }
+
+  private static Pass pass(Ddl.Change change) {
+    return switch (change) {
+      case Ddl.DropColumn _, Ddl.DropConstraint _, Ddl.DropIdentity _ -> Pass.DROP;
+      case Ddl.SetDefault set -> set.value() == null ? Pass.DROP : Pass.ATTRIBUTE;
+      case Ddl.SetNotNull set -> set.notNull() ? Pass.ATTRIBUTE : Pass.DROP;
+      case Ddl.SetExpression set -> set.expression() == null ? Pass.DROP : Pass.ATTRIBUTE;
+      case Ddl.SetType _ -> Pass.TYPE;
+      case Ddl.AddColumn _ -> Pass.ADD_COLUMN;
+      case Ddl.AddConstraint(Ddl.NotNull _) -> Pass.ATTRIBUTE;
+      case Ddl.AddConstraint(Ddl.Constraint added)
+          when added instanceof Ddl.Key || added instanceof Ddl.KeyFromIndex ->
+          Pass.KEY;
+      default -> Pass.OTHER;
+    };
+  }
+
+  private void apply(Ddl.Change change) {
     switch (change) {
-      case Ddl.RenameTo rename -> {
-        draft.name = ddl.newName(draft.namespace, rename.name());
-        draft.save();
-      }
-      case Ddl.RenameColumn rename -> renameColumn(rename);
+      case Ddl.RenameTo rename ->
+          edit(draft -> draft.name = ddl.newName(draft.namespace, rename.name()));
+      case Ddl.RenameColumn rename -> edit(draft -> renameColumn(draft, rename));
       case Ddl.AddColumn add -> addColumn(add);
       case Ddl.DropColumn drop -> dropColumn(drop);
-      case Ddl.AddConstraint add -> addConstraint(add.constraint());
-      case Ddl.DropConstraint drop -> dropConstraint(drop);
-      case Ddl.SetDefault set -> {
-        draft.setDefault(set.column(), set.value());
-        draft.save();
-      }
-      case Ddl.SetNotNull set -> setNotNull(set);
-      case Ddl.SetType set -> setType(set);
+      case Ddl.SetType set -> new ColumnTypes(ddl, tableId).apply(List.of(set));
+      case Ddl.SetDefault set ->
+          edit(draft -> new ColumnDefinitions(draft).setDefault(set.column(), set.value()));
+      case Ddl.SetExpression set -> setExpression(set);
+      case Ddl.AddIdentity _, Ddl.AlterIdentity _, Ddl.DropIdentity _ ->
+          throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "an identity cannot be altered");
+      case Ddl.SetNotNull set -> constraints().setNotNull(set.column(), set.notNull());
+      case Ddl.AddConstraint add -> constraints().add(add.constraint());
+      case Ddl.DropConstraint drop -> constraints().drop(drop);
+      case Ddl.RenameConstraint rename -> constraints().rename(rename.name(), rename.to());
+      case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
+      case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.Hint hint -> {
+        Optional.ofNullable(hint.column()).ifPresent(draft()::position);
+        Optional.ofNullable(hint.index()).ifPresent(new IndexDefinitions(draft())::find);
+      }
     }
   }
 
-  private AlterTable reloaded() {
-    return new AlterTable(ddl, table.id());
-  }
-
-  private Table rewrite() {
-    return draft.rewrite(table.space().engine());
+  /// Applies `ALTER INDEX` to one of the table's indexes.
+  void applyToIndex(Name name, List<Ddl.Change> changes) {
+    for (Ddl.Change change : changes) {
+      if (change instanceof Ddl.RenameTo rename) {
+        constraints().renameIndex(new IndexDefinitions(draft()).find(name), rename.name());
+      } else if (change instanceof Ddl.SetOptions set) {
+        if (!TableOptions.withoutHints(set.options()).isEmpty()) {
+          throw error(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "index",
+              name,
+              "must be created again to change its options");
+        }
+      } else if (!(change instanceof Ddl.Hint)) {
+        throw error(SqlState.WRONG_OBJECT_TYPE, "relation", name, "is an index, not a table");
+      }
+    }
   }
 
   private void setOptions(Map<String, String> options) {
-    EngineKind engine = TableDraft.engine(options, table.space().engine());
-    draft.applyAutoIncrement(options);
+    TableDraft draft = draft();
+    EngineKind engine = TableOptions.engine(options, draft.space.engine());
+    TableOptions.applyAutoIncrement(draft, options);
     draft.series = SeriesOptions.alter(draft, options);
-    if (engine == table.space().engine()) {
+    if (engine == draft.space.engine()) {
       draft.save();
     } else {
       draft.rewrite(engine);
     }
   }
 
-  private void renameColumn(Ddl.RenameColumn rename) {
+  private void renameColumn(TableDraft draft, Ddl.RenameColumn rename) {
+    int position = draft.position(rename.column());
     draft.requireNewColumn(rename.to());
     draft.change(rename.column(), column -> column.withName(rename.to().text()));
-    List<Column> both = new ArrayList<>(table.columns());
-    both.add(draft.columns.get(draft.position(rename.to())));
-    draft.checks.replaceAll(
-        check ->
-            new Check(
-                check.name(),
-                Identifiers.rename(
-                    check.sql(),
-                    rename.column().text(),
-                    rename.to().text(),
-                    sql -> usesLastColumn(sql, both))));
-    draft.checks.forEach(check -> draft.checkColumns(check.sql()));
-    draft.save();
+    List<Column> both = new ArrayList<>(draft.original.columns());
+    both.add(draft.columns.get(position));
+    draft.replaceExpressions(
+        text -> {
+          String renamed =
+              Identifiers.rename(
+                  text,
+                  rename.column().text(),
+                  rename.to().text(),
+                  sql -> usesLastColumn(sql, both));
+          draft.compile(renamed);
+          return renamed;
+        });
   }
 
   /// Tells a column from a function, type or keyword of the same spelling.
@@ -111,141 +208,102 @@ final class AlterTable {
   }
 
   private void addColumn(Ddl.AddColumn add) {
-    if (add.ifNotExists() && table.columnIndex(add.column().name().text()) >= 0) {
+    TableDraft draft = draft();
+    Name name = add.column().name();
+    if (draft.original.columnIndex(name.text()) >= 0) {
+      draft.skipOrFail(
+          add.ifNotExists(),
+          SqlState.DUPLICATE_COLUMN,
+          draft.describe(name) + " already exists",
+          name);
       return;
     }
-    draft.addColumn(add.column());
-    Column column = draft.columns.getLast();
-    Object value = draft.defaultValue(column);
-    boolean varies =
-        column.defaultSql() != null
-            && Identifiers.calls(column.defaultSql()).stream()
-                .anyMatch(ddl.functions()::isVolatile);
-    if (varies || (value == null && column.notNull())) {
-      rewrite();
-    } else {
-      draft.change(
-          add.column().name(), c -> c.withMissing(value == null ? null : Values.toText(value)));
-      draft.save();
+    draft.addColumn(name, ddl.type(add.column().type()));
+    ColumnDefinitions definitions = new ColumnDefinitions(draft);
+    definitions.define(add.column());
+    add.constraints().stream()
+        .filter(Ddl.NotNull.class::isInstance)
+        .forEach(notNull -> Constraints.addToNew(draft, notNull));
+    if (draft.column(name).autoIncrement()) {
+      draft.requireNotNull(draft.position(name));
     }
-    add.constraints().forEach(constraint -> reloaded().addConstraint(constraint));
+    Column column = draft.column(name);
+    RowExpression initial = column.defaultSql() == null ? null : definitions.checkDefault(column);
+    if (add.column().generator() != null || (initial != null && initial.isVolatile())) {
+      draft.rewrite(draft.space.engine());
+    } else {
+      Object value =
+          initial == null
+              ? null
+              : Casts.assign(initial.evaluate(ddl.statement(), new Object[0]), column.type());
+      draft.change(name, c -> c.withMissing(value == null ? null : Values.toText(value)));
+      Table saved = draft.save();
+      if (value == null && column.notNull()) {
+        ddl.editor().validateNotNull(saved, draft.position(name));
+      }
+    }
+    add.constraints().stream()
+        .filter(constraint -> !(constraint instanceof Ddl.NotNull))
+        .sorted(Comparator.comparing(constraint -> constraint instanceof Ddl.ForeignKey))
+        .forEach(constraint -> constraints().add(constraint));
   }
 
   private void dropColumn(Ddl.DropColumn drop) {
-    if (drop.ifExists() && table.columnIndex(drop.column().text()) < 0) {
+    TableDraft before = draft();
+    Name name = drop.column();
+    if (drop.ifExists() && before.original.columnIndex(name.text()) < 0) {
+      before.skipOrFail(
+          true, SqlState.UNDEFINED_COLUMN, before.describe(name) + " does not exist", name);
       return;
     }
-    int position = draft.position(drop.column());
-    if (table.columns().size() == 1) {
-      throw draft.invalid("cannot lose its only column");
+    for (Column other : before.columns) {
+      if (before.reads(other.generatedSql(), before.position(name))) {
+        if (!drop.cascade()) {
+          throw DdlContext.dependency(
+              "generated column " + Names.quote(other.name()),
+              name.text(),
+              "drop it first or use CASCADE");
+        }
+        dropColumn(new Ddl.DropColumn(new Name(other.name(), name.position()), false, true));
+      }
     }
-    draft.checks.removeIf(check -> draft.checkColumns(check.sql()).contains(position));
+    TableDraft draft = draft();
+    int position = draft.position(name);
+    draft.checks.removeIf(check -> draft.reads(check.sql(), position));
     draft.foreignKeys.removeIf(key -> key.columns().contains(position));
     draft.save();
-    for (Index index : table.indexes().reversed()) {
-      if (index.columns().contains(position)) {
-        reloaded().dropIndex(index, drop.cascade());
+    for (Index index : draft.indexes.reversed()) {
+      if (draft.uses(index, position)) {
+        constraints().dropIndex(index, drop.cascade());
       }
     }
     UnaryOperator<List<Integer>> shift =
         columns -> columns.stream().map(i -> i > position ? i - 1 : i).toList();
-    TableDraft rest = reloaded().draft;
-    rest.columns.remove(position);
-    rest.indexes.replaceAll(index -> index.withColumns(shift.apply(index.columns())));
-    rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
-    rest.save();
+    edit(
+        rest -> {
+          rest.columns.remove(position);
+          rest.indexes.replaceAll(index -> index.withPositions(shift));
+          rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
+        });
   }
 
-  private void addConstraint(Ddl.Constraint constraint) {
-    draft.addConstraint(constraint);
-    switch (constraint) {
-      case Ddl.PrimaryKey _ -> rewrite();
-      case Ddl.Unique _ -> ddl.editor().fill(draft.save(), draft.indexes.getLast());
-      case Ddl.Check _, Ddl.ForeignKey _ -> ddl.editor().validate(draft.save());
-    }
-  }
-
-  private void dropConstraint(Ddl.DropConstraint drop) {
-    String name = drop.name().text();
-    Optional<Index> index =
-        table.indexes().stream().filter(i -> i.unique() && i.name().equals(name)).findFirst();
-    if (index.isPresent()) {
-      dropIndex(index.get(), drop.cascade());
-    } else if (draft.checks.removeIf(c -> c.name().equals(name))
-        || draft.foreignKeys.removeIf(k -> k.name().equals(name))) {
+  private void setExpression(Ddl.SetExpression set) {
+    TableDraft draft = draft();
+    Name name = set.column();
+    Column column = draft.column(name);
+    if (column.generatedSql() == null) {
+      draft.skipOrFail(
+          set.ifExists(),
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          draft.describe(name) + " is not a generated column",
+          name);
+    } else if (set.expression() == null) {
+      draft.change(name, c -> c.withGeneration(Column.Generation.NONE, null));
       draft.save();
-    } else if (!drop.ifExists()) {
-      throw error(
-          SqlState.UNDEFINED_OBJECT,
-          "constraint",
-          drop.name(),
-          "does not exist" + Names.suggest(name, draft.constraintNames()));
-    }
-  }
-
-  void dropIndex(Index index, boolean cascade) {
-    ddl.dropReferences(table, reference -> reference.key().parentIndexId() == index.id(), cascade);
-    AlterTable next = reloaded();
-    next.draft.indexes.removeIf(other -> other.id() == index.id());
-    if (index.primary()) {
-      next.rewrite();
     } else {
-      next.draft.save();
+      new ColumnDefinitions(draft).setExpression(name, column.generation(), set.expression());
+      ColumnTypes.recheckForeignKeys(
+          ddl, draft.rewrite(draft.space.engine()), Set.of(draft.position(name)));
     }
-  }
-
-  private void setNotNull(Ddl.SetNotNull set) {
-    int position = draft.position(set.column());
-    Index primary = table.primaryKey();
-    draft.change(set.column(), column -> column.withNotNull(set.notNull()));
-    if (set.notNull()) {
-      ddl.editor().validate(draft.save());
-    } else if (table.columns().get(position).autoIncrement()
-        || (primary != null && primary.columns().contains(position))) {
-      throw draft.invalid("cannot allow nulls in a primary key or auto-increment column");
-    } else {
-      draft.save();
-    }
-  }
-
-  private void setType(Ddl.SetType set) {
-    Column old = table.columns().get(draft.position(set.column()));
-    SqlType type = ddl.type(set.type());
-    if (!Casts.canCast(old.type(), type) || (old.autoIncrement() && !type.isInteger())) {
-      throw error(
-          SqlState.DATATYPE_MISMATCH,
-          "column",
-          set.column(),
-          "cannot be converted from " + old.type() + " to " + type);
-    }
-    boolean widens = widens(old.type(), type);
-    draft.change(
-        set.column(), column -> column.withType(type).withMissing(widens ? old.missing() : null));
-    draft.defaultValue(old.withType(type));
-    draft.checks.forEach(check -> draft.checkColumns(check.sql()));
-    draft.indexes.forEach(draft::validate);
-    if (widens) {
-      draft.save();
-      return;
-    }
-    Table changed = rewrite();
-    changed.foreignKeys().forEach(key -> recheck(changed, key));
-    ddl.schema()
-        .referencesTo(changed)
-        .forEach(reference -> recheck(reference.child(), reference.key()));
-  }
-
-  private void recheck(Table child, ForeignKey key) {
-    TableDraft.requireMatchingTypes(child, key, ddl.schema().table(key.parentId()));
-    ddl.editor().validate(ddl.editor().lock(child));
-  }
-
-  /// Returns whether every stored value is already a valid value of the new type.
-  private static boolean widens(SqlType from, SqlType to) {
-    if (from.kind() == SqlType.Kind.TEXT && to.kind() == from.kind()) {
-      return to.precision() == 0 || (from.precision() > 0 && to.precision() >= from.precision());
-    }
-    return from.equals(to)
-        || (from.isInteger() && to.isInteger() && to.equals(SqlType.common(from, to)));
   }
 }

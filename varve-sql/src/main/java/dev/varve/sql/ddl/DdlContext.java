@@ -147,8 +147,7 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
     try {
       return action.get();
     } catch (SqlException e) {
-      throw new SqlException(e.state(), e.reason(), e.getCause())
-          .at(position + Math.max(0, e.position()));
+      throw e.movedBy(position);
     }
   }
 

@@ -23,7 +23,6 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,41 +73,28 @@ public final class DdlExecutor {
     Space space =
         ddl.editor()
             .newSpace(
-                TableDraft.engine(create.options(), EngineKind.BTREE),
+                TableOptions.engine(create.options(), EngineKind.BTREE),
                 create.options().containsKey("timeseries"));
     TableDraft draft =
         new TableDraft(
             ddl,
             namespace,
             new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
-    create.columns().forEach(draft::addColumn);
-    draft.applyAutoIncrement(create.options());
     if (create.asQuery() != null) {
+      TableOptions.applyAutoIncrement(draft, create.options());
       return createFromQuery(draft, create.asQuery(), create.options());
     }
-    draft.series = SeriesOptions.create(draft, create.options());
-    if (draft.columns.isEmpty()) {
-      throw draft.invalid("needs at least one column");
-    }
-    // A foreign key may refer to a key of the same table that is declared after it.
-    create.constraints().stream()
-        .sorted(Comparator.comparing(c -> c instanceof Ddl.ForeignKey))
-        .forEach(draft::addConstraint);
-    draft.save();
+    new CreateTable(draft).define(create);
     return 0;
   }
 
   private long createFromQuery(TableDraft draft, Ddl.Source source, Map<String, String> options) {
-    if (!draft.columns.isEmpty()) {
-      throw draft.invalid("cannot have both column definitions and AS");
-    }
+
     Prepared query = at(source.position(), () -> ddl.prepare(source.text()));
     for (ResultColumn column : query.columns()) {
       draft.addColumn(
           new Name(column.name(), source.position()),
-          column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type(),
-          false,
-          false);
+          column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type());
     }
     draft.series = SeriesOptions.create(draft, options);
     TableWriter writer = ddl.statement().writer(draft.save());
@@ -131,11 +117,7 @@ public final class DdlExecutor {
       return Optional.empty();
     }
     TableDraft draft = new TableDraft(ddl, ddl.lock(create.table()));
-    Index.Role role = create.unique() ? Index.Role.UNIQUE : Index.Role.PLAIN;
-    draft.indexes.add(
-        draft
-            .index(create.name(), create.columns(), role, create.kind(), create.options())
-            .withReady(ready));
+    draft.indexes.add(new IndexDefinitions(draft).index(create).withReady(ready));
     return Optional.of(draft.save());
   }
 
@@ -165,14 +147,7 @@ public final class DdlExecutor {
             .filter(i -> i.name().equals(name.text()))
             .findFirst()
             .orElseThrow();
-    if (index.primary()) {
-      throw error(
-          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-          "index",
-          name,
-          "is a primary key; use ALTER TABLE ... DROP CONSTRAINT");
-    }
-    new AlterTable(ddl, table.id()).dropIndex(index, cascade);
+    new Constraints(ddl, table.id()).dropIndexAlone(index, cascade);
   }
 
   private void alter(Ddl.Alter alter) {
@@ -188,19 +163,12 @@ public final class DdlExecutor {
       alter.changes().forEach(change -> new Views(ddl).alter(name, id, change));
       return;
     }
-    if (alter.kind() == Ddl.ObjectKind.TABLE) {
-      int id = ddl.lock(name).id();
-      alter.changes().forEach(change -> new AlterTable(ddl, id).apply(change));
-      return;
+    if (alter.kind() == Ddl.ObjectKind.TABLE && ddl.schema().findIndexOwner(name) == null) {
+      new AlterTable(ddl, ddl.lock(name).id()).apply(alter.changes());
+    } else {
+      new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
+          .applyToIndex(name, alter.changes());
     }
-    Name to = ((Ddl.RenameTo) alter.changes().getFirst()).name();
-    int id = indexOwner(name).id();
-    int namespace = ddl.schema().entry(id).namespace();
-    editIndexes(
-        id,
-        indexes ->
-            indexes.replaceAll(
-                i -> i.name().equals(name.text()) ? i.withName(ddl.newName(namespace, to)) : i));
   }
 
   private void truncate(Ddl.Truncate statement) {

@@ -1,6 +1,5 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.sql.exec.batch.Source;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
@@ -127,6 +126,7 @@ public final class Privileges {
       case Ddl.CreateTable create -> {
         create(functions, create.asQuery());
         create.constraints().forEach(this::reference);
+        create.likes().forEach(like -> require(Privilege.SELECT, like.source()));
       }
       case Ddl.CreateView create -> create(functions, create.query());
       case Ddl.CreateIndex create -> require(Privilege.OWNER, create.table());

@@ -28,7 +28,7 @@ final class SeriesOptions {
       return limits(draft, null, options);
     }
     Name name = new Name(column, -1);
-    draft.change(name, c -> c.withNotNull(true));
+    draft.requireNotNull(draft.position(name));
     return limits(
         draft, new TimeSeries(draft.columns.get(draft.position(name)).slot(), 0, 0), options);
   }

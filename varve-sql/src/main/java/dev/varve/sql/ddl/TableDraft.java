@@ -6,38 +6,34 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
-import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A table definition under construction. Each addition is validated.
+/// A table definition under construction.
 final class TableDraft {
-  private static final List<String> OPTIONS =
-      List.of("engine", "auto_increment", "timeseries", "ttl", "max_size");
-
+  final DdlContext ddl;
   final List<Column> columns;
   final List<Index> indexes;
   final List<Check> checks;
@@ -46,9 +42,8 @@ final class TableDraft {
   String name;
   @Nullable TimeSeries series;
 
-  private final DdlContext ddl;
-  private final Table original;
-  private Space space;
+  final Table original;
+  Space space;
   private int slots;
 
   TableDraft(DdlContext ddl, Table table) {
@@ -94,51 +89,25 @@ final class TableDraft {
     return save();
   }
 
-  /// Saves the table and copies its rows into the new layout.
+  /// Saves the table and copies its rows into the new layout. Added columns get their defaults.
   Table rewrite(EngineKind engine) {
+    return rewrite(engine, Map.of());
+  }
+
+  /// Like [#rewrite(EngineKind)], and computes the columns at some positions from the old row.
+  Table rewrite(EngineKind engine, Map<Integer, RowExpression> conversions) {
     Table table = saveEmpty(engine);
-    ddl.editor().copy(original, table);
+    ddl.editor()
+        .copy(
+            original,
+            table,
+            old -> {
+              @Nullable Object[] row = Arrays.copyOf(old, columns.size());
+              Arrays.fill(row, old.length, row.length, TableWriter.DEFAULT);
+              conversions.forEach((i, value) -> row[i] = value.evaluate(ddl.statement(), old));
+              return row;
+            });
     return table;
-  }
-
-  static EngineKind engine(Map<String, String> options, EngineKind absent) {
-    for (String option : options.keySet()) {
-      if (!OPTIONS.contains(option)) {
-        throw new SqlException(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "table option "
-                + Names.quote(option)
-                + " is not supported"
-                + Names.suggest(option, OPTIONS));
-      }
-    }
-    return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
-      case "btree" -> EngineKind.BTREE;
-      case "lsm" -> EngineKind.LSM;
-      case "rbtree" -> EngineKind.RBTREE;
-      default ->
-          throw new SqlException(
-              SqlState.INVALID_PARAMETER_VALUE,
-              "a table needs an ordered engine (btree, lsm or rbtree), not "
-                  + Values.describe(options.get("engine")));
-    };
-  }
-
-  void applyAutoIncrement(Map<String, String> options) {
-    String next = options.get("auto_increment");
-    if (next != null) {
-      if (columns.stream().noneMatch(Column::autoIncrement)) {
-        throw invalid("has no auto-increment column");
-      }
-      startAt((Long) Casts.convert(next, SqlType.BIGINT));
-    }
-  }
-
-  private void startAt(long next) {
-    if (next < 1) {
-      throw invalid("cannot start its auto-increment values below 1");
-    }
-    ddl.editor().raiseAutoIncrement(space, next - 1);
   }
 
   SqlException invalid(String problem) {
@@ -178,7 +147,8 @@ final class TableDraft {
     }
   }
 
-  void addColumn(Name column, SqlType type, boolean notNull, boolean autoIncrement) {
+  /// Adds a nullable column without a default.
+  void addColumn(Name column, SqlType type) {
     requireNewColumn(column);
     if (columns.size() == Table.COLUMNS_MAX) {
       throw error(
@@ -187,246 +157,89 @@ final class TableDraft {
           column,
           "exceeds the limit of " + Table.COLUMNS_MAX + " columns");
     }
-    if (autoIncrement && (!type.isInteger() || columns.stream().anyMatch(Column::autoIncrement))) {
-      throw invalid("can have only one auto-increment column, of an integer type")
-          .at(column.position());
-    }
-    columns.add(
-        new Column(
-            column.text(), type, notNull || autoIncrement, null, autoIncrement, slots++, null));
+    columns.add(new Column(column.text(), type, slots++));
   }
 
-  void addColumn(Ddl.ColumnSpec spec) {
-    addColumn(spec.name(), ddl.type(spec.type()), spec.notNull(), spec.autoIncrement() != null);
-    if (spec.autoIncrement() != null) {
-      startAt(spec.autoIncrement());
-    }
-    if (spec.defaultValue() != null) {
-      setDefault(spec.name(), spec.defaultValue());
-    }
+  Column column(Name column) {
+    return columns.get(position(column));
   }
 
-  void setDefault(Name column, Ddl.@Nullable Source source) {
-    String sql = source == null ? null : ddl.functions().withPluginNotes(source.text());
-    change(column, c -> c.withDefault(sql));
-    if (source != null) {
-      Column changed = columns.get(position(column));
-      if (changed.autoIncrement()) {
-        throw invalid("cannot have a default on its auto-increment column").at(source.position());
-      }
-      at(source.position(), () -> Optional.ofNullable(defaultValue(changed)));
-    }
+  /// Gives a column a valid `NOT NULL` constraint, without checking the rows.
+  void requireNotNull(int position) {
+    Column column = columns.get(position);
+    String constraint =
+        column.rejectsNull()
+            ? column.notNullName()
+            : new ConstraintNames(this).choose(null, List.of(column.name()), "not_null");
+    columns.set(position, column.withNotNull(true, constraint));
   }
 
-  @Nullable Object defaultValue(Column column) {
-    String sql = column.defaultSql();
-    return sql == null
-        ? null
-        : Casts.assign(
-            ddl.compile(sql, List.of()).evaluate(ddl.statement(), new Object[0]), column.type());
+  /// Returns the text under which an expression over the columns is stored, once it is known to
+  /// compile.
+  String expression(Ddl.Source source) {
+    String sql = Identifiers.unqualify(source.text(), name);
+    at(source.position(), () -> compile(sql));
+    return ddl.functions().withPluginNotes(sql);
   }
 
-  void addConstraint(Ddl.Constraint constraint) {
-    switch (constraint) {
-      case Ddl.PrimaryKey key -> {
-        if (indexes.stream().anyMatch(Index::primary)) {
-          throw invalid("can have only one primary key").at(key.columns().getFirst().position());
-        }
-        key.columns().forEach(column -> change(column, c -> c.withNotNull(true)));
-        if (series == null) {
-          indexes.addFirst(key(key.name(), key.columns(), Index.Role.PRIMARY).withSpace(space));
-        } else {
-          indexes.add(key(key.name(), key.columns(), Index.Role.UNIQUE));
-        }
-      }
-      case Ddl.Unique key -> indexes.add(key(key.name(), key.columns(), Index.Role.UNIQUE));
-      case Ddl.Check check -> {
-        Set<Integer> used =
-            at(check.condition().position(), () -> checkColumns(check.condition().text()));
-        checks.add(
-            new Check(
-                constraintName(
-                    check.name(), used.size() == 1 ? List.copyOf(used) : List.of(), "check"),
-                ddl.functions().withPluginNotes(check.condition().text())));
-      }
-      case Ddl.ForeignKey key -> addForeignKey(key);
-    }
+  RowExpression compile(String sql) {
+    return ddl.compile(sql, columns);
   }
 
-  /// Compiles a condition and returns the columns that it uses.
-  Set<Integer> checkColumns(String sql) {
-    var condition = ddl.compile(sql, columns);
+  /// Compiles the condition of a clause.
+  RowExpression condition(String sql, String clause) {
+    RowExpression condition = compile(sql);
     if (SqlType.common(condition.type(), SqlType.BOOLEAN) == null) {
       throw new SqlException(
-          SqlState.DATATYPE_MISMATCH, "CHECK needs a boolean, not " + condition.type());
+          SqlState.DATATYPE_MISMATCH, clause + " needs a boolean, not " + condition.type());
     }
-    return condition.columns();
+    return condition;
   }
 
-  private Index key(@Nullable Name given, List<Name> names, Index.Role role) {
-    return index(
-        given,
-        names.stream().map(column -> new Ddl.IndexColumn(column, false)).toList(),
-        role,
-        Index.ORDERED,
-        Map.of());
+  /// Returns whether an index contains a column or computes anything from it.
+  boolean uses(Index index, int position) {
+    return index.columns().contains(position)
+        || index.shape().included().contains(position)
+        || index.shape().texts().stream().anyMatch(sql -> reads(sql, position));
   }
 
-  Index index(
-      @Nullable Name given,
-      List<Ddl.IndexColumn> parts,
-      Index.Role role,
-      String kind,
-      Map<String, String> options) {
-    List<Integer> positions = positions(parts.stream().map(Ddl.IndexColumn::name).toList());
-    if (given != null) {
-      ddl.newName(namespace, given);
-    }
-    String indexName =
-        switch (role) {
-          case PRIMARY -> constraintName(given, List.of(), "pkey");
-          case UNIQUE -> constraintName(given, positions, "key");
-          case PLAIN -> constraintName(given, positions, "idx");
-        };
-    Space entries = role == Index.Role.PRIMARY ? space : indexSpace(kind);
-    Index index =
-        new Index(
-            entries.id(),
-            indexName,
-            entries,
-            kind,
-            role,
-            positions,
-            parts.stream().map(Ddl.IndexColumn::descending).toList(),
-            Map.copyOf(options),
-            true);
-    validate(index);
-    return index;
+  boolean reads(@Nullable String sql, int position) {
+    return sql != null && compile(sql).columns().contains(position);
+  }
+
+  /// Replaces the text of checks, generated columns, and the expressions and predicates of indexes.
+  void replaceExpressions(UnaryOperator<String> change) {
+    checks.replaceAll(
+        check -> new Check(check.name(), change.apply(check.sql()), check.validity()));
+    columns.replaceAll(
+        c ->
+            c.generatedSql() == null
+                ? c
+                : c.withGeneration(c.generation(), change.apply(c.generatedSql())));
+    indexes.replaceAll(
+        index ->
+            index.withShape(
+                index
+                    .shape()
+                    .map(e -> new IndexShape.Expression(change.apply(e.sql()), e.type()))));
   }
 
   /// A derived index stores large files and short-lived change records, which suit a B+Tree.
-  private Space indexSpace(String kind) {
+  Space indexSpace(String kind) {
     return ddl.editor()
         .newSpace(ddl.statement().derivedKind(kind) != null ? EngineKind.BTREE : space.engine());
   }
 
-  void validate(Index index) {
-    String problem = null;
-    if (!index.isOrdered()) {
-      ddl.statement().indexKind(index).validate(build(), index);
-      problem =
-          index.unique() || index.descending().contains(true)
-              ? "only a btree index can be unique or descending"
-              : null;
-    } else if (!index.options().isEmpty()) {
-      problem = "a btree index takes no options";
-    } else if (index.columns().stream()
-        .anyMatch(i -> columns.get(i).type().kind() == SqlType.Kind.VECTOR)) {
-      problem = "a btree index cannot contain a vector";
-    }
-    if (problem != null) {
-      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);
-    }
+  /// Describes a column for an error message.
+  String describe(Name column) {
+    return "column " + Names.quote(column.text()) + " of relation " + Names.quote(name);
   }
 
-  private void addForeignKey(Ddl.ForeignKey spec) {
-    Table parent = isSelf(spec.parent()) ? build() : ddl.lock(spec.parent());
-    if (parent.series() != null) {
-      throw error(
-          SqlState.INVALID_FOREIGN_KEY,
-          "table",
-          spec.parent(),
-          "is a time series, to which no foreign key can refer");
+  /// Fails, or only sends a notice if the statement has `IF [NOT] EXISTS`.
+  void skipOrFail(boolean skip, SqlState state, String message, Name subject) {
+    if (!skip) {
+      throw new SqlException(state, message).at(subject.position());
     }
-    Index primary = parent.primaryKey();
-    List<Integer> own = positions(spec.columns());
-    List<Integer> targets =
-        spec.parentColumns().isEmpty() && primary != null
-            ? primary.columns()
-            : new TableDraft(ddl, namespace, parent).positions(spec.parentColumns());
-    Index index =
-        parent.readableIndexes().stream()
-            .filter(
-                i ->
-                    i.unique()
-                        && own.size() == targets.size()
-                        && Set.copyOf(i.columns()).equals(Set.copyOf(targets)))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    error(
-                        SqlState.INVALID_FOREIGN_KEY,
-                        "table",
-                        spec.parent(),
-                        "has no primary key or unique constraint that matches the foreign key"));
-    List<Integer> ordered =
-        index.columns().stream().map(column -> own.get(targets.indexOf(column))).toList();
-    ForeignKey key =
-        new ForeignKey(
-            constraintName(spec.name(), own, "fkey"),
-            ordered,
-            parent.id(),
-            index.id(),
-            ForeignKey.Action.valueOf(spec.onDelete().name()),
-            ForeignKey.Action.valueOf(spec.onUpdate().name()),
-            false,
-            List.of(),
-            Deferral.NOT_DEFERRABLE,
-            Validity.VALID);
-    requireMatchingTypes(build(), key, parent);
-    foreignKeys.add(key);
-  }
-
-  /// Returns whether a name means this table, which may not be in the schema yet.
-  private boolean isSelf(Name table) {
-    return table.text().equals(name)
-        && (table.schema() == null
-            || ddl.schema().namespace(table.schema(), table.position()).id() == namespace);
-  }
-
-  static void requireMatchingTypes(Table child, ForeignKey key, Table parent) {
-    for (int i = 0; i < key.columns().size(); i++) {
-      SqlType a = child.columns().get(key.columns().get(i)).type();
-      SqlType b = parent.columns().get(parent.index(key.parentIndexId()).columns().get(i)).type();
-      if (!a.isSame(b) && !(a.isInteger() && b.isInteger())) {
-        throw new SqlException(
-            SqlState.DATATYPE_MISMATCH,
-            "foreign key " + Names.quote(key.name()) + " cannot refer from " + a + " to " + b);
-      }
-    }
-  }
-
-  List<String> constraintNames() {
-    return Stream.of(
-            indexes.stream().map(Index::name),
-            checks.stream().map(Check::name),
-            foreignKeys.stream().map(ForeignKey::name))
-        .flatMap(names -> names)
-        .toList();
-  }
-
-  /// Returns the given name, or makes one as PostgreSQL does.
-  private String constraintName(@Nullable Name given, List<Integer> positions, String suffix) {
-    List<String> taken = constraintNames();
-    if (given != null) {
-      if (taken.contains(given.text())) {
-        throw error(SqlState.DUPLICATE_OBJECT, "constraint", given, "already exists");
-      }
-      return given.text();
-    }
-    String stem =
-        name
-            + positions.stream()
-                .map(i -> "_" + columns.get(i).name().replace('.', '_'))
-                .collect(Collectors.joining());
-    String base =
-        (stem.length() > 100 ? stem.substring(0, stem.offsetByCodePoints(0, 50)) : stem)
-            + "_"
-            + suffix;
-    String candidate = base;
-    for (int n = 1; taken.contains(candidate) || ddl.isTaken(namespace, candidate); n++) {
-      candidate = base + n;
-    }
-    return candidate;
+    ddl.statement().notice(Notice.of(message + ", skipping"));
   }
 }

@@ -228,7 +228,7 @@ final class Changes {
     Predicate<byte[]> update = update(target, upsert.row());
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
-      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiter());
+      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
       stored.bind(conflict == null ? row : conflict.row());
       if (conflict == null || upsert.row().isEmpty()) {
         before.take(false);

@@ -7,6 +7,7 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.Immutability;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -54,6 +55,16 @@ public final class RowExpression {
   /// Returns whether the value can differ between two evaluations in one statement.
   public boolean isVolatile() {
     return Scalars.isVolatile(value);
+  }
+
+  /// Returns whether the expression is a literal.
+  public boolean isConstant() {
+    return value instanceof Scalar.Constant;
+  }
+
+  /// Returns whether the value depends on the row alone, in every session and at any time.
+  public boolean isImmutable() {
+    return Immutability.holds(value);
   }
 
   /// Returns the positions of the columns that the expression reads.

@@ -55,7 +55,7 @@ public record Command(
 
   /// `ON CONFLICT`. An empty `row` does nothing; otherwise it replaces the conflicting row.
   public record Upsert(
-      @Nullable Index arbiter, List<Var> excluded, List<Scalar> row, Scalar condition) {}
+      List<Index> arbiters, List<Var> excluded, List<Scalar> row, Scalar condition) {}
 
   /// Replaces the target's row.
   public record Update(Rel.Scan target, List<Scalar> row) implements Change {}

@@ -10,9 +10,9 @@ import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -52,11 +52,18 @@ final class ForeignKeys {
     this.rows = rows;
   }
 
-  /// Locks the parent keys to which a new or changed row refers.
-  void requireParents(Object @Nullable [] old, @Nullable Object[] row) {
+  /// Locks the parent keys to which a new or changed row refers. A row that has moved escapes a
+  /// concurrent search for children, so it locks even those that stay the same.
+  void requireParents(Object @Nullable [] old, @Nullable Object[] row, boolean moved) {
     for (ForeignKey key : rows.table.foreignKeys()) {
-      if (Keys.hasNull(row, key.columns())
-          || (old != null && !TableRows.differ(old, row, key.columns()))) {
+      boolean same = old != null && !TableRows.differ(old, row, key.columns());
+      if (!key.validity().enforced() || (same && !moved)) {
+        continue;
+      }
+      if (Keys.hasNull(row, key.columns())) {
+        if (mixesNulls(key, row)) {
+          checkMixedNulls(key, row);
+        }
         continue;
       }
       Table parent = context.schema().table(key.parentId());
@@ -65,11 +72,16 @@ final class ForeignKeys {
               .transaction
               .rows(parent, context.schema())
               .writes(parent.index(key.parentIndexId()));
-      Node node = set.space.lock(set, parentKey(context.schema(), key, row), WriteSet.REFERENCE);
-      if (set.latest(node) == null) {
+      Node node =
+          set.space.lock(
+              set, parentKey(context.schema(), rows.table, key, row), WriteSet.REFERENCE);
+      if (!same && set.latest(node) == null) {
         // Only the statement itself can still supply the parent.
-        if (old == null && parent != rows.table && node.version == null) {
-          throw noParent(context.schema(), rows.table, key, row);
+        if (old == null
+            && parent != rows.table
+            && node.version == null
+            && !key.deferral().deferrable()) {
+          throw new Violations(context, rows.table).noParent(key, row);
         }
         note(
             missing,
@@ -79,11 +91,41 @@ final class ForeignKeys {
     }
   }
 
+  private static boolean mixesNulls(ForeignKey key, @Nullable Object[] row) {
+    return key.matchFull() && key.columns().stream().anyMatch(i -> row[i] != null);
+  }
+
+  /// The row may be gone or repaired by the time that the constraint is checked.
+  private void checkMixedNulls(ForeignKey key, @Nullable Object[] row) {
+    Object[] values = Keys.pick(row, key.columns());
+    Table child = rows.table;
+    context.transaction.charge(128 + Values.sizeOfAll(values));
+    if (!key.deferral().deferrable()) {
+      throw new Violations(context, child).noParent(key, row);
+    }
+    context.transaction.deferred.add(
+        context,
+        child,
+        child,
+        key.name(),
+        key.deferral(),
+        later -> {
+          try (RowCursor cursor = later.scan(child, child.allColumns())) {
+            while (cursor.next()) {
+              if (Arrays.deepEquals(values, Keys.pick(cursor.row(), key.columns()))) {
+                throw new Violations(later, child).noParent(key, cursor.row());
+              }
+            }
+          }
+        });
+  }
+
   /// Locks the referenced keys that a deletion (`row` is null) or an update gives up.
   void removeKeys(Object[] old, @Nullable Object @Nullable [] row) {
     for (Reference reference : context.schema().referencesTo(rows.table)) {
       Index index = rows.table.index(reference.key().parentIndexId());
-      if (Keys.hasNull(old, index.columns())
+      if (!reference.key().validity().enforced()
+          || Keys.hasNull(old, index.columns())
           || (row != null && !TableRows.differ(old, row, index.columns()))) {
         continue;
       }
@@ -146,7 +188,11 @@ final class ForeignKeys {
   private static Object[] repoint(
       Object[] old, ForeignKey key, ForeignKey.Action action, Removal parent) {
     Object[] row = old.clone();
+    boolean all = parent.replacement() != null || key.resetOnDelete().isEmpty();
     for (int i = 0; i < key.columns().size(); i++) {
+      if (!all && !key.resetOnDelete().contains(key.columns().get(i))) {
+        continue;
+      }
       row[key.columns().get(i)] =
           switch (action) {
             case CASCADE -> requireNonNull(parent.replacement())[i];
@@ -157,21 +203,39 @@ final class ForeignKeys {
     return row;
   }
 
-  /// Fails if a child refers to a key that does not exist at the end of the statement.
+  /// Fails if a child refers to a key that does not exist at the end of the statement, or leaves
+  /// that to [DeferredChecks].
   void check() {
     unchecked.addAll(missing.values());
     missing.clear();
     for (Required required : unchecked) {
-      required.keys().values().removeIf(parent -> parent.node().set.latest(parent.node()) != null);
-      if (!required.keys().isEmpty()) {
-        forEachChild(
-            required,
-            (_, _, row, _) -> {
-              throw violation(required, row);
-            });
+      ForeignKey key = required.reference().key();
+      if (!key.deferral().deferrable()) {
+        check(required);
+      } else if (!required.keys().isEmpty()) {
+        TableRows own = rows;
+        context.transaction.deferred.add(
+            context,
+            required.reference().child(),
+            context.schema().table(key.parentId()),
+            key.name(),
+            key.deferral(),
+            later -> new ForeignKeys(later, own).check(required));
       }
     }
     unchecked.clear();
+  }
+
+  private void check(Required required) {
+    NavigableMap<byte[], Removal> absent = new TreeMap<>(required.keys());
+    absent.values().removeIf(parent -> parent.node().set.latest(parent.node()) != null);
+    if (!absent.isEmpty()) {
+      forEachChild(
+          new Required(required.reference(), absent, required.removed()),
+          (_, _, row, _) -> {
+            throw violation(required, row);
+          });
+    }
   }
 
   private void forEachChild(Required required, ChildVisitor visitor) {
@@ -235,45 +299,40 @@ final class ForeignKeys {
     ForeignKey key = required.reference().key();
     return Keys.hasNull(row, key.columns())
         ? null
-        : required.keys().get(parentKey(context.schema(), key, row));
+        : required.keys().get(parentKey(context.schema(), required.reference().child(), key, row));
   }
 
-  private static byte[] parentKey(Schema schema, ForeignKey key, @Nullable Object[] row) {
+  /// Returns the key that a row refers to, or one that no parent has if its type cannot hold the
+  /// row's value.
+  private static byte[] parentKey(
+      Schema schema, Table child, ForeignKey key, @Nullable Object[] row) {
     Table parent = schema.table(key.parentId());
-    return Keys.of(parent, parent.index(key.parentIndexId()), row, key.columns());
+    Index index = parent.index(key.parentIndexId());
+    for (int i = 0; i < key.columns().size(); i++) {
+      SqlType from = child.columns().get(key.columns().get(i)).type();
+      SqlType to = index.type(parent, i);
+      if (!from.isSame(to) && !(from.isInteger() && to.isInteger())) {
+        byte[] converted = Keys.prefix(parent, index, Keys.pick(row, key.columns()));
+        return converted != null ? converted : Keys.start(index.space()).toByteArray();
+      }
+    }
+    return Keys.of(parent, index, row, key.columns());
   }
 
-  /// Returns whether a row refers to a key that is missing in the statement's snapshot.
-  static boolean isOrphan(StatementContext context, ForeignKey key, @Nullable Object[] row) {
+  /// Returns whether a row violates a foreign key in the statement's snapshot.
+  static boolean isOrphan(
+      StatementContext context, Table child, ForeignKey key, @Nullable Object[] row) {
     Space space = context.schema().table(key.parentId()).index(key.parentIndexId()).space();
-    return !Keys.hasNull(row, key.columns())
-        && context.read(space, parentKey(context.schema(), key, row)) == null;
+    return Keys.hasNull(row, key.columns())
+        ? mixesNulls(key, row)
+        : context.read(space, parentKey(context.schema(), child, key, row)) == null;
   }
 
   private SqlException violation(Required required, Object[] row) {
-    Table child = required.reference().child();
+    Violations violations = new Violations(context, required.reference().child());
     ForeignKey key = required.reference().key();
     return required.removed()
-        ? error(
-            key,
-            "table "
-                + Names.quote(child.name())
-                + " still has a row with "
-                + Keys.describe(child, key.columns(), row))
-        : noParent(context.schema(), child, key, row);
-  }
-
-  static SqlException noParent(Schema schema, Table child, ForeignKey key, @Nullable Object[] row) {
-    return error(
-        key,
-        Keys.describe(child, key.columns(), row)
-            + " is not present in table "
-            + Names.quote(schema.table(key.parentId()).name()));
-  }
-
-  private static SqlException error(ForeignKey key, String detail) {
-    return new SqlException(
-        SqlState.FOREIGN_KEY_VIOLATION,
-        "foreign key " + Names.quote(key.name()) + " is violated: " + detail);
+        ? violations.stillReferenced(key, row)
+        : violations.noParent(key, row);
   }
 }

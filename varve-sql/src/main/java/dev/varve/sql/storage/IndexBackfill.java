@@ -79,7 +79,11 @@ public final class IndexBackfill implements AutoCloseable {
   }
 
   private void scan(StatementContext context, Table table, Index current) {
-    int[] columns = current.columns().stream().mapToInt(i -> i).toArray();
+    IndexKeys keys = new IndexKeys(table, current, context.transaction.store.compiler);
+    int[] columns =
+        current.isComputed()
+            ? table.allColumns()
+            : current.columns().stream().distinct().mapToInt(i -> i).toArray();
     Object[] row = new Object[table.columns().size()];
     try (RowCursor cursor = context.scan(table, columns)) {
       while (cursor.next()) {
@@ -88,11 +92,7 @@ public final class IndexBackfill implements AutoCloseable {
           row[columns[i]] = values[i];
         }
         byte[] rowKey = cursor.key();
-        context
-            .transaction
-            .store
-            .entries(table, current, row, rowKey)
-            .forEach(key -> sorter.add(key, rowKey));
+        keys.entries(context, row, rowKey).forEach(key -> sorter.add(key, rowKey));
       }
     }
     sorter.finish();
@@ -122,7 +122,8 @@ public final class IndexBackfill implements AutoCloseable {
     if (mayHaveChanged(row.key) || !rows.addEntry(context, current, entry.key(), row.key)) {
       byte[] stored = rows.writes.latest(row);
       if (stored != null) {
-        rows.addEntries(context, current, row.key, RowCodec.decode(rows.table, stored));
+        rows.addEntries(
+            context, rows.rules.keys(current), row.key, RowCodec.decode(rows.table, stored), true);
       }
     }
   }

@@ -16,7 +16,6 @@ import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes row keys, index keys and their ranges.
@@ -25,6 +24,7 @@ final class Keys {
   static final int BYTES_MAX = 8192;
 
   private static final int LONG_ID = 254;
+  private static final int NULL_LOW = 0;
   private static final int PRESENT = 1;
   private static final int NULL = 2;
 
@@ -48,13 +48,6 @@ final class Keys {
       field(key, table, index, i, row[positions.get(i)]);
     }
     return checked(key.toByteArray(), index);
-  }
-
-  /// Returns a row's key in an ordered secondary index. The row key is appended unless the columns
-  /// alone must be unique.
-  static byte[] entry(Table table, Index index, @Nullable Object[] row, byte[] rowKey) {
-    byte[] key = of(table, index, row, index.columns());
-    return index.unique() && !hasNull(row, index.columns()) ? key : concat(key, rowKey);
   }
 
   static byte[] term(Index index, byte[] term) {
@@ -151,7 +144,7 @@ final class Keys {
       Table table, Index index, byte[] prefix, IndexRange range, boolean low) {
     int column = range.equal().length;
     Object value = low ? range.low() : range.high();
-    if (value == null && (low || index.primary())) {
+    if (value == null && (low != isNullLow(index, column) || index.primary())) {
       return KeyRange.all();
     }
     boolean inclusive = false;
@@ -191,15 +184,19 @@ final class Keys {
     return value instanceof String ? 0 : Values.compare(near, value);
   }
 
+  private static boolean isNullLow(Index index, int column) {
+    return index.shape().nullsLow().contains(column);
+  }
+
   private static SqlType type(Table table, Index index, int column) {
-    return table.columns().get(index.columns().get(column)).type();
+    return index.type(table, column);
   }
 
   private static KeyWriter field(
       KeyWriter key, Table table, Index index, int column, @Nullable Object value) {
     key.descending(index.descending().get(column));
     if (!index.primary()) {
-      key.writeByte(value == null ? NULL : PRESENT);
+      key.writeByte(value != null ? PRESENT : isNullLow(index, column) ? NULL_LOW : NULL);
     }
     if (value instanceof Long number) {
       return key.writeLong(number);
@@ -208,15 +205,5 @@ final class Keys {
       type(table, index, column).definition().writeKey(key, value);
     }
     return key;
-  }
-
-  /// Formats key columns for an error message.
-  static String describe(Table table, List<Integer> columns, @Nullable Object[] row) {
-    return "("
-        + String.join(", ", table.columnNames(columns))
-        + ")="
-        + columns.stream()
-            .map(i -> Values.describe(row[i]))
-            .collect(Collectors.joining(", ", "(", ")"));
   }
 }

@@ -2,17 +2,22 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A table's compiled defaults and the constraints that depend on one row only.
+/// A table's compiled defaults, generated columns and index keys, and the constraints that depend
+/// on one row only.
 public final class RowRules {
   /// A compiled `DEFAULT` or `CHECK` expression. It must be thread-safe.
   @FunctionalInterface
@@ -28,23 +33,76 @@ public final class RowRules {
     Expression compile(String sql, List<Column> columns);
   }
 
+  /// Why a row is completed.
+  enum Purpose {
+    INSERT,
+    UPDATE,
+    /// A schema change copies the row, so constraints that are `NOT VALID` do not apply.
+    REWRITE
+  }
+
+  /// The indexes other than the primary key.
+  final IndexKeys[] secondary;
+
+  /// The unique indexes that are not deferrable.
+  final IndexKeys[] immediateKeys;
+
   private final Table table;
   private final Column[] columns;
+
+  /// Each column's default or generating expression.
   private final Expression[] defaults;
-  private final Expression[] checks;
+
+  private final int[] generated;
+  private final IndexKeys[] indexes;
+
+  /// The enforced checks in order of name, which decides the one that a row is reported to violate.
+  private final Check[] checks;
+
+  private final Expression[] conditions;
 
   private RowRules(Table table, Compiler compiler) {
     this.table = table;
     columns = table.columns().toArray(Column[]::new);
     defaults = new Expression[columns.length];
     for (int i = 0; i < columns.length; i++) {
-      String sql = columns[i].defaultSql();
-      defaults[i] = sql == null ? (_, _) -> null : compiler.compile(sql, List.of());
+      String sql =
+          columns[i].generatedSql() != null ? columns[i].generatedSql() : columns[i].defaultSql();
+      defaults[i] =
+          sql == null
+              ? (_, _) -> null
+              : compiler.compile(
+                  sql, columns[i].generatedSql() == null ? List.of() : table.columns());
     }
+    generated =
+        IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
     checks =
         table.checks().stream()
+            .filter(check -> check.validity().enforced())
+            .sorted(Comparator.comparing(Check::name))
+            .toArray(Check[]::new);
+    conditions =
+        Stream.of(checks)
             .map(check -> compiler.compile(check.sql(), table.columns()))
             .toArray(Expression[]::new);
+    indexes =
+        table.indexes().stream()
+            .map(index -> new IndexKeys(table, index, compiler))
+            .toArray(IndexKeys[]::new);
+    secondary = Stream.of(indexes).filter(keys -> !keys.index.primary()).toArray(IndexKeys[]::new);
+    immediateKeys =
+        Stream.of(indexes)
+            .filter(keys -> keys.index.unique() && !keys.index.deferral().deferrable())
+            .toArray(IndexKeys[]::new);
+  }
+
+  IndexKeys keys(Index index) {
+    for (IndexKeys keys : indexes) {
+      if (keys.index.id() == index.id()) {
+        return keys;
+      }
+    }
+    throw new IllegalArgumentException(index.name());
   }
 
   static RowRules of(Table table, WriteSet rows) {
@@ -56,57 +114,85 @@ public final class RowRules {
     return rules;
   }
 
-  /// Fills in defaults, converts the values to their columns' types and checks the row.
-  void complete(
-      StatementContext context, WriteSet rows, @Nullable Object[] row, boolean inserting) {
+  /// Fills in defaults and generated columns, converts the values to their columns' types and
+  /// checks the row.
+  void complete(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
+    boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
       Column column = columns[i];
-      Object value = row[i];
-      if (column.autoIncrement()
-          && (value == TableWriter.DEFAULT || (value == null && inserting))) {
-        context.generatedId =
-            rows.space.lastAutoIncrement.updateAndGet(
-                last -> Arithmetic.integers('+', last, 1, column.type()));
-        value = context.generatedId;
-      } else if (value == TableWriter.DEFAULT) {
-        value = defaults[i].evaluate(context, row);
+      if (column.autoIncrement()) {
+        row[i] = count(context, rows, column, row[i], purpose);
+      } else if (column.generatedSql() != null) {
+        row[i] = null;
+      } else {
+        row[i] =
+            convert(
+                row[i] == TableWriter.DEFAULT ? defaults[i].evaluate(context, row) : row[i],
+                column);
       }
-      row[i] = convert(value, column);
-      if (column.autoIncrement() && row[i] instanceof Long id) {
-        rows.space.lastAutoIncrement.accumulateAndGet(id, Math::max);
-        rows.owner.saveCounters(rows);
-      }
+      hasNull |= row[i] == null && column.rejectsNull();
+    }
+    for (int i : generated) {
+      row[i] = convert(defaults[i].evaluate(context, row), columns[i]);
+    }
+    if (hasNull) {
+      checkNulls(context, row, purpose);
     }
     for (int i = 0; i < checks.length; i++) {
-      if (checks[i].evaluate(context, row) instanceof Boolean holds && !holds) {
-        throw violation(table.checks().get(i));
+      if ((purpose != Purpose.REWRITE || checks[i].validity() == Validity.VALID)
+          && conditions[i].evaluate(context, row) instanceof Boolean holds
+          && !holds) {
+        Violations violations = new Violations(context, table);
+        throw purpose == Purpose.REWRITE
+            ? violations.existingRow(checks[i])
+            : violations.check(checks[i], row);
+      }
+    }
+  }
+
+  /// Takes a value from the table's counter, or raises the counter to a given value.
+  private @Nullable Object count(
+      StatementContext context,
+      WriteSet rows,
+      Column column,
+      @Nullable Object given,
+      Purpose purpose) {
+    Object value = given;
+    if (value == TableWriter.DEFAULT || (value == null && purpose == Purpose.INSERT)) {
+      context.generatedId =
+          rows.space.lastAutoIncrement.updateAndGet(
+              last -> Arithmetic.integers('+', last, 1, column.type()));
+      value = context.generatedId;
+    }
+    value = convert(value, column);
+    if (value instanceof Long id) {
+      rows.space.lastAutoIncrement.accumulateAndGet(id, Math::max);
+      rows.owner.saveCounters(rows);
+    }
+    return value;
+  }
+
+  private void checkNulls(StatementContext context, @Nullable Object[] row, Purpose purpose) {
+    for (int i = 0; i < columns.length; i++) {
+      if (row[i] == null && purpose == Purpose.REWRITE && columns[i].notNull()) {
+        throw new Violations(context, table).existingNull(columns[i]);
+      }
+      if (row[i] == null && purpose != Purpose.REWRITE && columns[i].rejectsNull()) {
+        throw new Violations(context, table).notNull(columns[i], row);
       }
     }
   }
 
   private @Nullable Object convert(@Nullable Object value, Column column) {
-    if (value == null && column.notNull()) {
-      throw new SqlException(SqlState.NOT_NULL_VIOLATION, describe(column) + " cannot be null");
-    }
     try {
       return Casts.assign(value, column.type());
     } catch (SqlException e) {
-      throw new SqlException(e.state(), describe(column) + ": " + e.reason(), e);
+      if (e.constraint() != null || e.dataType() != null) {
+        throw e;
+      }
+      String where =
+          "column " + Names.quote(column.name()) + " of table " + Names.quote(table.name());
+      throw new SqlException(e.state(), where + ": " + e.reason(), e);
     }
-  }
-
-  private String describe(Column column) {
-    return "column " + Names.quote(column.name()) + " of table " + Names.quote(table.name());
-  }
-
-  private SqlException violation(Check check) {
-    return new SqlException(
-        SqlState.CHECK_VIOLATION,
-        "a row of "
-            + Names.quote(table.name())
-            + " violates check constraint "
-            + Names.quote(check.name())
-            + ": "
-            + check.sql());
   }
 }

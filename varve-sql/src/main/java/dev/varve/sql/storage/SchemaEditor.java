@@ -1,13 +1,15 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The storage operations of a schema change. It locks the entries and names that it changes.
 public final class SchemaEditor {
@@ -61,6 +63,7 @@ public final class SchemaEditor {
   /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
   public Table lock(Table table) {
     SqlTransaction.requireStored(table);
+    transaction.deferred.settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
     if (transaction.state(table.space()).lockExclusive(transaction).space.lastCommit
         > context.view.commit) {
@@ -81,42 +84,68 @@ public final class SchemaEditor {
     transaction.saveCounters(transaction.writes(state));
   }
 
-  /// Copies all rows into a table with new spaces. Additional columns get their defaults.
-  public void copy(Table from, Table to) {
+  /// Returns whether an index kind is registered.
+  public boolean hasIndexKind(String name) {
+    return transaction.store.hasIndexKind(name);
+  }
+
+  /// Converts all rows and copies them into a table with new spaces.
+  public void copy(Table from, Table to, UnaryOperator<@Nullable Object[]> convert) {
     TableRows rows = transaction.rows(to, schema());
     forEach(
         from,
         (key, old) -> {
-          Object[] row = Arrays.copyOf(old, to.columns().size());
-          Arrays.fill(row, old.length, row.length, TableWriter.DEFAULT);
-          rows.rules.complete(context, rows.writes, row, false);
+          @Nullable Object[] row = convert.apply(old);
+          rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
           // A time series keeps its row ids, which are its order of arrival.
           boolean series = from.series() != null && to.series() != null;
           if (series) {
             rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(key).id(), Math::max);
           }
-          rows.add(context, rows.key(row, series ? key : null), row);
+          rows.add(context, rows.key(row, series ? key : null), row, true);
         });
   }
 
   /// Fills a new index within this transaction.
   public void fill(Table table, Index index) {
     TableRows rows = transaction.rows(table, schema());
-    forEach(table, (key, row) -> rows.addEntries(context, index, key, row));
+    IndexKeys keys = rows.rules.keys(index);
+    forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true));
   }
 
-  /// Checks all rows against the table's `NOT NULL`, `CHECK` and foreign key constraints.
-  public void validate(Table table) {
-    table.foreignKeys().forEach(key -> lock(schema().table(key.parentId())));
-    TableRows rows = transaction.rows(table, schema());
+  /// Checks that no row has a null in a column.
+  public void validateNotNull(Table table, int position) {
+    context.advance();
+    try (RowCursor cursor = context.scan(table, new int[] {position})) {
+      while (cursor.next()) {
+        if (cursor.row()[0] == null) {
+          throw new Violations(context, table).existingNull(table.columns().get(position));
+        }
+      }
+    }
+  }
+
+  /// Checks all rows against a `CHECK` constraint.
+  public void validate(Table table, Check check) {
+    RowRules.Expression condition =
+        transaction.store.compiler.compile(check.sql(), table.columns());
     forEach(
         table,
         (_, row) -> {
-          rows.rules.complete(context, rows.writes, row, false);
-          for (ForeignKey key : table.foreignKeys()) {
-            if (ForeignKeys.isOrphan(context, key, row)) {
-              throw ForeignKeys.noParent(schema(), table, key, row);
-            }
+          if (condition.evaluate(context, row) instanceof Boolean holds && !holds) {
+            throw new Violations(context, table).existingRow(check);
+          }
+        });
+  }
+
+  /// Checks that all rows have a parent.
+  public void validate(Table table, ForeignKey key) {
+    lock(schema().table(key.parentId()));
+    forEach(
+        table,
+        (_, row) -> {
+          if (ForeignKeys.isOrphan(context, table, key, row)) {
+            throw new Violations(context, table).noParent(key, row);
           }
         });
   }

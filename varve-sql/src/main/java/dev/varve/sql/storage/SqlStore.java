@@ -15,14 +15,11 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -178,16 +175,8 @@ public final class SqlStore {
     return kind;
   }
 
-  /// Returns the keys of a row's entries in a secondary index.
-  Collection<byte[]> entries(Table table, Index index, @Nullable Object[] row, byte[] rowKey) {
-    if (index.isOrdered()) {
-      return List.of(Keys.entry(table, index, row, rowKey));
-    }
-    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-    for (byte[] term : indexKind(index).terms(index, Keys.pick(row, index.columns()))) {
-      keys.add(Keys.concat(Keys.term(index, term), rowKey));
-    }
-    return keys;
+  boolean hasIndexKind(String name) {
+    return indexKinds.containsKey(name);
   }
 
   Keyspace keyspace(EngineKind engine) {

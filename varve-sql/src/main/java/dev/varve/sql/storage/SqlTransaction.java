@@ -64,6 +64,7 @@ public final class SqlTransaction implements AutoCloseable {
   boolean recordedChanges;
 
   final SqlMemory.Account memory;
+  final DeferredChecks deferred = new DeferredChecks();
 
   /// The number of open results that may still read this transaction's writes.
   int readers;
@@ -238,6 +239,7 @@ public final class SqlTransaction implements AutoCloseable {
       credit += cost(node, version.value());
     }
     changedSchema = mark.schema();
+    deferred.undoAfter(mark.statement());
   }
 
   private void requireOpen() {
@@ -415,6 +417,7 @@ public final class SqlTransaction implements AutoCloseable {
       if (written.isEmpty() && changedSchema == null) {
         return;
       }
+      deferred.checkBeforeCommit(this);
       durable = apply();
     } catch (OutOfMemoryError e) {
       if (!submitted) {

@@ -16,6 +16,7 @@ import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -345,6 +346,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return writer;
   }
 
+  /// Runs `SET CONSTRAINTS` for the constraints with these names, or for all if there are none.
+  public void setConstraints(List<Name> names, boolean defer) {
+    transaction.deferred.set(this, names, defer);
+  }
+
   /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
   public void advance() {
     settle();
@@ -364,6 +370,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     for (int i = 0; i < writers.size(); i++) {
       writers.get(i).checkDeferred();
     }
+    transaction.deferred.checkImmediate(this);
   }
 
   /// Completes the writes, and keeps the context readable after its statement returns. The caller

@@ -2,13 +2,12 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
 import dev.varve.sql.type.DateTimes;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +19,7 @@ final class TableRows {
   final Table table;
   final WriteSet writes;
   final RowRules rules;
-  final Index[] secondary;
+  final IndexKeys[] secondary;
 
   private final SqlTransaction transaction;
   private final byte @Nullable [] seriesPrefix;
@@ -32,11 +31,7 @@ final class TableRows {
     transaction = writes.owner;
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
     rules = RowRules.of(table, writes);
-    secondary =
-        table
-            .indexes()
-            .subList(table.primaryKey() == null ? 0 : 1, table.indexes().size())
-            .toArray(new Index[0]);
+    secondary = rules.secondary;
   }
 
   WriteSet writes(Index index) {
@@ -81,16 +76,18 @@ final class TableRows {
   }
 
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
-  byte @Nullable [] owner(StatementContext context, Index index, @Nullable Object[] row) {
-    if (!index.unique() || Keys.hasNull(row, index.columns())) {
+  byte @Nullable [] owner(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+    byte[] key = keys.uniqueKey(context, row);
+    if (key == null || keys.index.deferral().deferrable()) {
       return null;
     }
-    Node node = lock(context, writes(index), Keys.of(table, index, row, index.columns()));
+    Node node = lock(context, writes(keys.index), key);
     byte[] value = node.set.latest(node);
-    return value != null && index.primary() ? node.key : value;
+    return value != null && keys.index.primary() ? node.key : value;
   }
 
-  void add(StatementContext context, byte[] key, @Nullable Object[] row) {
+  /// @param existing whether a schema change copies the row, so that no check is deferred
+  void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
     // No other transaction can have changed a key that contains this row's id.
     Node node =
         seriesPrefix == null
@@ -98,34 +95,31 @@ final class TableRows {
             : writes.space.lock(writes, key, WriteSet.WRITE);
     Index primary = table.primaryKey();
     if (primary != null && writes.latest(node) != null) {
-      throw duplicate(primary, row);
+      throw duplicate(context, rules.keys(primary), row, existing);
     }
     transaction.write(node, codec.encode(table, row), 1);
-    for (Index index : secondary) {
-      addEntries(context, index, key, row);
+    for (IndexKeys keys : secondary) {
+      addEntries(context, keys, key, row, existing);
     }
   }
 
-  void remove(Node node, @Nullable Object[] row) {
+  void remove(StatementContext context, Node node, @Nullable Object[] row) {
     transaction.write(node, null, -1);
-    for (Index index : secondary) {
-      removeEntries(index, node.key, row);
+    for (IndexKeys keys : secondary) {
+      removeEntries(context, keys, node.key, row);
     }
   }
 
-  /// Replaces a row whose unique keys stay the same.
+  /// Replaces a row whose unique keys stay the same, apart from deferrable ones.
   void replace(
       StatementContext context, Node node, @Nullable Object[] old, @Nullable Object[] row) {
     transaction.write(node, codec.encode(table, row), 0);
-    for (Index index : secondary) {
-      if (differ(old, row, index.columns())
-          || (!index.isOrdered()
-              && !Arrays.deepEquals(
-                  Keys.pick(old, index.columns()), Keys.pick(row, index.columns())))) {
-        if (derivedKind(index) == null) {
-          removeEntries(index, node.key, old);
+    for (IndexKeys keys : secondary) {
+      if (keys.differ(context, old, row)) {
+        if (derivedKind(keys.index) == null) {
+          removeEntries(context, keys, node.key, old);
         }
-        addEntries(context, index, node.key, row);
+        addEntries(context, keys, node.key, row, false);
       }
     }
   }
@@ -156,17 +150,61 @@ final class TableRows {
     }
   }
 
-  void addEntries(StatementContext context, Index index, byte[] rowKey, @Nullable Object[] row) {
+  void addEntries(
+      StatementContext context,
+      IndexKeys keys,
+      byte[] rowKey,
+      @Nullable Object[] row,
+      boolean existing) {
+    Index index = keys.index;
     DerivedKind derived = derivedKind(index);
     if (derived != null) {
       derived.check(index, Keys.pick(row, index.columns()));
       recordChange(index, rowKey);
       return;
     }
-    for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
+    for (byte[] key : keys.entries(context, row, rowKey)) {
       if (!addEntry(context, index, key, rowKey)) {
-        throw duplicate(index, row);
+        throw duplicate(context, keys, row, existing);
       }
+    }
+    Node shared = lockDeferrable(context, keys, row);
+    if (shared != null && isRepeated(shared)) {
+      if (existing) {
+        throw duplicate(context, keys, row, true);
+      }
+      @Nullable Object[] values = keys.values(context, row);
+      transaction.charge(128 + Values.sizeOfAll(values));
+      transaction.deferred.add(
+          context,
+          table,
+          table,
+          index.name(),
+          index.deferral(),
+          later -> {
+            if (isRepeated(shared)) {
+              throw new Violations(later, table).duplicate(index, values, false);
+            }
+          });
+    }
+  }
+
+  /// Entries of a deferrable key end in their row's key, so writers lock the part before it.
+  private @Nullable Node lockDeferrable(
+      StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+    byte[] key = keys.index.deferral().deferrable() ? keys.uniqueKey(context, row) : null;
+    WriteSet set = key == null ? null : writes(keys.index);
+    return key == null || set == null ? null : set.space.lock(set, key, WriteSet.WRITE);
+  }
+
+  private boolean isRepeated(Node shared) {
+    KeyRange range = KeyRange.prefix(shared.key);
+    transaction.observe(shared.set.space.space);
+    try (Entries entries =
+        new MergedEntries(
+            shared.set.space.committed(range), shared.set, range, false, Integer.MAX_VALUE)) {
+      boolean first = entries.next();
+      return first && entries.next();
     }
   }
 
@@ -183,13 +221,16 @@ final class TableRows {
     return true;
   }
 
-  private void removeEntries(Index index, byte[] rowKey, @Nullable Object[] row) {
+  private void removeEntries(
+      StatementContext context, IndexKeys keys, byte[] rowKey, @Nullable Object[] row) {
+    Index index = keys.index;
     if (derivedKind(index) != null) {
       recordChange(index, rowKey);
       return;
     }
+    lockDeferrable(context, keys, row);
     WriteSet set = writes(index);
-    for (byte[] key : transaction.store.entries(table, index, row, rowKey)) {
+    for (byte[] key : keys.entries(context, row, rowKey)) {
       Node node = set.space.lock(set, key, index.unique() ? WriteSet.WRITE : 0);
       // While a unique index is being built, the entry may belong to a duplicate of this row.
       if (index.ready() || !index.unique() || Arrays.equals(set.latest(node), rowKey)) {
@@ -209,12 +250,9 @@ final class TableRows {
     return false;
   }
 
-  private SqlException duplicate(Index index, @Nullable Object[] row) {
-    return new SqlException(
-        SqlState.UNIQUE_VIOLATION,
-        "duplicate key "
-            + Keys.describe(table, index.columns(), row)
-            + " violates unique constraint "
-            + Names.quote(index.name()));
+  private SqlException duplicate(
+      StatementContext context, IndexKeys keys, @Nullable Object[] row, boolean existing) {
+    return new Violations(context, table)
+        .duplicate(keys.index, keys.values(context, row), existing);
   }
 }

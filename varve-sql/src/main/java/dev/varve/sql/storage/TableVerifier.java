@@ -4,6 +4,7 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -77,7 +78,11 @@ public final class TableVerifier {
           "errors in row order, zone maps or size",
           SeriesVerifier.faults(context, table));
     }
-    List<Index> indexes = table.readableIndexes().stream().filter(this::isCheckable).toList();
+    List<IndexKeys> indexes =
+        table.finishedIndexes().stream()
+            .filter(this::isCheckable)
+            .map(index -> new IndexKeys(table, index, context.transaction.store.compiler))
+            .toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
@@ -87,31 +92,31 @@ public final class TableVerifier {
           expected[i] += hashEntries(table, indexes.get(i), cursor.key(), row);
         }
         for (ForeignKey key : table.foreignKeys()) {
-          if (ForeignKeys.isOrphan(context, key, row)) {
+          if (key.validity() == Validity.VALID && ForeignKeys.isOrphan(context, table, key, row)) {
             report(table, key.name(), "rows without a parent", 1);
           }
         }
       }
     }
     for (int i = 0; i < expected.length; i++) {
-      Index index = indexes.get(i);
+      Index index = indexes.get(i).index;
       if (context.derivedKind(index.kind()) != null) {
         context
             .derived(table, index)
             .verify()
             .forEach((problem, count) -> report(table, index.name(), problem, count));
       } else if (expected[i] != hashStored(index)) {
-        countDifferences(table, index);
+        countDifferences(table, indexes.get(i));
       }
     }
   }
 
-  private long hashEntries(Table table, Index index, byte[] rowKey, Object[] row) {
-    if (index.primary()) {
-      return 1L - match(table, index, rowKey, row);
+  private long hashEntries(Table table, IndexKeys keys, byte[] rowKey, Object[] row) {
+    if (keys.index.primary()) {
+      return 1L - match(table, keys, rowKey, row);
     }
     long sum = 0;
-    for (byte[] key : context.transaction.store.entries(table, index, row, rowKey)) {
+    for (byte[] key : keys.entries(context, row, rowKey)) {
       sum += hash(hash(1, key), rowKey);
     }
     return sum;
@@ -136,23 +141,25 @@ public final class TableVerifier {
     return hash;
   }
 
-  private void countDifferences(Table table, Index index) {
+  private void countDifferences(Table table, IndexKeys keys) {
+    Index index = keys.index;
     long stray = context.view.of(index.space()).count(Keys.all(index.space()));
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       while (cursor.next()) {
-        stray -= match(table, index, cursor.key(), cursor.row());
+        stray -= match(table, keys, cursor.key(), cursor.row());
       }
     }
     report(table, index.name(), "entries that match no row", stray);
   }
 
   /// Returns how many of a row's entries are in the index.
-  private int match(Table table, Index index, byte[] rowKey, Object[] row) {
+  private int match(Table table, IndexKeys keys, byte[] rowKey, Object[] row) {
+    Index index = keys.index;
     if (index.primary()) {
       return Arrays.equals(rowKey, Keys.of(table, index, row, index.columns())) ? 1 : 0;
     }
     int found = 0;
-    for (byte[] key : context.transaction.store.entries(table, index, row, rowKey)) {
+    for (byte[] key : keys.entries(context, row, rowKey)) {
       if (Arrays.equals(context.read(index.space(), key), rowKey)) {
         found++;
       } else {

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the rows of a table for one statement, and enforces every constraint.
@@ -41,16 +42,16 @@ public final class TableWriter {
 
   /// Inserts a row.
   public void insert(@Nullable Object[] row) {
-    rows.rules.complete(context, rows.writes, row, true);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
     add(row);
   }
 
-  /// Inserts a row unless it collides in `arbiter`, or in any unique index if that is null.
-  public @Nullable Conflict insertOrConflict(@Nullable Object[] row, @Nullable Index arbiter) {
+  /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
+  public @Nullable Conflict insertOrConflict(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
-    rows.rules.complete(context, rows.writes, row, true);
-    for (Index index : arbiter == null ? table.indexes() : List.of(arbiter)) {
-      byte[] owner = rows.owner(context, index, row);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    for (Index index : arbiters) {
+      byte[] owner = rows.owner(context, rows.rules.keys(index), row);
       if (owner != null) {
         context.generatedId = lastId;
         Node node = rows.lock(context, rows.writes, owner);
@@ -62,9 +63,9 @@ public final class TableWriter {
   }
 
   private void add(@Nullable Object[] row) {
-    rows.add(context, rows.key(row, null), row);
+    rows.add(context, rows.key(row, null), row, false);
     if (foreignKeys != null) {
-      foreignKeys.requireParents(null, row);
+      foreignKeys.requireParents(null, row, false);
     }
     report(row);
   }
@@ -126,24 +127,24 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, null);
     }
-    rows.remove(node, old);
+    rows.remove(context, node, old);
   }
 
   void change(Node node, Object[] old, @Nullable Object[] row) {
-    rows.rules.complete(context, rows.writes, row, false);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
     boolean moves =
         table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
-    for (Index index : table.indexes()) {
-      moves |= index.unique() && TableRows.differ(old, row, index.columns());
+    for (IndexKeys keys : rows.rules.immediateKeys) {
+      moves |= keys.differ(context, old, row);
     }
     if (moves) {
       move(node, old, row);
     } else {
       rows.replace(context, node, old, row);
     }
-    // A moved row escapes a concurrent search for children, so it locks its parents again.
+
     if (foreignKeys != null) {
-      foreignKeys.requireParents(moves ? null : old, row);
+      foreignKeys.requireParents(old, row, moves);
     }
   }
 
@@ -151,21 +152,22 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, row);
     }
-    rows.remove(node, old);
+    rows.remove(context, node, old);
     byte[] key = rows.key(row, node.key);
-    if (table.indexes().stream().anyMatch(index -> rows.owner(context, index, row) != null)) {
+    if (Stream.of(rows.rules.immediateKeys)
+        .anyMatch(keys -> rows.owner(context, keys, row) != null)) {
       byte[] stored = new RowCodec().encode(table, row);
       context.transaction.charge(stored.length + 80L);
       displaced.add(new Displaced(key, stored));
     } else {
-      rows.add(context, key, row);
+      rows.add(context, key, row, false);
     }
   }
 
   void placeDisplaced() {
     while (!displaced.isEmpty()) {
       Displaced next = displaced.removeLast();
-      rows.add(context, next.key(), RowCodec.decode(table, next.row()));
+      rows.add(context, next.key(), RowCodec.decode(table, next.row()), false);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.syntax;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that changes the schema. Expressions and queries that the catalog stores are text.
@@ -16,17 +17,48 @@ public sealed interface Ddl extends Statement {
       boolean ifNotExists,
       List<ColumnSpec> columns,
       List<Constraint> constraints,
+      List<Like> likes,
       Map<String, String> options,
       @Nullable Source asQuery)
       implements Ddl {}
 
-  /// A column. `autoIncrement` is the first value of an identity or serial column.
+  /// `LIKE source`, which follows `columnsBefore` of the declared columns. `included` holds the
+  /// lower-case words after `INCLUDING`.
+  record Like(Name source, int columnsBefore, Set<String> included) {}
+
+  /// A column.
   record ColumnSpec(
-      Name name,
-      TypeName type,
-      boolean notNull,
-      @Nullable Source defaultValue,
-      @Nullable Long autoIncrement) {}
+      Name name, TypeName type, @Nullable Source defaultValue, @Nullable Generator generator) {}
+
+  /// A source of a column's values other than `DEFAULT`.
+  sealed interface Generator {}
+
+  /// `AUTO_INCREMENT [= start]`.
+  record AutoIncrement(long start) implements Generator {}
+
+  /// One of the `SERIAL` types.
+  record Serial() implements Generator {}
+
+  /// `GENERATED ... AS IDENTITY`.
+  record Identity(boolean always, SequenceOptions options) implements Generator {}
+
+  /// `GENERATED ALWAYS AS (expression)`.
+  record Computed(Source expression, boolean stored) implements Generator {}
+
+  /// The attributes after a constraint; null means not given.
+  record Checking(
+      @Nullable Boolean deferrable,
+      boolean deferred,
+      boolean notValid,
+      @Nullable Boolean enforced) {
+    /// No attribute.
+    public static final Checking NONE = new Checking(null, false, false, null);
+
+    /// Returns whether the constraint can be deferred.
+    public boolean isDeferrable() {
+      return deferrable != null && deferrable;
+    }
+  }
 
   /// A table constraint.
   sealed interface Constraint {
@@ -34,14 +66,26 @@ public sealed interface Ddl extends Statement {
     @Nullable Name name();
   }
 
-  /// `PRIMARY KEY`.
-  record PrimaryKey(@Nullable Name name, List<Name> columns) implements Constraint {}
+  /// `NOT NULL`.
+  record NotNull(@Nullable Name name, Name column, Checking checking) implements Constraint {}
 
-  /// `UNIQUE`.
-  record Unique(@Nullable Name name, List<Name> columns) implements Constraint {}
+  /// `PRIMARY KEY` or `UNIQUE`.
+  record Key(
+      @Nullable Name name,
+      boolean primary,
+      List<Name> columns,
+      List<Name> included,
+      boolean nullsNotDistinct,
+      Map<String, String> options,
+      Checking checking)
+      implements Constraint {}
+
+  /// `PRIMARY KEY` or `UNIQUE` with `USING INDEX`.
+  record KeyFromIndex(@Nullable Name name, boolean primary, Name index, Checking checking)
+      implements Constraint {}
 
   /// `CHECK`.
-  record Check(@Nullable Name name, Source condition) implements Constraint {}
+  record Check(@Nullable Name name, Source condition, Checking checking) implements Constraint {}
 
   /// `FOREIGN KEY`; without parent columns it refers to the primary key.
   record ForeignKey(
@@ -50,7 +94,10 @@ public sealed interface Ddl extends Statement {
       Name parent,
       List<Name> parentColumns,
       Action onDelete,
-      Action onUpdate)
+      Action onUpdate,
+      boolean matchFull,
+      List<Name> resetOnDelete,
+      Checking checking)
       implements Constraint {}
 
   /// The referential actions.
@@ -71,11 +118,24 @@ public sealed interface Ddl extends Statement {
       List<IndexColumn> columns,
       boolean unique,
       String kind,
-      Map<String, String> options)
+      Map<String, String> options,
+      List<Name> included,
+      boolean nullsNotDistinct,
+      @Nullable Source predicate)
       implements Ddl {}
 
-  /// A column of an index.
-  record IndexColumn(Name name, boolean descending) {}
+  /// A part of an index's key: a column, or an expression and the word that stands for it.
+  record IndexColumn(
+      Name name,
+      @Nullable Source expression,
+      boolean descending,
+      boolean nullsFirst,
+      @Nullable Name operatorClass) {
+    /// Creates an ascending column.
+    public IndexColumn(Name name) {
+      this(name, null, false, false, null);
+    }
+  }
 
   /// `CREATE VIEW`.
   record CreateView(
@@ -128,7 +188,7 @@ public sealed interface Ddl extends Statement {
   /// `ANALYZE [table]` or `VACUUM [table]`.
   record Analyze(@Nullable Name table) implements Ddl {}
 
-  /// `ALTER`. An index takes only [RenameTo], and a view also [SetOptions].
+  /// `ALTER`. An index or a view takes only [RenameTo], [SetOptions] and [Hint].
   record Alter(ObjectKind kind, Name name, boolean ifExists, List<Change> changes) implements Ddl {}
 
   /// One action of `ALTER`.
@@ -160,7 +220,33 @@ public sealed interface Ddl extends Statement {
   record SetNotNull(Name column, boolean notNull) implements Change {}
 
   /// `ALTER COLUMN ... TYPE`.
-  record SetType(Name column, TypeName type) implements Change {}
+  record SetType(Name column, TypeName type, @Nullable Source using) implements Change {}
+
+  /// `SET EXPRESSION`, or `DROP EXPRESSION` without an expression.
+  record SetExpression(Name column, @Nullable Source expression, boolean ifExists)
+      implements Change {}
+
+  /// `ADD GENERATED ... AS IDENTITY`.
+  record AddIdentity(Name column, Identity identity) implements Change {}
+
+  /// `SET GENERATED`, `RESTART` and the options of an identity column's sequence.
+  record AlterIdentity(Name column, @Nullable Boolean always, SequenceOptions options)
+      implements Change {}
+
+  /// `DROP IDENTITY`.
+  record DropIdentity(Name column, boolean ifExists) implements Change {}
+
+  /// `RENAME CONSTRAINT`.
+  record RenameConstraint(Name name, Name to) implements Change {}
+
+  /// `ALTER CONSTRAINT`.
+  record AlterConstraint(Name name, Checking checking) implements Change {}
+
+  /// `VALIDATE CONSTRAINT`.
+  record ValidateConstraint(Name name) implements Change {}
+
+  /// An action that cannot change a result, and the column or index that it names.
+  record Hint(@Nullable Name column, @Nullable Name index) implements Change {}
 
   /// `SET (...)` or a table option of [CreateTable].
   record SetOptions(Map<String, String> options) implements Change {}

@@ -24,6 +24,50 @@ public final class Identifiers {
     return names;
   }
 
+  /// Returns the word that stands for an expression in the name of its index.
+  public static String word(String expression) {
+    return word(Parser.parseExpression(expression));
+  }
+
+  private static String word(Expr expr) {
+    return switch (expr) {
+      case Expr.ColumnName column -> column.name();
+      case Expr.Call call when Character.isLetter(call.name().charAt(0)) -> call.name();
+      case Expr.Cast cast -> {
+        String inner = word(cast.operand());
+        yield inner.equals("expr") ? cast.type().name() : inner;
+      }
+      default -> "expr";
+    };
+  }
+
+  /// Returns whether an expression is one name with a list in parentheses.
+  public static boolean isCall(String expression) {
+    Tokens in = new Tokens(expression, 0, _ -> {});
+    if (!in.atName() || !in.peek(1).is("(")) {
+      return false;
+    }
+    IndexParser.skipCall(in);
+    return in.peek().kind() == Token.Kind.END;
+  }
+
+  /// Removes a table's name from before its columns.
+  public static String unqualify(String sql, String table) {
+    StringBuilder result = new StringBuilder();
+    Tokens in = new Tokens(sql, 0, _ -> {});
+    int copied = 0;
+    for (boolean afterDot = false; in.peek().kind() != Token.Kind.END; ) {
+      boolean isName = in.atName();
+      Token token = in.next();
+      if (isName && !afterDot && token.text().equals(table) && in.at(".") && !in.peek(2).is("(")) {
+        result.append(sql, copied, token.start());
+        copied = in.peek().end();
+      }
+      afterDot = token.is(".") || token.is("::");
+    }
+    return result.append(sql, copied, sql.length()).toString();
+  }
+
   /// Replaces each occurrence of a name for which `isReference` accepts the text with only that
   /// occurrence replaced. Strings and comments stay as they are.
   public static String rename(String sql, String from, String to, Predicate<String> isReference) {

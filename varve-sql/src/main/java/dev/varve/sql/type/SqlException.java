@@ -47,6 +47,12 @@ public final class SqlException extends RuntimeException {
     return this;
   }
 
+  /// Makes the position, which was within a part that starts at `offset`, relative to the whole.
+  public SqlException movedBy(int offset) {
+    position = offset + Math.max(0, position);
+    return this;
+  }
+
   /// Adds the position's line and column in `sql` to the message.
   public SqlException in(String sql) {
     if (position >= 0 && position <= sql.length() && location.isEmpty()) {

@@ -52,7 +52,11 @@ public final class Scripts {
       if (e.state() == SqlState.INTERNAL_ERROR) {
         throw new AssertionError(sql, e);
       }
-      return "!" + e.state().code() + " " + e.getMessage();
+      return "!"
+          + e.state().code()
+          + " "
+          + e.getMessage()
+          + (e.detail() == null ? "" : " " + e.detail());
     }
   }
 

@@ -344,10 +344,10 @@ final class DmlBinder {
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where()))));
   }
 
-  private @Nullable Index arbiter(Statement.OnConflict clause) {
+  private List<Index> arbiter(Statement.OnConflict clause) {
     Name constraint = clause.constraint();
     if (constraint == null && clause.columns().isEmpty()) {
-      return null;
+      return target.table().indexes().stream().filter(Index::unique).toList();
     }
     Set<Integer> columns = Set.copyOf(ordinals(clause.columns()));
     for (Index index : target.table().readableIndexes()) {
@@ -355,7 +355,7 @@ final class DmlBinder {
           && (constraint == null
               ? columns.equals(Set.copyOf(index.columns()))
               : index.name().equals(constraint.text()))) {
-        return index;
+        return List.of(index);
       }
     }
     throw new SqlException(

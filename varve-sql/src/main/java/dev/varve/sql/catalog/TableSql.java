@@ -1,0 +1,131 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Parser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Writes indexes and constraints as SQL text, in the layout of PostgreSQL's catalog functions.
+public final class TableSql {
+  private TableSql() {}
+
+  /// Returns `CREATE INDEX`. `tableName` is SQL text.
+  public static String index(Table table, Index index, String tableName) {
+    StringJoiner parts = new StringJoiner(", ", " (", ")");
+    for (int i = 0; i < index.columns().size(); i++) {
+      String nulls = index.nullsFirst(i) ? " NULLS FIRST" : " NULLS LAST";
+      parts.add(
+          part(table, index, i)
+              + (index.descending().get(i) ? " DESC" : "")
+              + (index.shape().nullsLow().contains(i) ? nulls : ""));
+    }
+    StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
+    new TreeMap<>(index.options())
+        .forEach(
+            (name, value) ->
+                options.add(Parser.quote(name) + "='" + value.replace("'", "''") + "'"));
+    String predicate = index.shape().predicate();
+    return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+        + Parser.quote(index.name())
+        + " ON "
+        + tableName
+        + " USING "
+        + Parser.quote(index.kind())
+        + parts
+        + included(table, index)
+        + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
+        + options
+        + (predicate == null ? "" : " WHERE (" + predicate + ")");
+  }
+
+  /// Returns a part of an index's key: a column, a call, or another expression in parentheses.
+  public static String part(Table table, Index index, int part) {
+    IndexShape.Expression computed = index.shape().expressions().get(part);
+    if (computed == null) {
+      return Parser.quote(table.columns().get(index.columns().get(part)).name());
+    }
+    return Identifiers.isCall(computed.sql()) ? computed.sql() : "(" + computed.sql() + ")";
+  }
+
+  /// Returns the name of each column of a key, or the text of its expression.
+  public static List<String> partNames(Table table, Index index) {
+    return IntStream.range(0, index.columns().size())
+        .mapToObj(
+            i ->
+                index.columns().get(i) == Index.EXPRESSION
+                    ? part(table, index, i)
+                    : table.columns().get(index.columns().get(i)).name())
+        .toList();
+  }
+
+  /// Returns the columns of an index as a relation: the key, then the included columns.
+  public static List<Column> columns(Table table, Index index) {
+    List<Column> columns = new ArrayList<>();
+    for (int i = 0; i < index.columns().size(); i++) {
+      IndexShape.Expression computed = index.shape().expressions().get(i);
+      String name =
+          computed == null
+              ? table.columns().get(index.columns().get(i)).name()
+              : Identifiers.word(computed.sql());
+      columns.add(new Column(name, index.type(table, i), i));
+    }
+    for (int position : index.shape().included()) {
+      Column column = table.columns().get(position);
+      columns.add(new Column(column.name(), column.type(), columns.size()));
+    }
+    return columns;
+  }
+
+  /// Returns a primary key or unique constraint.
+  public static String key(Table table, Index index) {
+    return (index.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ")
+        + (index.shape().nullsNotDistinct() ? "NULLS NOT DISTINCT " : "")
+        + names(table, index.columns())
+        + included(table, index)
+        + index.deferral().sql();
+  }
+
+  /// Returns a column's `NOT NULL` as a constraint of its table.
+  public static String notNull(Column column) {
+    return "NOT NULL " + Parser.quote(column.name()) + (column.notNull() ? "" : " NOT VALID");
+  }
+
+  /// Returns a `CHECK` constraint.
+  public static String check(Check check) {
+    return "CHECK (" + check.sql() + ")" + check.validity().sql();
+  }
+
+  /// Returns a foreign key. `parentName` is SQL text.
+  public static String foreignKey(Table table, ForeignKey key, Table parent, String parentName) {
+    return "FOREIGN KEY "
+        + names(table, key.columns())
+        + " REFERENCES "
+        + parentName
+        + names(parent, parent.index(key.parentIndexId()).columns())
+        + (key.matchFull() ? " MATCH FULL" : "")
+        + action(" ON UPDATE ", key.onUpdate())
+        + action(" ON DELETE ", key.onDelete())
+        + (key.resetOnDelete().isEmpty() ? "" : " " + names(table, key.resetOnDelete()))
+        + key.deferral().sql()
+        + key.validity().sql();
+  }
+
+  private static String action(String event, ForeignKey.Action action) {
+    return action == ForeignKey.Action.NO_ACTION ? "" : event + action.sql();
+  }
+
+  private static String included(Table table, Index index) {
+    List<Integer> columns = index.shape().included();
+    return columns.isEmpty() ? "" : " INCLUDE " + names(table, columns);
+  }
+
+  private static String names(Table table, List<Integer> columns) {
+    return table.columnNames(columns).stream()
+        .map(Parser::quote)
+        .collect(Collectors.joining(", ", "(", ")"));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Fills and saves the empty draft of a new table.
+final class CreateTable {
+  /// A table named by `LIKE`, whose columns start at `offset`.
+  private record Copied(Table source, int offset, Set<String> included) {}
+
+  private final TableDraft draft;
+  private final List<Copied> copied = new ArrayList<>();
+
+  CreateTable(TableDraft draft) {
+    this.draft = draft;
+  }
+
+  void define(Ddl.CreateTable create) {
+    for (int i = 0; i <= create.columns().size(); i++) {
+      for (Ddl.Like like : create.likes()) {
+        if (like.columnsBefore() == i) {
+          copyColumns(like);
+        }
+      }
+      if (i < create.columns().size()) {
+        Ddl.ColumnSpec column = create.columns().get(i);
+        draft.addColumn(column.name(), draft.ddl.type(column.type()));
+      }
+    }
+    ColumnDefinitions columns = new ColumnDefinitions(draft);
+    create.columns().forEach(columns::define);
+    draft.columns.stream().filter(c -> c.generatedSql() != null).forEach(columns::checkExpression);
+    TableOptions.applyAutoIncrement(draft, create.options());
+    List<Ddl.Constraint> constraints = withoutRepeatedKeys(create.constraints());
+    add(constraints, c -> c instanceof Ddl.NotNull);
+    for (int i = 0; i < draft.columns.size(); i++) {
+      if (draft.columns.get(i).autoIncrement()) {
+        draft.requireNotNull(i);
+      }
+    }
+    draft.series = SeriesOptions.create(draft, create.options());
+    add(constraints, c -> !(c instanceof Ddl.NotNull || c instanceof Ddl.ForeignKey));
+    copied.forEach(this::copyConstraints);
+    // A foreign key may refer to a key of the same table that is declared after it.
+    add(constraints, c -> c instanceof Ddl.ForeignKey);
+    draft.save();
+  }
+
+  private void add(List<Ddl.Constraint> constraints, Predicate<Ddl.Constraint> wanted) {
+    constraints.stream()
+        .filter(wanted)
+        .forEach(constraint -> Constraints.addToNew(draft, constraint));
+  }
+
+  /// Keeps one of several equal keys: the primary key, or the first. It takes a name from the rest.
+  private static List<Ddl.Constraint> withoutRepeatedKeys(List<Ddl.Constraint> constraints) {
+    List<Ddl.Constraint> kept = new ArrayList<>();
+    Map<List<Object>, Integer> positions = new HashMap<>();
+    for (Ddl.Constraint constraint : constraints) {
+      Integer at =
+          constraint instanceof Ddl.Key key
+              ? positions.putIfAbsent(identity(key), kept.size())
+              : null;
+      if (at != null
+          && constraint instanceof Ddl.Key key
+          && kept.get(at) instanceof Ddl.Key first
+          && !(first.primary() && key.primary())) {
+        Ddl.Key main = key.primary() ? key : first;
+        Name name = main.name() != null ? main.name() : key.primary() ? first.name() : key.name();
+        kept.set(
+            at,
+            new Ddl.Key(
+                name,
+                main.primary(),
+                main.columns(),
+                main.included(),
+                main.nullsNotDistinct(),
+                main.options(),
+                main.checking()));
+      } else {
+        kept.add(constraint);
+      }
+    }
+    return kept;
+  }
+
+  private static List<Object> identity(Ddl.Key key) {
+    return List.of(
+        key.columns().stream().map(Name::text).toList(),
+        key.included().stream().map(Name::text).toList(),
+        key.nullsNotDistinct(),
+        Constraints.deferral(key.checking()));
+  }
+
+  private void copyColumns(Ddl.Like like) {
+    Entry entry = draft.ddl.schema().relation(like.source());
+    if (entry.kind() == EntryKind.SEQUENCE) {
+      throw DdlContext.error(
+          SqlState.WRONG_OBJECT_TYPE, "relation", like.source(), "is invalid in LIKE clause");
+    }
+    if (entry.kind() == EntryKind.TABLE && entry.definition() instanceof Table table) {
+      copied.add(new Copied(table, draft.columns.size(), like.included()));
+    }
+    for (Column source : entry.definition().columns()) {
+      Name name = new Name(source.name(), like.source().position());
+      draft.addColumn(name, source.type());
+      if (source.rejectsNull()) {
+        draft.requireNotNull(draft.position(name));
+      }
+      if (source.generatedSql() != null && like.included().contains("generated")) {
+        draft.change(name, c -> c.withGeneration(source.generation(), source.generatedSql()));
+      } else if (source.isIdentity() && like.included().contains("identity")) {
+        new IdentityColumns(draft).add(name, new Ddl.AutoIncrement(1));
+      } else if (source.defaultSql() != null && like.included().contains("defaults")) {
+        draft.change(
+            name,
+            c ->
+                c.withDefault(source.defaultSql())
+                    .withSequence(source.sequenceId(), source.autoIncrement()));
+      }
+    }
+  }
+
+  private void copyConstraints(Copied like) {
+    if (like.included().contains("constraints")) {
+      for (Check check : like.source().checks()) {
+        String name = new ConstraintNames(draft).choose(new Name(check.name(), -1), List.of(), "");
+        draft.checks.add(
+            new Check(
+                name,
+                check.sql(),
+                check.validity().enforced() ? Validity.VALID : check.validity()));
+      }
+    }
+    if (like.included().contains("indexes")) {
+      like.source()
+          .finishedIndexes()
+          .forEach(index -> new IndexDefinitions(draft).copy(index, like.offset()));
+    }
+  }
+}

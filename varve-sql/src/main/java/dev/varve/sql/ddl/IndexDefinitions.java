@@ -1,0 +1,326 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.at;
+import static dev.varve.sql.ddl.DdlContext.error;
+
+import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.IndexShape;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Creates and checks the definitions of a draft's indexes, primary key and unique constraints.
+record IndexDefinitions(TableDraft draft) {
+  /// Operator classes of `btree`. Text is ordered by code point, so they all keep its order.
+  private static final String ORDERED_CLASSES =
+      "(text|varchar|bpchar)_pattern_ops|(int[248]|float[48]|numeric|bool|text|varchar|bpchar|name"
+          + "|bytea|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|enum|inet|oid)_ops";
+
+  private static final Map<String, String> VECTOR_METRICS =
+      Map.of("vector_l2_ops", "l2", "vector_cosine_ops", "cosine", "vector_ip_ops", "dot");
+
+  /// Returns the index of `CREATE INDEX`.
+  Index index(Ddl.CreateIndex create) {
+    Index.Role role = create.unique() ? Index.Role.UNIQUE : Index.Role.PLAIN;
+    return define(create, role, Index.Origin.INDEX, Deferral.NOT_DEFERRABLE, "idx");
+  }
+
+  /// Adds a primary key or a unique constraint, and returns its index.
+  Index addKey(Ddl.Key key) {
+    draft.positions(key.columns());
+    Deferral deferral = Constraints.deferral(key.checking());
+    Index.Origin origin = origin(key.primary(), key.columns().getFirst());
+    Index index =
+        define(
+            new Ddl.CreateIndex(
+                key.name(),
+                false,
+                key.columns().getFirst(),
+                key.columns().stream().map(Ddl.IndexColumn::new).toList(),
+                true,
+                Index.ORDERED,
+                key.options(),
+                key.included(),
+                key.nullsNotDistinct(),
+                null),
+            role(origin, deferral),
+            origin,
+            deferral,
+            origin == Index.Origin.PRIMARY_KEY ? "pkey" : "key");
+    return add(index, key.primary());
+  }
+
+  /// Turns a unique index into a constraint, and returns its new definition.
+  Index adopt(Ddl.KeyFromIndex key) {
+    Name name = key.index();
+    Index old = find(name);
+    IndexShape shape = old.shape();
+    if (old.origin() == Index.Origin.UNIQUE
+        || old.origin() == Index.Origin.PRIMARY_KEY
+        || !old.ready()) {
+      throw error(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "index",
+          name,
+          "is already associated with a constraint, or is being built");
+    }
+    if (!old.isKey()
+        || old.descending().contains(true)
+        || !shape.nullsLow().isEmpty()
+        || (key.primary() && shape.nullsNotDistinct())) {
+      throw error(
+          SqlState.WRONG_OBJECT_TYPE,
+          "index",
+          name,
+          "must be unique, on plain columns in their default order, and cover all rows");
+    }
+    Deferral deferral = Constraints.deferral(key.checking());
+    if (deferral.deferrable()
+        && draft.ddl.schema().referencesTo(draft.original).stream()
+            .anyMatch(r -> r.key().parentIndexId() == old.id())) {
+      throw error(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "index",
+          name,
+          "cannot become deferrable, because a foreign key refers to it");
+    }
+    Index.Origin origin = origin(key.primary(), name);
+    draft.indexes.remove(old);
+    ConstraintNames names = new ConstraintNames(draft);
+    String chosen =
+        key.name() == null || key.name().text().equals(name.text())
+            ? names.choose(name, List.of(), "")
+            : names.chooseRelation(key.name(), List.of(), "", true);
+    return add(
+        old.withName(chosen).asConstraint(role(origin, deferral), origin, deferral), key.primary());
+  }
+
+  /// Adds a copy of another table's index, whose columns are at `offset` in the draft.
+  void copy(Index source, int offset) {
+    Index moved =
+        source.withPositions(columns -> columns.stream().map(i -> i < 0 ? i : i + offset).toList());
+    boolean primary = source.origin() == Index.Origin.PRIMARY_KEY;
+    Index.Origin origin =
+        source.isConstraint() ? origin(primary, new Name(source.name(), -1)) : Index.Origin.INDEX;
+    Index.Role role = source.unique() ? role(origin, source.deferral()) : Index.Role.PLAIN;
+    List<String> words = new ArrayList<>();
+    for (int i = 0; i < moved.columns().size(); i++) {
+      IndexShape.Expression computed = moved.shape().expressions().get(i);
+      words.add(
+          computed == null
+              ? draft.columns.get(moved.columns().get(i)).name()
+              : Identifiers.word(computed.sql()));
+    }
+    Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(source.kind());
+    String name =
+        name(null, words, moved.shape(), primary ? "pkey" : source.isConstraint() ? "key" : "idx");
+    add(
+        new Index(
+            space.id(),
+            name,
+            space,
+            source.kind(),
+            role,
+            moved.columns(),
+            source.descending(),
+            source.options(),
+            true,
+            moved.shape(),
+            origin,
+            source.deferral()),
+        primary);
+  }
+
+  Index find(Name name) {
+    return draft.indexes.stream()
+        .filter(index -> index.name().equals(name.text()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                error(
+                    SqlState.UNDEFINED_OBJECT,
+                    "index",
+                    name,
+                    "for table " + Names.quote(draft.name) + " does not exist"));
+  }
+
+  private Index add(Index index, boolean primary) {
+    draft.indexes.add(index.primary() ? 0 : draft.indexes.size(), index);
+    if (primary) {
+      index.columns().forEach(draft::requireNotNull);
+    }
+    return index;
+  }
+
+  /// A time series stores its rows in time order, so its primary key is a unique constraint.
+  private Index.Origin origin(boolean primary, Name at) {
+    if (primary && draft.build().declaredPrimaryKey() != null) {
+      throw draft.invalid("can have only one primary key").at(at.position());
+    }
+    return primary && draft.series == null ? Index.Origin.PRIMARY_KEY : Index.Origin.UNIQUE;
+  }
+
+  private static Index.Role role(Index.Origin origin, Deferral deferral) {
+    return origin == Index.Origin.PRIMARY_KEY && !deferral.deferrable()
+        ? Index.Role.PRIMARY
+        : Index.Role.UNIQUE;
+  }
+
+  private Index define(
+      Ddl.CreateIndex create,
+      Index.Role role,
+      Index.Origin origin,
+      Deferral deferral,
+      String suffix) {
+    List<Ddl.IndexColumn> parts = create.columns();
+    if (parts.size() > Table.COLUMNS_MAX) {
+      throw new SqlException(
+          SqlState.TOO_MANY_COLUMNS, "an index may have at most " + Table.COLUMNS_MAX + " columns");
+    }
+    String kind = kind(create);
+    IndexShape shape = shape(create);
+    Map<String, String> options =
+        kind.equals(Index.ORDERED)
+            ? TableOptions.withoutHints(create.options())
+            : new HashMap<>(create.options());
+    parts.forEach(part -> applyOperatorClass(kind, part.operatorClass(), options));
+    List<Integer> positions =
+        parts.stream()
+            .map(part -> part.expression() == null ? draft.position(part.name()) : Index.EXPRESSION)
+            .toList();
+    String name =
+        name(create.name(), parts.stream().map(part -> part.name().text()).toList(), shape, suffix);
+    Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(kind);
+    return validate(
+        new Index(
+            space.id(),
+            name,
+            space,
+            kind,
+            role,
+            positions,
+            parts.stream().map(Ddl.IndexColumn::descending).toList(),
+            Map.copyOf(options),
+            true,
+            shape,
+            origin,
+            deferral));
+  }
+
+  /// An ordered index finds everything that PostgreSQL's `hash` finds.
+  private String kind(Ddl.CreateIndex create) {
+    return create.kind().equals("hash") && !draft.ddl.editor().hasIndexKind("hash")
+        ? Index.ORDERED
+        : create.kind();
+  }
+
+  private IndexShape shape(Ddl.CreateIndex create) {
+    Map<Integer, IndexShape.Expression> expressions = new HashMap<>();
+    Set<Integer> nullsLow = new HashSet<>();
+    for (int i = 0; i < create.columns().size(); i++) {
+      Ddl.IndexColumn part = create.columns().get(i);
+      if (part.expression() != null) {
+        String sql = draft.expression(part.expression());
+        expressions.put(i, at(part.expression().position(), () -> typed(sql)));
+      }
+      if (part.nullsFirst() != part.descending()) {
+        nullsLow.add(i);
+      }
+    }
+    return new IndexShape(
+        expressions,
+        nullsLow,
+        create.unique() && create.nullsNotDistinct(),
+        create.included().stream().map(draft::position).toList(),
+        create.predicate() == null ? null : draft.expression(create.predicate()));
+  }
+
+  private IndexShape.Expression typed(String sql) {
+    RowExpression value = draft.compile(sql);
+    if (!value.isImmutable()) {
+      throw new SqlException(
+              SqlState.INVALID_OBJECT_DEFINITION,
+              "functions in index expression must be marked IMMUTABLE")
+          .withHint("The value must not depend on the time, the session or its time zone.");
+    }
+    return new IndexShape.Expression(
+        sql, value.type().equals(SqlType.NULL) ? SqlType.TEXT : value.type());
+  }
+
+  private static void applyOperatorClass(
+      String kind, @Nullable Name name, Map<String, String> options) {
+    if (name == null || (kind.equals(Index.ORDERED) && name.text().matches(ORDERED_CLASSES))) {
+      return;
+    }
+    String metric = kind.equals("vector") ? VECTOR_METRICS.get(name.text()) : null;
+    if (metric == null || !options.getOrDefault("metric", metric).equals(metric)) {
+      throw error(
+          SqlState.UNDEFINED_OBJECT,
+          "operator class",
+          name,
+          "does not exist for this kind of index");
+    }
+    options.put("metric", metric);
+  }
+
+  private String name(@Nullable Name given, List<String> parts, IndexShape shape, String suffix) {
+    List<String> words = new ArrayList<>();
+    for (String word :
+        Stream.concat(parts.stream(), draft.build().columnNames(shape.included()).stream())
+            .toList()) {
+      String distinct = word;
+      for (int n = 1; words.contains(distinct); n++) {
+        distinct = word + n;
+      }
+      words.add(distinct);
+    }
+    return new ConstraintNames(draft)
+        .chooseRelation(
+            given, suffix.equals("pkey") ? List.of() : words, suffix, !suffix.equals("idx"));
+  }
+
+  /// Checks an index against the draft's columns, and returns it with its expressions' types.
+  Index validate(Index given) {
+    Index index = given.withShape(given.shape().map(expression -> typed(expression.sql())));
+    if (index.shape().predicate() != null) {
+      draft.condition(index.shape().predicate(), "WHERE");
+    }
+    Table table = draft.build();
+    String problem = null;
+    if (!index.isOrdered()) {
+      if (index.unique()
+          || index.descending().contains(true)
+          || !index.shape().equals(IndexShape.PLAIN)) {
+        problem = "only a btree index can be unique, descending or partial, or have expressions";
+      } else {
+        draft.ddl.statement().indexKind(index).validate(table, index);
+      }
+    } else if (!index.options().isEmpty()) {
+      problem = "a btree index takes no options";
+    } else if (IntStream.range(0, index.columns().size())
+        .anyMatch(i -> index.type(table, i).kind() == SqlType.Kind.VECTOR)) {
+      problem = "a btree index cannot contain a vector";
+    }
+    if (problem != null) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);
+    }
+    return index;
+  }
+}

@@ -1,0 +1,65 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Checks the options of tables and ordered indexes.
+final class TableOptions {
+  private static final List<String> OPTIONS =
+      List.of("engine", "auto_increment", "timeseries", "ttl", "max_size");
+
+  /// PostgreSQL's storage parameters, which cannot change a result.
+  private static final String HINTS =
+      "(toast\\.)?(fillfactor|deduplicate_items|parallel_workers|toast_tuple_target"
+          + "|user_catalog_table|log_autovacuum_min_duration|(auto)?vacuum_[a-z_]+)";
+
+  private TableOptions() {}
+
+  /// Returns the options that have an effect.
+  static Map<String, String> withoutHints(Map<String, String> options) {
+    Map<String, String> rest = new LinkedHashMap<>(options);
+    rest.keySet().removeIf(name -> name.matches(HINTS));
+    rest.remove("oids", "false");
+    return rest;
+  }
+
+  /// Rejects unknown options, and returns the engine that the options name.
+  static EngineKind engine(Map<String, String> options, EngineKind absent) {
+    for (String option : withoutHints(options).keySet()) {
+      if (!OPTIONS.contains(option)) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "table option "
+                + Names.quote(option)
+                + " is not supported"
+                + Names.suggest(option, OPTIONS));
+      }
+    }
+    return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
+      case "btree" -> EngineKind.BTREE;
+      case "lsm" -> EngineKind.LSM;
+      case "rbtree" -> EngineKind.RBTREE;
+      default ->
+          throw new SqlException(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "a table needs an ordered engine (btree, lsm or rbtree), not "
+                  + Values.describe(options.get("engine")));
+    };
+  }
+
+  static void applyAutoIncrement(TableDraft draft, Map<String, String> options) {
+    String next = options.get("auto_increment");
+    if (next != null) {
+      new IdentityColumns(draft).startAt((Long) Casts.convert(next, SqlType.BIGINT));
+    }
+  }
+}

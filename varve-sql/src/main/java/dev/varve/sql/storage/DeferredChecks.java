@@ -1,0 +1,201 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One transaction's deferrable constraints that were violated when last seen, and its `SET
+/// CONSTRAINTS`. Each record carries a statement number, so a savepoint can undo it.
+final class DeferredChecks {
+  private static final class Pending {
+    final int statement;
+    final Table table;
+    final Table other;
+    final String name;
+    final Deferral deferral;
+    final Consumer<StatementContext> check;
+
+    /// The statement in which the check passed, or 0.
+    int passed;
+
+    Pending(
+        int statement,
+        Table table,
+        Table other,
+        String name,
+        Deferral deferral,
+        Consumer<StatementContext> check) {
+      this.statement = statement;
+      this.table = table;
+      this.other = other;
+      this.name = name;
+      this.deferral = deferral;
+      this.check = check;
+    }
+  }
+
+  /// A `SET CONSTRAINTS`. The name is null for `ALL`.
+  private record Mode(int statement, int tableId, @Nullable String name, boolean deferred) {}
+
+  private final List<Pending> pending = new ArrayList<>(0);
+  private final List<Mode> modes = new ArrayList<>(0);
+
+  /// The checks before this position have passed or are deferred.
+  private int examined;
+
+  private int lastPassed;
+
+  /// Notes a check of a constraint of `table` that also reads `other`. The check throws if the
+  /// latest state violates the constraint.
+  void add(
+      StatementContext context,
+      Table table,
+      Table other,
+      String name,
+      Deferral deferral,
+      Consumer<StatementContext> check) {
+    pending.add(new Pending(context.statement, table, other, name, deferral, check));
+  }
+
+  private boolean isDeferred(Pending check) {
+    for (Mode mode : modes.reversed()) {
+      if (mode.name() == null
+          || (mode.tableId() == check.table.id() && mode.name().equals(check.name))) {
+        return mode.deferred();
+      }
+    }
+    return check.deferral == Deferral.DEFERRED;
+  }
+
+  private void run(StatementContext context, Pending check) {
+    if (check.passed == 0) {
+      context.checkCancelled();
+      check.check.accept(context);
+      check.passed = context.statement;
+      lastPassed = context.statement;
+    }
+  }
+
+  /// Runs the checks that are due when a statement ends.
+  void checkImmediate(StatementContext context) {
+    for (; examined < pending.size(); examined++) {
+      if (!isDeferred(pending.get(examined))) {
+        run(context, pending.get(examined));
+      }
+    }
+  }
+
+  void checkBeforeCommit(SqlTransaction transaction) {
+    if (!pending.isEmpty()) {
+      transaction.run(
+          0,
+          context -> {
+            pending.forEach(check -> run(context, check));
+            return true;
+          });
+    }
+  }
+
+  /// A check cannot outlive the definitions of its tables, so it must pass before they change.
+  void settleBeforeAltering(StatementContext context, Table table) {
+    for (Pending check : pending) {
+      try {
+        if (check.table.id() == table.id() || check.other.id() == table.id()) {
+          run(context, check);
+        }
+      } catch (SqlException e) {
+        if (e.constraint() == null) {
+          throw e;
+        }
+        throw new SqlException(
+                SqlState.OBJECT_IN_USE,
+                "cannot alter "
+                    + Names.quote(table.name())
+                    + " while deferred constraint "
+                    + Names.quote(check.name)
+                    + " is violated",
+                e)
+            .withHint("Repair the rows first.");
+      }
+    }
+  }
+
+  void set(StatementContext context, List<Name> names, boolean deferred) {
+    if (names.isEmpty()) {
+      modes.add(new Mode(context.statement, 0, null, deferred));
+    }
+    for (Name name : names) {
+      for (Table table : tablesWith(context.schema(), name, deferred)) {
+        modes.add(new Mode(context.statement, table.id(), name.text(), deferred));
+      }
+    }
+    context.transaction.charge(64L * (1 + names.size()));
+    examined = 0;
+  }
+
+  private static List<Table> tablesWith(Schema schema, Name name, boolean mustBeDeferrable) {
+    List<Table> found = new ArrayList<>();
+    for (Table table : schema.tables()) {
+      Deferral deferral = deferralOf(table, name.text());
+      if (deferral == Deferral.NOT_DEFERRABLE && mustBeDeferrable) {
+        throw new SqlException(
+                SqlState.WRONG_OBJECT_TYPE,
+                "constraint " + Names.quote(name.text()) + " is not deferrable")
+            .at(name.position());
+      }
+      if (deferral != null) {
+        found.add(table);
+      }
+    }
+    if (found.isEmpty()) {
+      throw new SqlException(
+              SqlState.UNDEFINED_OBJECT,
+              "constraint " + Names.quote(name.text()) + " does not exist")
+          .at(name.position());
+    }
+    return found;
+  }
+
+  private static @Nullable Deferral deferralOf(Table table, String name) {
+    return Stream.of(
+            table.indexes().stream()
+                .filter(i -> i.isConstraint() && i.name().equals(name))
+                .map(Index::deferral),
+            table.foreignKeys().stream()
+                .filter(k -> k.name().equals(name))
+                .map(ForeignKey::deferral),
+            table.checks().stream()
+                .filter(c -> c.name().equals(name))
+                .map(_ -> Deferral.NOT_DEFERRABLE))
+        .flatMap(each -> each)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Forgets what the statements after this one did.
+  void undoAfter(int statement) {
+    while (!pending.isEmpty() && pending.getLast().statement > statement) {
+      pending.removeLast();
+    }
+    examined = Math.min(examined, pending.size());
+    while (!modes.isEmpty() && modes.getLast().statement() > statement) {
+      modes.removeLast();
+      examined = pending.size();
+    }
+    if (lastPassed > statement) {
+      pending.forEach(check -> check.passed = check.passed > statement ? 0 : check.passed);
+      lastPassed = statement;
+    }
+  }
+}

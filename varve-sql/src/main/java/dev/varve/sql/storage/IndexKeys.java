@@ -1,0 +1,111 @@
+package dev.varve.sql.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.Casts;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Computes the entries that a row has in one index.
+///
+/// @threads safe
+final class IndexKeys {
+  final Index index;
+
+  private final Table table;
+  private final RowRules.@Nullable Expression predicate;
+
+  /// The expression of each part of the key, or null for a column.
+  private final RowRules.@Nullable Expression[] expressions;
+
+  /// Where [#source] has the parts of the key.
+  private final List<Integer> positions;
+
+  IndexKeys(Table table, Index index, RowRules.Compiler compiler) {
+    this.table = table;
+    this.index = index;
+    String condition = index.shape().predicate();
+    predicate = condition == null ? null : compiler.compile(condition, table.columns());
+    int parts = index.shape().expressions().isEmpty() ? 0 : index.columns().size();
+    expressions = new RowRules.Expression[parts];
+    index
+        .shape()
+        .expressions()
+        .forEach(
+            (part, value) -> expressions[part] = compiler.compile(value.sql(), table.columns()));
+    positions = parts == 0 ? index.columns() : IntStream.range(0, parts).boxed().toList();
+  }
+
+  /// Returns the row itself or its computed key, or null if the index leaves the row out.
+  private @Nullable Object @Nullable [] source(StatementContext context, @Nullable Object[] row) {
+    if (predicate != null
+        && !(predicate.evaluate(context, row) instanceof Boolean holds && holds)) {
+      return null;
+    }
+    if (expressions.length == 0) {
+      return row;
+    }
+    @Nullable Object[] values = new Object[expressions.length];
+    for (int i = 0; i < values.length; i++) {
+      RowRules.Expression expression = expressions[i];
+      values[i] =
+          expression == null
+              ? row[index.columns().get(i)]
+              : Casts.assign(expression.evaluate(context, row), index.type(table, i));
+    }
+    return values;
+  }
+
+  /// Returns the parts of the key of a row that is in the index.
+  @Nullable Object[] values(StatementContext context, @Nullable Object[] row) {
+    return Keys.pick(requireNonNull(source(context, row)), positions);
+  }
+
+  private boolean mustDiffer(@Nullable Object[] source) {
+    return index.unique() && (index.shape().nullsNotDistinct() || !Keys.hasNull(source, positions));
+  }
+
+  /// Returns the key that no other row may have, or null if there is none.
+  byte @Nullable [] uniqueKey(StatementContext context, @Nullable Object[] row) {
+    @Nullable Object[] source = index.unique() ? source(context, row) : null;
+    return source != null && mustDiffer(source) ? Keys.of(table, index, source, positions) : null;
+  }
+
+  /// Returns the keys of a row's entries in a secondary index. The row key is appended unless the
+  /// rest is unique at all times.
+  Collection<byte[]> entries(StatementContext context, @Nullable Object[] row, byte[] rowKey) {
+    if (!index.isOrdered()) {
+      Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+      for (byte[] term : context.indexKind(index).terms(index, Keys.pick(row, positions))) {
+        keys.add(Keys.concat(Keys.term(index, term), rowKey));
+      }
+      return keys;
+    }
+    @Nullable Object[] source = source(context, row);
+    if (source == null) {
+      return List.of();
+    }
+    byte[] key = Keys.of(table, index, source, positions);
+    return List.of(
+        mustDiffer(source) && !index.deferral().deferrable() ? key : Keys.concat(key, rowKey));
+  }
+
+  /// Returns whether two versions of a row have different entries.
+  boolean differ(StatementContext context, @Nullable Object[] old, @Nullable Object[] row) {
+    @Nullable Object[] before = source(context, old);
+    @Nullable Object[] after = source(context, row);
+    if (before == null || after == null) {
+      return (before == null) != (after == null);
+    }
+    return TableRows.differ(before, after, positions)
+        || (!index.isOrdered()
+            && !Arrays.deepEquals(Keys.pick(old, positions), Keys.pick(row, positions)));
+  }
+}

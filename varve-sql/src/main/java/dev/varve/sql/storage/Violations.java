@@ -1,0 +1,149 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the errors of one table's constraints, with the messages and fields that PostgreSQL's
+/// clients match on. Values appear only for a user who may read their table.
+record Violations(StatementContext context, Table table) {
+  /// The number of characters after which a value in a failing row is cut.
+  private static final int VALUE_LENGTH_MAX = 64;
+
+  private static final int KEY_LENGTH_MAX = Keys.BYTES_MAX;
+
+  SqlException notNull(Column column, @Nullable Object[] row) {
+    String message = "null value in column %s of relation %s violates not-null constraint";
+    return withRow(error(SqlState.NOT_NULL_VIOLATION, message, column.name(), table.name()), row)
+        .withColumn(column.name());
+  }
+
+  SqlException existingNull(Column column) {
+    return error(
+            SqlState.NOT_NULL_VIOLATION,
+            "column %s of relation %s contains null values",
+            column.name(),
+            table.name())
+        .withColumn(column.name());
+  }
+
+  SqlException check(Check check, @Nullable Object[] row) {
+    String message = "new row for relation %s violates check constraint %s";
+    return withRow(error(SqlState.CHECK_VIOLATION, message, table.name(), check.name()), row)
+        .withConstraint(check.name());
+  }
+
+  SqlException existingRow(Check check) {
+    return error(
+            SqlState.CHECK_VIOLATION,
+            "check constraint %s of relation %s is violated by some row",
+            check.name(),
+            table.name())
+        .withConstraint(check.name());
+  }
+
+  /// @param existing whether the rows were there before the index
+  SqlException duplicate(Index index, @Nullable Object[] values, boolean existing) {
+    SqlException error =
+        error(
+                SqlState.UNIQUE_VIOLATION,
+                existing
+                    ? "could not create unique index %s"
+                    : "duplicate key value violates unique constraint %s",
+                index.name())
+            .withConstraint(index.name());
+    if (!mayRead(table)) {
+      return existing ? error.withDetail("Duplicate keys exist.") : error;
+    }
+    List<String> parts =
+        IntStream.range(0, values.length).mapToObj(i -> TableSql.part(table, index, i)).toList();
+    return error.withDetail(
+        key(parts, values) + (existing ? " is duplicated." : " already exists."));
+  }
+
+  SqlException noParent(ForeignKey key, @Nullable Object[] row) {
+    String parent = Names.quote(context.schema().table(key.parentId()).name());
+    return error(
+            SqlState.FOREIGN_KEY_VIOLATION,
+            "insert or update on table %s violates foreign key constraint %s",
+            table.name(),
+            key.name())
+        .withConstraint(key.name())
+        .withDetail(
+            Keys.hasNull(row, key.columns())
+                ? "MATCH FULL does not allow mixing of null and nonnull key values."
+                : key(table, key.columns(), Keys.pick(row, key.columns()))
+                    + " is not present in table "
+                    + parent
+                    + ".");
+  }
+
+  SqlException stillReferenced(ForeignKey key, @Nullable Object[] row) {
+    Table parent = context.schema().table(key.parentId());
+    String message = "update or delete on table %s violates foreign key constraint %s on table %s";
+    return error(SqlState.FOREIGN_KEY_VIOLATION, message, parent.name(), key.name(), table.name())
+        .withConstraint(key.name())
+        .withDetail(
+            key(parent, parent.index(key.parentIndexId()).columns(), Keys.pick(row, key.columns()))
+                + " is still referenced from table "
+                + Names.quote(table.name())
+                + ".");
+  }
+
+  private SqlException error(SqlState state, String format, String... names) {
+    return new SqlException(
+            state, String.format(format, Stream.of(names).map(Names::quote).toArray()))
+        .withTable(context.schema().schemaName(table), table.name());
+  }
+
+  private SqlException withRow(SqlException error, @Nullable Object[] row) {
+    return mayRead(table)
+        ? error.withDetail("Failing row contains " + list(row, VALUE_LENGTH_MAX) + ".")
+        : error;
+  }
+
+  private String key(Table owner, List<Integer> columns, @Nullable Object[] values) {
+    return mayRead(owner) ? key(owner.columnNames(columns), values) : "Key";
+  }
+
+  private String key(List<String> parts, @Nullable Object[] values) {
+    return "Key (" + String.join(", ", parts) + ")=" + list(values, KEY_LENGTH_MAX);
+  }
+
+  private String list(@Nullable Object[] values, int lengthMax) {
+    StringJoiner list = new StringJoiner(", ", "(", ")");
+    for (Object value : values) {
+      String text =
+          value == null
+              ? "null"
+              : value instanceof Boolean flag ? (flag ? "t" : "f") : Values.toText(value);
+      list.add(
+          text.length() > lengthMax && text.codePointCount(0, text.length()) > lengthMax
+              ? text.substring(0, text.offsetByCodePoints(0, lengthMax)) + "..."
+              : text);
+    }
+    return list.toString();
+  }
+
+  private boolean mayRead(Table owner) {
+    Caller caller = context.caller();
+    Entry entry = context.latestSchema().catalog().find(owner.id());
+    return caller.isAdministrator()
+        || (entry != null && entry.grants().allows(caller.user(), Privilege.SELECT));
+  }
+}

@@ -1,0 +1,201 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Parses the actions of `ALTER TABLE` and `ALTER INDEX`.
+final class AlterTableParser {
+  private final Tokens in;
+  private final ExprParser exprs;
+  private final TableParser tables;
+
+  AlterTableParser(Tokens in, QueryParser queries) {
+    this.in = in;
+    exprs = queries.exprs;
+    tables = new TableParser(in, queries);
+  }
+
+  Ddl.Change indexChange() {
+    if (in.accept("rename")) {
+      in.expect("to");
+      return new Ddl.RenameTo(in.name());
+    }
+    if (in.accept("alter")) {
+      in.accept("column");
+      in.integer(Short.MAX_VALUE);
+      in.expect("set", "statistics");
+      in.optionValue();
+      return new Ddl.Hint(null, null);
+    }
+    if (!in.acceptAny("set", "reset")) {
+      throw in.expected("RENAME, SET or RESET");
+    }
+    return tables.tablespace() ? new Ddl.Hint(null, null) : new Ddl.SetOptions(tables.optionList());
+  }
+
+  Ddl.Change change() {
+    if (in.accept("rename")) {
+      return rename();
+    }
+    if (in.accept("add")) {
+      return tables.constraints.atTableConstraint()
+          ? new Ddl.AddConstraint(tables.constraints.tableConstraint())
+          : addColumn();
+    }
+    if (in.accept("drop")) {
+      boolean constraint = !in.accept("column") && in.accept("constraint");
+      boolean ifExists = in.accept("if", "exists");
+      return constraint
+          ? new Ddl.DropConstraint(in.name(), ifExists, tables.cascade())
+          : new Ddl.DropColumn(in.name(), ifExists, tables.cascade());
+    }
+    if (in.accept("alter", "constraint")) {
+      return new Ddl.AlterConstraint(
+          in.name(), tables.constraints.checking("altered", true, false, true));
+    }
+    if (in.accept("alter")) {
+      in.accept("column");
+      return alterColumn(in.name());
+    }
+    if (in.accept("validate", "constraint")) {
+      return new Ddl.ValidateConstraint(in.name());
+    }
+    return setting();
+  }
+
+  private Ddl.Change rename() {
+    if (in.accept("to")) {
+      return new Ddl.RenameTo(in.name());
+    }
+    boolean constraint = !in.accept("column") && in.accept("constraint");
+    Name old = in.name();
+    in.expect("to");
+    return constraint
+        ? new Ddl.RenameConstraint(old, in.name())
+        : new Ddl.RenameColumn(old, in.name());
+  }
+
+  private Ddl.Change setting() {
+    if (in.accept("cluster", "on")) {
+      return new Ddl.Hint(null, in.name());
+    }
+    if (in.accept("replica", "identity")) {
+      if (in.acceptAny("default", "full", "nothing")) {
+        return new Ddl.Hint(null, null);
+      }
+      in.expect("using", "index");
+      return new Ddl.Hint(null, in.name());
+    }
+    if (in.accept("reset")) {
+      Map<String, String> options = new LinkedHashMap<>(tables.optionList());
+      options.replaceAll((name, _) -> name.equals("engine") ? "btree" : "none");
+      return new Ddl.SetOptions(options);
+    }
+    if (in.at("enable") || in.at("disable") || in.at("force")) {
+      throw in.unsupported("switching triggers, rules or row security");
+    }
+    boolean set = in.accept("set");
+    if (set
+        && (in.acceptAny("logged", "unlogged")
+            || in.accept("without", "cluster")
+            || in.accept("without", "oids")
+            || tables.tablespace())) {
+      return new Ddl.Hint(null, null);
+    }
+    Map<String, String> options = set && in.at("(") ? tables.optionList() : tables.options();
+    if (options.isEmpty()) {
+      throw in.expected("ADD, DROP, ALTER, RENAME or SET");
+    }
+    return new Ddl.SetOptions(options);
+  }
+
+  private Ddl.Change addColumn() {
+    in.accept("column");
+    boolean ifNotExists = tables.ifNotExists();
+    List<Ddl.Constraint> constraints = new ArrayList<>();
+    return new Ddl.AddColumn(tables.column(constraints), constraints, ifNotExists);
+  }
+
+  private Ddl.Change alterColumn(Name column) {
+    if (in.at("type") || in.accept("set", "data")) {
+      in.expect("type");
+      TypeName type = exprs.type();
+      tables.collation();
+      return new Ddl.SetType(
+          column, type, in.accept("using") ? in.source(exprs::expression) : null);
+    }
+    if (in.accept("add", "generated")) {
+      if (!(tables.generated() instanceof Ddl.Identity identity)) {
+        throw in.error(SqlState.SYNTAX_ERROR, "only an identity can be added to a column");
+      }
+      return new Ddl.AddIdentity(column, identity);
+    }
+    if (in.accept("drop")) {
+      return dropFromColumn(column);
+    }
+    if (in.accept("set", "default")) {
+      return new Ddl.SetDefault(column, in.source(exprs::expression));
+    }
+    if (in.accept("set", "not")) {
+      in.expect("null");
+      return new Ddl.SetNotNull(column, true);
+    }
+    if (in.accept("set", "expression")) {
+      in.expect("as");
+      return new Ddl.SetExpression(column, tables.parenthesizedExpression(), false);
+    }
+    return columnHint() ? new Ddl.Hint(column, null) : alterIdentity(column);
+  }
+
+  private Ddl.Change dropFromColumn(Name column) {
+    if (in.accept("default")) {
+      return new Ddl.SetDefault(column, null);
+    }
+    if (in.accept("identity")) {
+      return new Ddl.DropIdentity(column, in.accept("if", "exists"));
+    }
+    if (in.accept("expression")) {
+      return new Ddl.SetExpression(column, null, in.accept("if", "exists"));
+    }
+    in.expect("not", "null");
+    return new Ddl.SetNotNull(column, false);
+  }
+
+  private boolean columnHint() {
+    if (in.accept("set", "statistics")) {
+      in.optionValue();
+      return true;
+    }
+    if (in.at("set") && (in.peek(1).is("storage") || in.peek(1).is("compression"))) {
+      in.next();
+      return tables.storageHint();
+    }
+    if (!(in.at("set") || in.at("reset")) || !in.peek(1).is("(")) {
+      return false;
+    }
+    in.next();
+    if (!tables.optionList().keySet().stream().allMatch(name -> name.startsWith("n_distinct"))) {
+      throw in.error(SqlState.INVALID_PARAMETER_VALUE, "a column's only option is n_distinct");
+    }
+    return true;
+  }
+
+  private Ddl.Change alterIdentity(Name column) {
+    if (!in.at("set") && !in.at("restart")) {
+      throw in.expected("SET, DROP, TYPE, ADD GENERATED or RESTART");
+    }
+    SequenceParser options = new SequenceParser(in, exprs);
+    Boolean always = null;
+    while (in.at("restart") || in.accept("set")) {
+      if (in.accept("generated")) {
+        always = tables.always();
+      } else if (!options.option()) {
+        throw in.expected("DEFAULT, NOT NULL, GENERATED or an option of the sequence");
+      }
+    }
+    return new Ddl.AlterIdentity(column, always, options.options());
+  }
+}

@@ -1,0 +1,100 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlException;
+import java.util.List;
+import java.util.Map;
+
+/// Parses `CREATE INDEX`, and the keys that `ON CONFLICT` names in the same way.
+final class IndexParser {
+  private static final Map<String, String> KINDS =
+      Map.of(
+          "column", "btree",
+          "timestamp", "btree",
+          "octree", "spatial",
+          "geometry", "spatial",
+          "hnsw", "vector",
+          "fulltext", "text");
+
+  private final Tokens in;
+  private final ExprParser exprs;
+  private final TableParser tables;
+
+  IndexParser(Tokens in, QueryParser queries) {
+    this.in = in;
+    exprs = queries.exprs;
+    tables = new TableParser(in, queries);
+  }
+
+  /// Parses what follows `CREATE ... INDEX`.
+  Ddl create(boolean unique, String declaredKind) {
+    in.accept("concurrently");
+    boolean ifNotExists = tables.ifNotExists();
+    Name name = in.at("on") ? null : in.name();
+    in.expect("on");
+    Name table = tables.relation();
+    String kind = in.accept("using") ? in.label().text() : declaredKind;
+    List<Ddl.IndexColumn> columns = in.parenthesized(this::part);
+    kind = in.accept("using") ? in.label().text() : kind;
+    List<Name> included = tables.constraints.included();
+    boolean nullsNotDistinct = tables.constraints.nullsNotDistinct();
+    Map<String, String> options = in.accept("with") ? tables.optionList() : Map.of();
+    tables.tablespace();
+    return new Ddl.CreateIndex(
+        name,
+        ifNotExists,
+        table,
+        columns,
+        unique,
+        KINDS.getOrDefault(kind, kind),
+        options,
+        included,
+        nullsNotDistinct,
+        in.accept("where") ? in.source(exprs::expression) : null);
+  }
+
+  /// Reads a column, a function call or an expression in parentheses, and its options.
+  Ddl.IndexColumn part() {
+    Ddl.Source expression = null;
+    if (in.at("(")) {
+      expression = tables.parenthesizedExpression();
+    } else if (in.peek(1).is("(") || (in.peek(1).is(".") && in.peek(3).is("("))) {
+      expression = in.source(() -> skipCall(in));
+    }
+    Name name = expression == null ? in.name() : nameOf(expression);
+    if (expression != null
+        && Parser.parseExpression(expression.text()) instanceof Expr.ColumnName) {
+      expression = null;
+    }
+    tables.collation();
+    Name operatorClass = null;
+    if (in.atName() && !in.at("nulls")) {
+      in.acceptAny("pg_catalog", "public");
+      in.accept(".");
+      operatorClass = in.name();
+    }
+    boolean descending = !in.accept("asc") && in.accept("desc");
+    boolean nullsFirst = in.accept("nulls", "first") || (!in.accept("nulls", "last") && descending);
+    return new Ddl.IndexColumn(name, expression, descending, nullsFirst, operatorClass);
+  }
+
+  /// Skips a call, so that the words after it are not read as operators.
+  static void skipCall(Tokens in) {
+    int depth = 0;
+    for (boolean open = true; open; ) {
+      if (in.peek().kind() == Token.Kind.END || in.peek().kind() == Token.Kind.UNTERMINATED) {
+        throw in.expected("\")\"");
+      }
+      Token token = in.next();
+      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+      open = depth > 0 || !token.is(")");
+    }
+  }
+
+  private static Name nameOf(Ddl.Source expression) {
+    try {
+      return new Name(Identifiers.word(expression.text()), expression.position());
+    } catch (SqlException e) {
+      throw e.movedBy(expression.position());
+    }
+  }
+}

@@ -1,0 +1,296 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Parses `CREATE TABLE` and `TRUNCATE`, and the columns and options that `ALTER TABLE` shares.
+final class TableParser {
+  private static final Map<String, String> SERIALS =
+      Map.of(
+          "smallserial", "smallint",
+          "serial2", "smallint",
+          "serial", "integer",
+          "serial4", "integer",
+          "bigserial", "bigint",
+          "serial8", "bigint");
+  private static final Set<String> LIKE_OPTIONS =
+      Tokens.words(
+          "comments compression constraints defaults generated identity indexes statistics"
+              + " storage");
+
+  /// The collations that order text by code point, as Varve does.
+  private static final Set<String> COLLATIONS = Tokens.words("C POSIX default ucs_basic");
+
+  final ConstraintParser constraints;
+  private final Tokens in;
+  private final QueryParser queries;
+  private final ExprParser exprs;
+
+  TableParser(Tokens in, QueryParser queries) {
+    this.in = in;
+    this.queries = queries;
+    exprs = queries.exprs;
+    constraints = new ConstraintParser(in, exprs, this);
+  }
+
+  boolean ifNotExists() {
+    if (!in.accept("if", "not")) {
+      return false;
+    }
+    in.expect("exists");
+    return true;
+  }
+
+  boolean cascade() {
+    return !in.accept("restrict") && in.accept("cascade");
+  }
+
+  /// Reads a table's name. `ONLY` and `*` change nothing, because no table has descendants.
+  Name relation() {
+    Token next = in.peek(1);
+    if (in.at("only")
+        && (next.kind() == Token.Kind.WORD || next.kind() == Token.Kind.QUOTED_NAME)
+        && Stream.of("add", "drop", "alter", "rename", "set", "using").noneMatch(next::is)) {
+      in.next();
+    }
+    Name name = in.tableName();
+    in.accept("*");
+    return name;
+  }
+
+  /// Parses what follows `TRUNCATE`.
+  Ddl truncate() {
+    in.accept("table");
+    List<Name> tables = in.list(this::relation);
+    boolean restart = !in.accept("continue", "identity") && in.accept("restart", "identity");
+    return new Ddl.Truncate(tables, restart, cascade());
+  }
+
+  /// Parses what follows `CREATE TABLE`.
+  Ddl.CreateTable create() {
+    boolean ifNotExists = ifNotExists();
+    Name name = in.tableName();
+    List<Ddl.ColumnSpec> columns = new ArrayList<>();
+    List<Ddl.Constraint> keys = new ArrayList<>();
+    List<Ddl.Like> likes = new ArrayList<>();
+    if (in.at("of")) {
+      throw in.unsupported("a typed table");
+    }
+    if (!in.accept("(")) {
+      Map<String, String> options = options();
+      if (!in.accept("as")) {
+        throw in.expected("a list of columns or AS");
+      }
+      return new Ddl.CreateTable(
+          name, ifNotExists, columns, keys, likes, options, in.source(queries::query));
+    }
+    if (!in.accept(")")) {
+      do {
+        if (in.accept("like")) {
+          likes.add(like(columns.size()));
+        } else if (constraints.atTableConstraint()) {
+          keys.add(constraints.tableConstraint());
+        } else {
+          columns.add(column(keys));
+        }
+      } while (in.accept(","));
+      in.expect(")");
+    }
+    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options(), null);
+  }
+
+  private Ddl.Like like(int columnsBefore) {
+    Name source = in.tableName();
+    Set<String> included = new HashSet<>();
+    while (in.at("including") || in.at("excluding")) {
+      boolean including = in.next().is("including");
+      if (!in.at("all") && LIKE_OPTIONS.stream().noneMatch(in::at)) {
+        throw in.expected("ALL, CONSTRAINTS, DEFAULTS, GENERATED, IDENTITY or INDEXES");
+      }
+      Set<String> named = in.accept("all") ? LIKE_OPTIONS : Set.of(in.next().text());
+      if (including) {
+        included.addAll(named);
+      } else {
+        included.removeAll(named);
+      }
+    }
+    return new Ddl.Like(source, columnsBefore, included);
+  }
+
+  /// Reads the clauses that follow a table's columns.
+  Map<String, String> options() {
+    Map<String, String> options = new LinkedHashMap<>();
+    while (true) {
+      if (in.at("inherits") || in.at("inherit") || in.accept("no", "inherit")) {
+        throw in.unsupported("table inheritance");
+      } else if (in.at("partition") || in.at("attach") || in.at("detach")) {
+        throw in.unsupported("table partitioning");
+      } else if (in.accept("with")) {
+        options.putAll(optionList());
+      } else if (in.at("engine") || in.at("auto_increment")) {
+        option(options);
+      } else if (in.accept("timeseries", "(")) {
+        options.put("timeseries", in.name().text());
+        in.expect(")");
+      } else if (in.accept("ttl")) {
+        if (in.peek().text().matches("0+")) {
+          throw in.expected("a positive duration");
+        }
+        options.put("ttl", Long.toString(in.integer(Integer.MAX_VALUE) * secondsPerUnit()));
+      } else if (!in.accept("without", "oids") && !in.accept("using", "heap") && !tablespace()) {
+        return options;
+      }
+    }
+  }
+
+  /// Accepts the default tablespace, which is the only one.
+  boolean tablespace() {
+    if (!in.accept("tablespace")) {
+      return false;
+    }
+    if (!in.accept("pg_default")) {
+      throw in.unsupported("a tablespace other than pg_default");
+    }
+    return true;
+  }
+
+  private long secondsPerUnit() {
+    if (in.acceptAny("d", "day", "days")) {
+      return 86_400;
+    }
+    if (in.acceptAny("h", "hr", "hrs", "hour", "hours")) {
+      return 3_600;
+    }
+    if (in.acceptAny("m", "min", "mins", "minute", "minutes")) {
+      return 60;
+    }
+    in.acceptAny("s", "sec", "secs", "second", "seconds");
+    return 1;
+  }
+
+  /// Reads options in parentheses. An option without a value is `true`.
+  Map<String, String> optionList() {
+    Map<String, String> options = new LinkedHashMap<>();
+    in.expect("(");
+    do {
+      option(options);
+    } while (in.accept(","));
+    in.expect(")");
+    return options;
+  }
+
+  private void option(Map<String, String> options) {
+    String name = in.label().text();
+    if (in.accept(".")) {
+      name += "." + in.label().text();
+    }
+    boolean bare = !in.accept("=") && (in.at(",") || in.at(")"));
+    options.put(name, bare ? "true" : in.optionValue());
+  }
+
+  /// Accepts `COLLATE` with a collation that changes nothing.
+  boolean collation() {
+    if (!in.accept("collate")) {
+      return false;
+    }
+    in.accept("pg_catalog", ".");
+    if (!COLLATIONS.contains(in.peek().text())) {
+      throw in.unsupported("a collation other than \"C\"");
+    }
+    in.next();
+    return true;
+  }
+
+  /// Accepts `STORAGE` and `COMPRESSION`, which are hints.
+  boolean storageHint() {
+    if (in.accept("storage")) {
+      if (!in.acceptAny("plain", "external", "extended", "main", "default")) {
+        throw in.expected("PLAIN, EXTERNAL, EXTENDED, MAIN or DEFAULT");
+      }
+      return true;
+    }
+    if (!in.accept("compression")) {
+      return false;
+    }
+    if (!in.acceptAny("pglz", "lz4", "default")) {
+      throw in.expected("pglz, lz4 or DEFAULT");
+    }
+    return true;
+  }
+
+  /// Reads a column, and adds its constraints to `keys`.
+  Ddl.ColumnSpec column(List<Ddl.Constraint> keys) {
+    Name name = in.name();
+    TypeName type = exprs.type();
+    Ddl.Generator generator = null;
+    String serial = SERIALS.get(type.name());
+    if (serial != null) {
+      type = new TypeName(serial, type.arguments(), type.position());
+      generator = new Ddl.Serial();
+    }
+    Ddl.Source defaultValue = null;
+    while (true) {
+      Name constraint = in.accept("constraint") ? in.name() : null;
+      if (in.accept("default")) {
+        defaultValue = in.source(exprs::operand);
+      } else if (in.acceptAny("auto_increment", "autoincrement")) {
+        generator =
+            only(generator, new Ddl.AutoIncrement(in.accept("=") ? in.integer(Long.MAX_VALUE) : 1));
+      } else if (in.accept("generated")) {
+        generator = only(generator, generated());
+      } else if (constraints.atColumnConstraint()) {
+        keys.add(constraints.constraint(constraint, name));
+      } else if (!in.accept("null") && !collation() && !storageHint()) {
+        if (constraint != null) {
+          throw in.expected("a constraint");
+        }
+        return new Ddl.ColumnSpec(name, type, defaultValue, generator);
+      }
+    }
+  }
+
+  /// `SERIAL AUTO_INCREMENT` and the like say the same thing twice, and the later clause counts.
+  private Ddl.Generator only(Ddl.@Nullable Generator earlier, Ddl.Generator later) {
+    if (earlier instanceof Ddl.Computed
+        || (earlier != null && later instanceof Ddl.Computed)
+        || (earlier instanceof Ddl.Identity && later instanceof Ddl.Identity)) {
+      throw in.error(SqlState.SYNTAX_ERROR, "a column can have only one GENERATED clause");
+    }
+    return later;
+  }
+
+  /// Reads `ALWAYS` or `BY DEFAULT`.
+  boolean always() {
+    if (in.accept("always")) {
+      return true;
+    }
+    in.expect("by", "default");
+    return false;
+  }
+
+  /// Parses what follows `GENERATED`.
+  Ddl.Generator generated() {
+    boolean always = always();
+    in.expect("as");
+    if (!always || !in.at("(")) {
+      in.expect("identity");
+      return new Ddl.Identity(always, new SequenceParser(in, exprs).identityOptions());
+    }
+    Ddl.Source expression = parenthesizedExpression();
+    return new Ddl.Computed(expression, !in.accept("virtual") && in.accept("stored"));
+  }
+
+  Ddl.Source parenthesizedExpression() {
+    in.expect("(");
+    Ddl.Source expression = in.source(exprs::expression);
+    in.expect(")");
+    return expression;
+  }
+}
