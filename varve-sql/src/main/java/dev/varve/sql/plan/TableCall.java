@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// A call of a function that yields rows. A scalar function yields one.
 ///
 /// @param fields the parts of each result, or none if the results are single values
-/// @param columns one for each field, or a single one that holds the whole result
+/// @param columns one for each field, or one for the whole result if there are no fields
 public record TableCall(Scalar call, List<TableFunction.Field> fields, List<Var> columns) {
   /// Returns the table function that an expression calls, if any.
   public static @Nullable TableFunction functionOf(Scalar value) {

@@ -25,7 +25,13 @@ public record Query(
       List<Name> columns,
       Statement statement,
       boolean recursive,
-      boolean materialized) {}
+      boolean materialized, @Nullable Search search, @Nullable Cycle cycle) {}
+
+  /// `SEARCH DEPTH FIRST` or `SEARCH BREADTH FIRST`.
+  public record Search(boolean depthFirst, List<Name> by, Name sequence) {}
+
+  /// `CYCLE`. The column `mark` is `found` in a row that repeats one on its path.
+  public record Cycle(List<Name> by, Name mark, Expr found, Expr otherwise, Name path) {}
 
   /// One key of `ORDER BY`.
   public record Order(Expr expr, boolean descending, boolean nullsFirst) {}

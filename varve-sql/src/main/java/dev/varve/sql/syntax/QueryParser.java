@@ -97,7 +97,33 @@ final class QueryParser {
     statement = statement == null ? query(with) : statement;
     in.expect(")");
     in.leave(outer);
-    return new Query.CommonTable(name, columns, statement, recursive, materialized);
+    return new Query.CommonTable(name, columns, statement, recursive, materialized, in.accept("search") ? search() : null, in.accept("cycle") ? cycle() : null);
+  }
+
+  private Query.Search search() {
+    boolean depthFirst = in.accept("depth");
+    if (!depthFirst) {
+      in.expect("breadth");
+    }
+    in.expect("first", "by");
+    List<Name> by = in.list(in::name);
+    in.expect("set");
+    return new Query.Search(depthFirst, by, in.name());
+  }
+
+  private Query.Cycle cycle() {
+    List<Name> by = in.list(in::name);
+    in.expect("set");
+    Name mark = in.name();
+    Expr found = new Expr.Literal(true, mark.position());
+    Expr otherwise = new Expr.Literal(false, mark.position());
+    if (in.accept("to")) {
+      found = exprs.operand();
+      in.expect("default");
+      otherwise = exprs.operand();
+    }
+    in.expect("using");
+    return new Query.Cycle(by, mark, found, otherwise, in.name());
   }
 
   Query query() {

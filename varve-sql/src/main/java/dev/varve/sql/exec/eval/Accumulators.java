@@ -202,10 +202,10 @@ final class Accumulators {
     }
   }
 
-  /// Variance and standard deviation by Welford's method, which stays accurate for large means.
+  /// Variance and standard deviation by the method of Youngs and Cramer, which stays accurate for large means.
   static final class Variance extends Accumulator {
     private final Intrinsic function;
-    private double[] means = {};
+    private double[] sums = {};
     private double[] squares = {};
 
     Variance(int[] args, Intrinsic function) {
@@ -215,31 +215,34 @@ final class Accumulators {
 
     @Override
     void grow(int groups) {
-      means = Arrays.copyOf(means, groups);
+      sums = Arrays.copyOf(sums, groups);
       squares = Arrays.copyOf(squares, groups);
     }
 
     @Override
     void accept(Batch batch, int row, int group) {
-      include(group, 1, batch.columns[args[0]].doubles[row], 0);
+      double value = batch.columns[args[0]].doubles[row];
+      long before = counts[group];
+      sums[group] += value;
+      // For the first value this is 0, or NaN if the value is not finite.
+      double delta = value * (before + 1) - sums[group];
+      squares[group] += delta * delta / Math.max(1, (double) before * (before + 1));
     }
 
     @Override
     void combine(int into, int from) {
-      include(into, counts[from], means[from], squares[from]);
-    }
-
-    private void include(int group, long count, double mean, double sumOfSquares) {
-      double delta = mean - means[group];
-      double share = (double) count / (counts[group] + count);
-      means[group] += delta * share;
-      squares[group] += sumOfSquares + counts[group] * share * delta * delta;
+      if (counts[into] > 0) {
+        double delta = sums[into] / counts[into] - sums[from] / counts[from];
+        squares[into] += (double) counts[into] * counts[from] * delta * delta / (counts[into] + counts[from]);
+      }
+      sums[into] += sums[from];
+      squares[into] += squares[from];
     }
 
     @Override
     public void clear(int group) {
       super.clear(group);
-      means[group] = 0;
+      sums[group] = 0;
       squares[group] = 0;
     }
 

@@ -1,5 +1,8 @@
 package dev.varve.sql.exec.operator;
 
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Compiler;
 import dev.varve.sql.exec.eval.Environment;
@@ -87,10 +90,12 @@ final class FunctionScan extends Operator {
       Object result = more ? running[i].next() : null;
       int width = calls.get(i).fields().size();
       if (width == 0) {
-        out.columns[column++].set(out.size, result);
+        ColumnVector whole = out.columns[column++];
+        whole.set(out.size, result instanceof Object[] row ? new RowValue((RowType) whole.type.definition(), row) : result);
       }
+      Object fields = result instanceof RowValue row ? row.fields() : result;
       for (int field = 0; field < width; field++) {
-        out.columns[column++].set(out.size, result == null ? null : ((Object[]) result)[field]);
+        out.columns[column++].set(out.size, fields == null ? null : ((Object[]) fields)[field]);
       }
     }
     if (numbered) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.bind;
 
+import java.util.stream.IntStream;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.function.TableFunction.Field;
 import dev.varve.sql.plan.Rel;
@@ -54,21 +56,39 @@ record FunctionsBinder(Binder binder, Scope scope) {
     Scalar call = bindCall(item.call());
     TableFunction function = TableCall.functionOf(call);
     List<Field> fields = function == null ? List.of() : function.columns();
+    boolean values = function == null || function.shape() == TableFunction.Shape.VALUES;
     if (function != null && function.shape() == TableFunction.Shape.RECORDS) {
       fields = defined(item.columns());
+    } else if (values && fields.isEmpty() && call.type().definition() instanceof RowType row) {
+      fields = fieldsOf(row, item.columns());
     } else if (!item.columns().isEmpty()) {
-      throw new SqlException(
-          SqlState.SYNTAX_ERROR,
-          "a column definition list is allowed only for a function that returns record");
-    } else if (function == null || function.shape() == TableFunction.Shape.VALUES) {
-      return TableCall.of(
-          call,
-          fields.isEmpty()
-              ? new Var(name, call.type())
-              : new Var(fields.getFirst().name(), fields.getFirst().type()));
+      throw redundantList();
+    } else if (values) {
+      Field only = fields.isEmpty() ? new Field(name, call.type()) : fields.getFirst();
+      return TableCall.of(call, new Var(only.name(), only.type()));
     }
     return new TableCall(
         call, fields, fields.stream().map(f -> new Var(f.name(), f.type())).toList());
+  }
+
+  private static SqlException redundantList() {
+    return new SqlException(SqlState.SYNTAX_ERROR, "a column definition list is allowed only for a function that returns record");
+  }
+
+  /// Returns the columns into which rows of this type expand.
+  private List<Field> fieldsOf(RowType row, List<Query.ColumnDefinition> columns) {
+    List<Field> own = row.fields().stream().map(f -> new Field(f.name(), f.type())).toList();
+    if (columns.isEmpty() && !own.isEmpty()) {
+      return own;
+    }
+    if (!row.isAnonymous()) {
+      throw redundantList();
+    }
+    List<Field> defined = defined(columns);
+    if (own.size() != defined.size() || IntStream.range(0, own.size()).anyMatch(i -> !own.get(i).type().isSame(defined.get(i).type()))) {
+      throw new SqlException(SqlState.DATATYPE_MISMATCH, "the function's rows do not match the column definition list");
+    }
+    return IntStream.range(0, own.size()).mapToObj(i -> new Field(defined.get(i).name(), own.get(i).type())).toList();
   }
 
   private Scalar bindCall(Expr expr) {

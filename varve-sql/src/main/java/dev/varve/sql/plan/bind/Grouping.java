@@ -128,6 +128,9 @@ final class Grouping {
           SqlState.GROUPING_ERROR,
           "the arguments of GROUPING must be keys of its query's GROUP BY");
     }
+    if (keys.isEmpty() && calls.isEmpty()) {
+      return new Rel.Rows(List.of(), Collections.nCopies(Math.max(1, sets.size()), List.of()));
+    }
     if (sets.size() > 1) {
       return new GroupingSets(sets, keys, masks)
           .plan(inputs.over(input), List.copyOf(calls.values()));

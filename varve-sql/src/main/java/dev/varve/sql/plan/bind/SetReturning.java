@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SqlType;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.TableFunction;
@@ -42,14 +44,21 @@ final class SetReturning {
     }
     Var column = Scalars.isVolatile(value) ? null : sets.known.get(value);
     if (column == null) {
-      column =
-          new Var(
-              PlanText.label(value),
-              function.columns().size() == 1 ? function.columns().getFirst().type() : value.type());
-      sets.known.put(value, column);
+      column = new Var(PlanText.label(value), typeOf(function, value));
+sets.known.put(value, column);
       sets.pending.put(column, value);
     }
     return column;
+  }
+
+  /// Several columns become one row value.
+  private static SqlType typeOf(TableFunction function, Scalar call) {
+    List<TableFunction.Field> columns = function.columns();
+    return switch (function.shape()) {
+      case VALUES -> columns.isEmpty() ? call.type() : columns.getFirst().type();
+      case ROWS -> RowType.anonymous(columns.stream().map(TableFunction.Field::name).toList(), columns.stream().map(TableFunction.Field::type).toList()).type();
+      case RECORDS -> RowType.RECORD;
+    };
   }
 
   private static SqlException misplaced() {
@@ -115,10 +124,10 @@ final class SetReturning {
   }
 
   private static TableCall asValues(Scalar call, Var column) {
-    if (requireNonNull(TableCall.functionOf(call)).shape() != TableFunction.Shape.VALUES) {
+    if (requireNonNull(TableCall.functionOf(call)).shape() == TableFunction.Shape.RECORDS) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          PlanText.label(call) + " returns several columns; call it in FROM");
+          PlanText.label(call) + " needs a column definition list; call it in FROM");
     }
     return TableCall.of(call, column);
   }

@@ -105,6 +105,9 @@ final class WithBinder {
   }
 
   private Supplier<Relation> change(Query.CommonTable table, Statement.Dml dml) {
+    if (table.search() != null || table.cycle() != null) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query").at(table.name().position());
+    }
     Command command = new DmlBinder(binder, dml, scope).bind();
     Var rows = new Var(table.name().text(), SqlType.NULL);
     binder.nested.add(new Command.Nested(command, rows));
@@ -127,6 +130,9 @@ final class WithBinder {
 
   private Supplier<Relation> query(Query.CommonTable table, Query query) {
     Relation rows = table.recursive() ? recursive(table, query, scope) : null;
+    if (rows == null && (table.search() != null || table.cycle() != null)) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query").at(table.name().position());
+    }
     Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
     CommonTable definition =
         new CommonTable(table.name().text(), named.plan(), named.columns(), table.materialized());
@@ -151,37 +157,32 @@ final class WithBinder {
     List<SqlType> types = seed.columns().stream().map(Var::type).toList();
     // The step is bound again until its column types stop widening.
     while (true) {
-      Relation step =
+ Traversal traversal = new Traversal(binder, table, seed.names(), types);
+ Relation step =
           queries.body(
               union.right(),
               List.of(),
-              workScope(inner, iteration, seed.names(), types, union.position()));
+              workScope(inner, iteration, traversal, seed.names(), types, union.position()));
       if (!Rels.correlation(step.plan()).contains(iteration)) {
         return null;
       }
       check(query, union, step.plan(), iteration);
       List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
       if (wider.equals(types)) {
-        List<Var> columns = QueryBinder.fresh(seed.names(), types);
-        return new Relation(
-            new Rel.Recursive(
-                seed.cast(types).branch(),
-                step.cast(types).branch(),
-                iteration,
-                !union.all(),
-                columns),
-            columns,
-            seed.names());
-      }
+        Relation first = traversal.extend(seed.cast(types), false);
+        Relation next = traversal.extend(step.cast(types), true);
+        List<Var> columns = QueryBinder.fresh(first.names(), first.columns().stream().map(Var::type).toList());
+        return new Relation(new Rel.Recursive(first.branch(), next.branch(), iteration, !union.all(), columns), columns, first.names());
+}
       types = wider;
     }
   }
 
   private static void check(Query query, Query.SetOperation union, Rel step, Var iteration) {
-    if (!query.order().isEmpty() || query.limit() != null || query.offset() != null) {
+    if (!query.order().isEmpty() || query.limit() != null || query.offset() != null || query.forUpdate()) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
-              "a recursive query cannot have ORDER BY or LIMIT; put them on the query that reads"
+              "a recursive query cannot have ORDER BY, LIMIT or FOR UPDATE; put them on the query that reads"
                   + " it")
           .at(union.position());
     }
@@ -208,7 +209,7 @@ final class WithBinder {
   }
 
   private static Scope workScope(
-      Scope outer, Var iteration, List<String> names, List<SqlType> types, int position) {
+      Scope outer, Var iteration, Traversal traversal, List<String> names, List<SqlType> types, int position) {
     Scope scope = new Scope(outer, List.of());
     List<Var> columns = new ArrayList<>();
     scope.commonTables.put(
@@ -220,7 +221,7 @@ final class WithBinder {
                 .at(position);
           }
           columns.addAll(QueryBinder.fresh(names, types));
-          return new Relation(new Rel.WorkScan(iteration, columns), columns, names);
+          return new Relation(traversal.workScan(iteration, columns), columns, names);
         });
     return scope;
   }
