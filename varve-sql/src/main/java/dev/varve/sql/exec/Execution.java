@@ -148,6 +148,9 @@ final class Execution {
     ChangeLoop loop = new ChangeLoop(environment, builder, command);
     boolean isQuery = command.change() == null || command.change() instanceof Command.Lock;
     return () -> {
+      if (!command.nested().isEmpty()) {
+        environment.statement().expectSeveralChanges();
+      }
       before.forEach(Runnable::run);
       Spool returned = isQuery || !command.outputs().isEmpty() ? loop.newSpool() : null;
       long count = loop.run(returned, true);

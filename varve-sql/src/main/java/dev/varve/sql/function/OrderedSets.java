@@ -1,9 +1,5 @@
 package dev.varve.sql.function;
 
-import dev.varve.sql.type.ArrayValue;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.stream.IntStream;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 import static java.util.Objects.requireNonNull;
@@ -12,12 +8,16 @@ import dev.varve.sql.function.AggregateFunction.Form;
 import dev.varve.sql.function.AggregateFunction.Group;
 import dev.varve.sql.function.AggregateFunction.Reduction;
 import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The aggregates that are called with `WITHIN GROUP`.
@@ -27,12 +27,15 @@ final class OrderedSets {
   static void addTo(Builtins table) {
     for (String type : List.of("double", "interval")) {
       ordered(table, "percentile_cont(double, " + type + ") " + type, g -> percentile(g, true));
-      ordered(table, "percentile_cont(double[], " + type + ") " + type + "[]", g -> percentile(g, true));
- ordered(table, "median(" + type + ") " + type, g -> percentile(g, true));
+      ordered(
+          table,
+          "percentile_cont(double[], " + type + ") " + type + "[]",
+          g -> percentile(g, true));
+      ordered(table, "median(" + type + ") " + type, g -> percentile(g, true));
     }
     ordered(table, "percentile_disc(double, any) any", g -> percentile(g, false));
     ordered(table, "percentile_disc(double[], anyelement) anyarray", g -> percentile(g, false));
- ordered(table, "mode(any) any", OrderedSets::mode);
+    ordered(table, "mode(any) any", OrderedSets::mode);
     hypothetical(table, "rank(any) bigint", g -> 1 + rowsBefore(g, false, false));
     hypothetical(table, "dense_rank(any) bigint", g -> 1 + rowsBefore(g, false, true));
     hypothetical(
@@ -56,20 +59,34 @@ final class OrderedSets {
     @Nullable Object[] row = rows.next();
     int last = row.length - 1;
     Object wanted = last == 0 ? (Object) 0.5 : row[0];
-    List<@Nullable Object> fractions = wanted instanceof ArrayValue array ? array.elements() : Collections.singletonList(wanted);
-    double[] positions = fractions.stream().mapToDouble(f -> f == null ? -1 : position((Double) f, group.size(), continuous)).toArray();
+    List<@Nullable Object> fractions =
+        wanted instanceof ArrayValue array ? array.elements() : Collections.singletonList(wanted);
+    double[] positions =
+        fractions.stream()
+            .mapToDouble(f -> f == null ? -1 : position((Double) f, group.size(), continuous))
+            .toArray();
     @Nullable Object[] results = new Object[positions.length];
     @Nullable Object[] previous = row;
     long at = 0;
-    for (int i : IntStream.range(0, positions.length).filter(i -> positions[i] >= 0).boxed().sorted(Comparator.comparingDouble(i -> positions[i])).toList()) {
+    for (int i :
+        IntStream.range(0, positions.length)
+            .filter(i -> positions[i] >= 0)
+            .boxed()
+            .sorted(Comparator.comparingDouble(i -> positions[i]))
+            .toList()) {
       for (; at < (long) Math.ceil(positions[i]); at++) {
         previous = row;
         row = rows.next();
       }
       double share = positions[i] - Math.floor(positions[i]);
-      results[i] = share == 0 ? row[last] : between(requireNonNull(previous[last]), requireNonNull(row[last]), share);
+      results[i] =
+          share == 0
+              ? row[last]
+              : between(requireNonNull(previous[last]), requireNonNull(row[last]), share);
     }
-    return wanted instanceof ArrayValue array ? array.with(group.resultType(), results) : results[0];
+    return wanted instanceof ArrayValue array
+        ? array.with(group.resultType(), results)
+        : results[0];
   }
 
   private static double position(double fraction, long count, boolean continuous) {

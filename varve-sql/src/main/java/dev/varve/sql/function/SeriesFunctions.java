@@ -23,8 +23,19 @@ final class SeriesFunctions {
     for (String type : List.of("integer", "bigint", "numeric", "double")) {
       table.add("generate_series(%1$s, %1$s, %1$s?) %1$s".formatted(type), series);
     }
-    for (String type : List.of("timestamp", "timestamptz")) {
-      table.add("generate_series(%1$s, %1$s, interval) %1$s".formatted(type), series);
+    // Dates count as timestamptz unless the other end is a timestamp.
+    for (String ends :
+        List.of(
+            "timestamptz, timestamptz",
+            "timestamp, timestamp",
+            "date, timestamptz",
+            "timestamptz, date",
+            "date, date",
+            "date, timestamp",
+            "timestamp, date")) {
+      String result =
+          List.of(ends.split(", ", -1)).contains("timestamp") ? "timestamp" : "timestamptz";
+      table.add("generate_series(" + ends + ", interval) " + result, series);
     }
   }
 
@@ -47,8 +58,8 @@ final class SeriesFunctions {
 
     Series(Arguments a) {
       type = a.resultType();
-      value = a.get(0);
-      stop = a.get(1);
+      value = Casts.convert(a.get(0), type);
+      stop = Casts.convert(a.get(1), type);
       step = a.count() > 2 ? a.get(2) : Casts.convert(1L, type);
       Object zero = step instanceof Interval ? new Interval(0, 0, 0) : (Object) 0L;
       direction = Integer.signum(Values.compare(step, zero));

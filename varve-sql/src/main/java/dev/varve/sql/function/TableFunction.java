@@ -25,7 +25,8 @@ public record TableFunction(
     implements ScalarFunction.Body {
   /// Where the result columns come from.
   public enum Shape {
-    /// The declared result type. Each element of the iterator is a value of that type. In `FROM`, a row type expands to its fields.
+    /// The declared result type. Each element of the iterator is a value of that type. In `FROM`, a
+    /// row type expands to its fields.
     VALUES,
     /// [#columns]. Each element is an array.
     ROWS,

@@ -80,6 +80,7 @@ final class ForeignKeys {
         if (old == null
             && parent != rows.table
             && node.version == null
+            && !context.hasSeveralChanges
             && !key.deferral().deferrable()) {
           throw new Violations(context, rows.table).noParent(key, row);
         }

@@ -43,6 +43,9 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
 
+  /// Whether a later change of the statement may supply a parent that is missing now.
+  boolean hasSeveralChanges;
+
   long generatedId;
   @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
 
@@ -146,6 +149,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Reports each row that the statement inserts or updates directly.
   public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
     rowListener = listener;
+  }
+
+  /// Announces changes in `WITH`, so that foreign keys are checked only at the statement's end.
+  public void expectSeveralChanges() {
+    hasSeveralChanges = true;
   }
 
   /// Makes changes that are not reported to [#onRow].

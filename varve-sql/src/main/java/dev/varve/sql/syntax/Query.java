@@ -25,7 +25,9 @@ public record Query(
       List<Name> columns,
       Statement statement,
       boolean recursive,
-      boolean materialized, @Nullable Search search, @Nullable Cycle cycle) {}
+      boolean materialized,
+      @Nullable Search search,
+      @Nullable Cycle cycle) {}
 
   /// `SEARCH DEPTH FIRST` or `SEARCH BREADTH FIRST`.
   public record Search(boolean depthFirst, List<Name> by, Name sequence) {}

@@ -97,7 +97,14 @@ final class QueryParser {
     statement = statement == null ? query(with) : statement;
     in.expect(")");
     in.leave(outer);
-    return new Query.CommonTable(name, columns, statement, recursive, materialized, in.accept("search") ? search() : null, in.accept("cycle") ? cycle() : null);
+    return new Query.CommonTable(
+        name,
+        columns,
+        statement,
+        recursive,
+        materialized,
+        in.accept("search") ? search() : null,
+        in.accept("cycle") ? cycle() : null);
   }
 
   private Query.Search search() {

@@ -202,7 +202,8 @@ final class Accumulators {
     }
   }
 
-  /// Variance and standard deviation by the method of Youngs and Cramer, which stays accurate for large means.
+  /// Variance and standard deviation by the method of Youngs and Cramer, which stays accurate for
+  /// large means.
   static final class Variance extends Accumulator {
     private final Intrinsic function;
     private double[] sums = {};
@@ -233,7 +234,8 @@ final class Accumulators {
     void combine(int into, int from) {
       if (counts[into] > 0) {
         double delta = sums[into] / counts[into] - sums[from] / counts[from];
-        squares[into] += (double) counts[into] * counts[from] * delta * delta / (counts[into] + counts[from]);
+        squares[into] +=
+            (double) counts[into] * counts[from] * delta * delta / (counts[into] + counts[from]);
       }
       sums[into] += sums[from];
       squares[into] += squares[from];

@@ -1,8 +1,5 @@
 package dev.varve.sql.exec.operator;
 
-import dev.varve.sql.type.ColumnVector;
-import dev.varve.sql.type.RowType;
-import dev.varve.sql.type.RowValue;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Compiler;
 import dev.varve.sql.exec.eval.Environment;
@@ -12,6 +9,9 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -91,7 +91,11 @@ final class FunctionScan extends Operator {
       int width = calls.get(i).fields().size();
       if (width == 0) {
         ColumnVector whole = out.columns[column++];
-        whole.set(out.size, result instanceof Object[] row ? new RowValue((RowType) whole.type.definition(), row) : result);
+        whole.set(
+            out.size,
+            result instanceof Object[] row
+                ? new RowValue((RowType) whole.type.definition(), row)
+                : result);
       }
       Object fields = result instanceof RowValue row ? row.fields() : result;
       for (int field = 0; field < width; field++) {

@@ -1,7 +1,5 @@
 package dev.varve.sql.plan.bind;
 
-import java.util.stream.IntStream;
-import dev.varve.sql.type.RowType;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.function.TableFunction.Field;
 import dev.varve.sql.plan.Rel;
@@ -13,6 +11,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Binds functions in `FROM`. They may read the entries before them.
 record FunctionsBinder(Binder binder, Scope scope) {
@@ -72,7 +72,9 @@ record FunctionsBinder(Binder binder, Scope scope) {
   }
 
   private static SqlException redundantList() {
-    return new SqlException(SqlState.SYNTAX_ERROR, "a column definition list is allowed only for a function that returns record");
+    return new SqlException(
+        SqlState.SYNTAX_ERROR,
+        "a column definition list is allowed only for a function that returns record");
   }
 
   /// Returns the columns into which rows of this type expand.
@@ -85,10 +87,16 @@ record FunctionsBinder(Binder binder, Scope scope) {
       throw redundantList();
     }
     List<Field> defined = defined(columns);
-    if (own.size() != defined.size() || IntStream.range(0, own.size()).anyMatch(i -> !own.get(i).type().isSame(defined.get(i).type()))) {
-      throw new SqlException(SqlState.DATATYPE_MISMATCH, "the function's rows do not match the column definition list");
+    if (own.size() != defined.size()
+        || IntStream.range(0, own.size())
+            .anyMatch(i -> !own.get(i).type().isSame(defined.get(i).type()))) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH,
+          "the function's rows do not match the column definition list");
     }
-    return IntStream.range(0, own.size()).mapToObj(i -> new Field(defined.get(i).name(), own.get(i).type())).toList();
+    return IntStream.range(0, own.size())
+        .mapToObj(i -> new Field(defined.get(i).name(), own.get(i).type()))
+        .toList();
   }
 
   private Scalar bindCall(Expr expr) {

@@ -143,7 +143,11 @@ final class SetCallBinder {
     } else if ((name.equals("string_agg") || name.equals("group_concat"))
         && !args.isEmpty()
         && (args.size() == 1 || args.getFirst().type().kind() != SqlType.Kind.BYTES)) {
-      args.set(0, args.getFirst().type().kind() == SqlType.Kind.TEXT ? args.getFirst() : types.cast(args.getFirst(), SqlType.TEXT));
+      args.set(
+          0,
+          args.getFirst().type().kind() == SqlType.Kind.TEXT
+              ? args.getFirst()
+              : types.cast(args.getFirst(), SqlType.TEXT));
     }
     BoundFunction bound = binder.functions.resolve(name, types.argumentTypes(args));
     for (int i = 0; i < args.size(); i++) {

@@ -1,7 +1,5 @@
 package dev.varve.sql.plan.bind;
 
-import dev.varve.sql.type.RowType;
-import dev.varve.sql.type.SqlType;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.TableFunction;
@@ -13,8 +11,10 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ final class SetReturning {
     Var column = Scalars.isVolatile(value) ? null : sets.known.get(value);
     if (column == null) {
       column = new Var(PlanText.label(value), typeOf(function, value));
-sets.known.put(value, column);
+      sets.known.put(value, column);
       sets.pending.put(column, value);
     }
     return column;
@@ -56,7 +56,11 @@ sets.known.put(value, column);
     List<TableFunction.Field> columns = function.columns();
     return switch (function.shape()) {
       case VALUES -> columns.isEmpty() ? call.type() : columns.getFirst().type();
-      case ROWS -> RowType.anonymous(columns.stream().map(TableFunction.Field::name).toList(), columns.stream().map(TableFunction.Field::type).toList()).type();
+      case ROWS ->
+          RowType.anonymous(
+                  columns.stream().map(TableFunction.Field::name).toList(),
+                  columns.stream().map(TableFunction.Field::type).toList())
+              .type();
       case RECORDS -> RowType.RECORD;
     };
   }

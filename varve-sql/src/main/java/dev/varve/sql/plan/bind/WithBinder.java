@@ -106,7 +106,8 @@ final class WithBinder {
 
   private Supplier<Relation> change(Query.CommonTable table, Statement.Dml dml) {
     if (table.search() != null || table.cycle() != null) {
-      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query").at(table.name().position());
+      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query")
+          .at(table.name().position());
     }
     Command command = new DmlBinder(binder, dml, scope).bind();
     Var rows = new Var(table.name().text(), SqlType.NULL);
@@ -131,7 +132,8 @@ final class WithBinder {
   private Supplier<Relation> query(Query.CommonTable table, Query query) {
     Relation rows = table.recursive() ? recursive(table, query, scope) : null;
     if (rows == null && (table.search() != null || table.cycle() != null)) {
-      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query").at(table.name().position());
+      throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query")
+          .at(table.name().position());
     }
     Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
     CommonTable definition =
@@ -157,8 +159,8 @@ final class WithBinder {
     List<SqlType> types = seed.columns().stream().map(Var::type).toList();
     // The step is bound again until its column types stop widening.
     while (true) {
- Traversal traversal = new Traversal(binder, table, seed.names(), types);
- Relation step =
+      Traversal traversal = new Traversal(binder, table, seed.names(), types);
+      Relation step =
           queries.body(
               union.right(),
               List.of(),
@@ -171,19 +173,26 @@ final class WithBinder {
       if (wider.equals(types)) {
         Relation first = traversal.extend(seed.cast(types), false);
         Relation next = traversal.extend(step.cast(types), true);
-        List<Var> columns = QueryBinder.fresh(first.names(), first.columns().stream().map(Var::type).toList());
-        return new Relation(new Rel.Recursive(first.branch(), next.branch(), iteration, !union.all(), columns), columns, first.names());
-}
+        List<Var> columns =
+            QueryBinder.fresh(first.names(), first.columns().stream().map(Var::type).toList());
+        return new Relation(
+            new Rel.Recursive(first.branch(), next.branch(), iteration, !union.all(), columns),
+            columns,
+            first.names());
+      }
       types = wider;
     }
   }
 
   private static void check(Query query, Query.SetOperation union, Rel step, Var iteration) {
-    if (!query.order().isEmpty() || query.limit() != null || query.offset() != null || query.forUpdate()) {
+    if (!query.order().isEmpty()
+        || query.limit() != null
+        || query.offset() != null
+        || query.forUpdate()) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
-              "a recursive query cannot have ORDER BY, LIMIT or FOR UPDATE; put them on the query that reads"
-                  + " it")
+              "a recursive query cannot have ORDER BY, LIMIT or FOR UPDATE; put them on the query"
+                  + " that reads it")
           .at(union.position());
     }
     if (union.all() && !canRunDry(step, iteration)) {
@@ -209,7 +218,12 @@ final class WithBinder {
   }
 
   private static Scope workScope(
-      Scope outer, Var iteration, Traversal traversal, List<String> names, List<SqlType> types, int position) {
+      Scope outer,
+      Var iteration,
+      Traversal traversal,
+      List<String> names,
+      List<SqlType> types,
+      int position) {
     Scope scope = new Scope(outer, List.of());
     List<Var> columns = new ArrayList<>();
     scope.commonTables.put(
