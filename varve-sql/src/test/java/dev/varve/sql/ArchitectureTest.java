@@ -21,6 +21,7 @@ class ArchitectureTest {
           "type",
           "syntax",
           "setting",
+          "txn",
           "catalog",
           "function",
           "storage",

@@ -6,6 +6,7 @@ import dev.varve.server.session.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.server.sql.Tags;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
@@ -22,6 +23,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -262,7 +264,7 @@ final class Backend {
     client.start();
     String tag;
     if (command.returnsRows()) {
-      Statement statement = command.statement();
+      Statement statement = command.target().statement();
       try (SqlResult result = start(command, values, last)) {
         RowFormat format = RowFormat.of(result.columns(), false);
         format.describe(out);
@@ -299,7 +301,7 @@ final class Backend {
 
   /// @param last whether the implicit transaction would end after this statement
   private SqlResult start(Command command, @Nullable Object[] values, boolean last) {
-    Statement statement = command.statement();
+    Statement statement = command.target().statement();
     // A change commits only after the rows that it returns have been sent.
     boolean returning = statement.changesRows() && command.returnsRows();
     // A node without a session can still answer statements about settings.
@@ -315,7 +317,7 @@ final class Backend {
   /// Returns the statement's tag.
   private String runWithoutRows(Command command, @Nullable Object[] values, boolean last)
       throws IOException {
-    Statement statement = command.statement();
+    Statement statement = command.target().statement();
     long count = 0;
     switch (statement) {
       case Statement.Copy copy -> {
@@ -324,7 +326,9 @@ final class Backend {
             new Copy(client, in, out, service.config().number(Setting.MAX_REQUEST), session::charge)
                 .run(copy);
       }
-      case Statement.Deallocate deallocate -> deallocate(deallocate.name());
+      case Statement.Deallocate(Name name)
+          when name != null && statements.containsKey(name.text()) ->
+          forget(name.text());
       case Statement.Commit commit when failed -> {
         Command rollback = client.prepare(commit.chain() ? "ROLLBACK AND CHAIN" : "ROLLBACK");
         client.execute(rollback, NO_VALUES).close();
@@ -336,8 +340,9 @@ final class Backend {
         }
       }
     }
-    if (statement instanceof Statement.Discard) {
-      deallocate(null);
+    if ((statement instanceof Statement.Discard discard && discard.what().equals("all"))
+        || (statement instanceof Statement.Deallocate all && all.name() == null)) {
+      List.copyOf(statements.keySet()).forEach(this::forget);
     }
     if (statement instanceof Statement.Commit || statement instanceof Statement.Rollback) {
       failed = false;
@@ -356,6 +361,7 @@ final class Backend {
     boolean counts =
         statement instanceof Query
             || statement instanceof Statement.Dml
+            || statement instanceof Statement.Fetch
             || statement instanceof Statement.Copy;
     String name = Tags.of(statement);
     return count -> counts ? name + " " + count : name;
@@ -408,7 +414,7 @@ final class Backend {
           SqlState.DUPLICATE_CURSOR, "portal " + Names.quote(name) + " already exists");
     }
     closePortal(name);
-    Portal portal = new Portal(query, in, client.settings());
+    Portal portal = new Portal(query.refreshed(client), in, client.settings());
     if (query.command() != null && query.command().returnsRows()) {
       portal.checkColumns(client.describe(query.command(), query.declared()));
     }
@@ -419,7 +425,9 @@ final class Backend {
 
   private void describe() {
     if (namesPortal()) {
-      portal(in.string()).format.describe(out);
+      String name = in.string();
+      List<ResultColumn> cursor = portals.containsKey(name) ? null : client.findCursor(name);
+      (cursor != null ? RowFormat.of(cursor, false) : portal(name).format).describe(out);
       return;
     }
     PreparedQuery query = statement(in.string());
@@ -475,7 +483,7 @@ final class Backend {
       return;
     }
     if (first) {
-      portal.tag = tag(command.statement());
+      portal.tag = tag(command.target().statement());
       portal.result = start(command, portal.values, last);
     }
     long count = portal.result == null ? 0 : sendRows(portal.result, portal.format, limit);
@@ -498,6 +506,10 @@ final class Backend {
 
   private PreparedQuery statement(String name) {
     PreparedQuery query = statements.get(name);
+    Command prepared = query == null ? client.findPrepared(name) : null;
+    if (prepared != null) {
+      return PreparedQuery.describe(client, prepared.sql(), prepared, new ArrayList<>());
+    }
     if (query == null) {
       throw new SqlException(
           SqlState.INVALID_SQL_STATEMENT_NAME,
@@ -513,15 +525,6 @@ final class Backend {
           SqlState.INVALID_CURSOR_NAME, "portal " + Names.quote(name) + " does not exist");
     }
     return portal;
-  }
-
-  private void deallocate(@Nullable Name name) {
-    if (name == null) {
-      List.copyOf(statements.keySet()).forEach(this::forget);
-    } else {
-      var _ = statement(name.text());
-      forget(name.text());
-    }
   }
 
   private void forget(String name) {

@@ -70,6 +70,13 @@ record PreparedQuery(
     return new PreparedQuery(sql, command, declared, parameters, description);
   }
 
+  /// Describes `FETCH` and `EXECUTE` again, since their name may now stand for another query.
+  PreparedQuery refreshed(SqlClient client) {
+    return command != null && command.refersByName()
+        ? new PreparedQuery(sql, command, declared, parameters, client.describe(command, declared))
+        : this;
+  }
+
   /// Estimates the memory of the text and the description. The SQL session accounts for the plan.
   long bytes() {
     return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());

@@ -78,7 +78,7 @@ public final class ScriptSession implements AutoCloseable {
   private void execute(SqlClient open, String sql, boolean last) {
     closeResult();
     Command command = open.prepare(sql);
-    checked = command.statement().changesRows();
+    checked = command.target().statement().changesRows();
     open.checkReturnedRows(last ? this::admit : _ -> {});
     open.start();
     result = open.execute(command, new Object[0]);

@@ -2,6 +2,7 @@ package dev.varve.server.sql;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
 import dev.varve.sql.session.Session;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time, except for [#cancel] and [#abort]
 public final class SqlClient implements Caller, AutoCloseable {
   private static final Object[] NO_VALUES = {};
+  private static final SqlResult NO_RESULT = SqlResult.of(List.of(), List.of());
 
   /// The longest statement that a node parses without a session, and so outside the budget.
   private static final int UNCHARGED_LENGTH = 2048;
@@ -172,7 +174,7 @@ public final class SqlClient implements Caller, AutoCloseable {
     authorize();
     try {
       SqlResult result =
-          statement instanceof Statement.Control control
+          statement instanceof Statement.Control control && !runsPlan(control)
               ? control(control, command)
               : run(command, values);
       if (statement instanceof Ddl ddl) {
@@ -187,6 +189,10 @@ public final class SqlClient implements Caller, AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private static boolean runsPlan(Statement.Control control) {
+    return control instanceof Statement.Declare || control instanceof Statement.Execute;
   }
 
   private void authorize() {
@@ -236,23 +242,24 @@ public final class SqlClient implements Caller, AutoCloseable {
         return result;
       }
     }
-    if (command.returnsRows()) {
-      return run(command, NO_VALUES);
-    }
+    unconfirmed |=
+        command.returnsRows()
+            || control instanceof Statement.Fetch
+            || control instanceof Statement.LockTable;
     return session().execute(command, NO_VALUES, cancellation, null);
   }
 
   /// Returns null if the statement needs a session.
   private @Nullable SqlResult withoutSession(Statement.Control control) {
-    if (control instanceof Statement.Discard) {
+    if (control instanceof Statement.Discard discard && discard.what().equals("all")) {
       settings.resetAll();
     }
     SqlResult result =
-        control instanceof Statement.Discard
-                || control instanceof Statement.Commit
-                || control instanceof Statement.Rollback
-            ? SqlResult.of(List.of(), List.of())
-            : new SettingStatements(settings, user()).execute(control);
+        switch (control) {
+          case Statement.Discard _, Statement.Commit _, Statement.Rollback _ -> NO_RESULT;
+          case Statement.Deallocate deallocate when deallocate.name() == null -> NO_RESULT;
+          default -> new SettingStatements(settings, user()).execute(control);
+        };
     settings.commit();
     return result;
   }
@@ -315,6 +322,16 @@ public final class SqlClient implements Caller, AutoCloseable {
       session.endImplicit(false);
       session.abort();
     }
+  }
+
+  /// Returns the statement that `PREPARE` gave this name, or null.
+  public @Nullable Command findPrepared(String name) {
+    return session == null ? null : session.findPrepared(name);
+  }
+
+  /// Returns the columns of the cursor with this name, or null if there is none.
+  public @Nullable List<ResultColumn> findCursor(String name) {
+    return session == null ? null : session.findCursor(name);
   }
 
   /// Removes and returns the notices of the last statement.

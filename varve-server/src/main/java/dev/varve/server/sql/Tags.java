@@ -3,6 +3,7 @@ package dev.varve.server.sql;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import java.util.Locale;
 
 /// The names by which PostgreSQL reports completed statements.
 public final class Tags {
@@ -28,7 +29,15 @@ public final class Tags {
       case Statement.Copy _ -> "COPY";
       case Statement.Deallocate deallocate ->
           deallocate.name() == null ? "DEALLOCATE ALL" : "DEALLOCATE";
-      case Statement.Discard _ -> "DISCARD ALL";
+      case Statement.Discard discard -> "DISCARD " + discard.what().toUpperCase(Locale.ROOT);
+      case Statement.Unlisten _ -> "UNLISTEN";
+      case Statement.Prepare _ -> "PREPARE";
+      case Statement.Execute _ -> "EXECUTE";
+      case Statement.Declare _ -> "DECLARE CURSOR";
+      case Statement.Fetch fetch -> fetch.move() ? "MOVE" : "FETCH";
+      case Statement.CloseCursor close ->
+          close.cursor() == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR";
+      case Statement.LockTable _ -> "LOCK TABLE";
       case Ddl.CreateTable _ -> "CREATE TABLE";
       case Ddl.CreateView _ -> "CREATE VIEW";
       case Ddl.CreateIndex _ -> "CREATE INDEX";

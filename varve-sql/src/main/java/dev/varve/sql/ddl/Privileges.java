@@ -16,8 +16,6 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
-import dev.varve.sql.syntax.Query;
-import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -42,16 +40,11 @@ public final class Privileges {
   }
 
   /// Checks a query, DML or `EXPLAIN`.
-  public static void check(StatementContext context, Statement statement, Prepared plan) {
+  public static void check(StatementContext context, Prepared plan) {
     if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
-      Statement inner =
-          statement instanceof Statement.Explain explain ? explain.statement() : statement;
       privileges.reads(plan, Privilege.SELECT);
       privileges.changes(plan);
-      if (inner instanceof Query query && query.forUpdate()) {
-        privileges.reads(plan, Privilege.UPDATE);
-      }
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Compiles the per-row work of `INSERT`, `UPDATE`, `DELETE`, `MERGE` and `FOR UPDATE`.
+/// Compiles the per-row work of `INSERT`, `UPDATE`, `DELETE` and `MERGE`.
 ///
 /// The expressions read the source row as outer columns. A stored row replaces the target's columns
 /// there, which is how `RETURNING` and `ON CONFLICT` see it.
@@ -83,7 +83,7 @@ final class Changes {
         };
       }
       case Command.Merge c -> merge(c);
-      case Command.Lock c -> () -> lock(c.targets());
+      case Command.Lock _ -> () -> true;
     };
   }
 
@@ -100,15 +100,6 @@ final class Changes {
         environment,
         Scalars.columns(Rels.concat(command.outputs(), command.versions().stored())),
         target.columns());
-  }
-
-  private boolean lock(List<Rel.Scan> targets) {
-    for (Rel.Scan target : targets) {
-      if (keyOf(target).value instanceof byte[] key) {
-        writer(target).lock(key);
-      }
-    }
-    return true;
   }
 
   private Predicate<byte[]> update(Rel.Scan target, List<Scalar> newRow) {
@@ -228,12 +219,19 @@ final class Changes {
     Predicate<byte[]> update = update(target, upsert.row());
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
-      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
-      stored.bind(conflict == null ? row : conflict.row());
-      if (conflict == null || upsert.row().isEmpty()) {
+      if (upsert.row().isEmpty()) {
+        boolean inserted = writer(target).insertUnlessPresent(row, upsert.arbiters());
+        stored.bind(row);
         before.take(false);
         after.take(true);
-        return conflict == null;
+        return inserted;
+      }
+      TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
+      stored.bind(conflict == null ? row : conflict.row());
+      if (conflict == null) {
+        before.take(false);
+        after.take(true);
+        return true;
       }
       if (conflict.writtenByThisStatement()) {
         throw new SqlException(

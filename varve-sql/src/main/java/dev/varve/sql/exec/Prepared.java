@@ -8,10 +8,12 @@ import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
@@ -54,6 +56,9 @@ public final class Prepared {
   private final List<Write> writes;
   private final boolean isQuery;
   private final List<SqlType> parameterTypes;
+  private final List<Table> tables;
+  private final List<Rel.Scan> keyed;
+  private final @Nullable CurrentRow currentRow;
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
   private @Nullable Execution reusable;
@@ -63,9 +68,14 @@ public final class Prepared {
     reader = reader(context);
     explain = statement instanceof Statement.Explain e ? e : null;
     Optimizer optimizer = new Optimizer(context);
-    command =
-        optimizer.optimize(
-            binder.bind(explain == null ? statement : explain.statement(), context::charge));
+    Statement inner =
+        statement instanceof Statement.Declare declare
+            ? declare.query()
+            : explain == null ? statement : explain.statement();
+    Command bound = binder.bind(inner, context::charge);
+    keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
+    command = optimizer.optimize(keyed.isEmpty() ? bound : withKeys(bound, keyed));
+    currentRow = binder.currentRow();
     bytes = BASE_BYTES + binder.bytes();
 
     uses = binder.uses();
@@ -77,6 +87,7 @@ public final class Prepared {
         || !(command.source() instanceof Rel.Scan scan && scan.access() instanceof Access.Lookup)) {
       optimizer.tableRows().forEach((table, rows) -> sizes.add(new Size(table, rows)));
     }
+    tables = List.copyOf(optimizer.tableRows().keySet());
     reusable = explain == null ? instantiate() : null;
   }
 
@@ -99,6 +110,28 @@ public final class Prepared {
           SqlState.STATEMENT_TOO_COMPLEX,
           "the statement is too deeply nested for this thread's stack");
     }
+  }
+
+  private static Command withKeys(Command query, List<Rel.Scan> scans) {
+    List<Scalar> outputs = new ArrayList<>(query.outputs());
+    scans.forEach(scan -> outputs.add(scan.columns().getLast()));
+    return new Command(query.source(), query.change(), outputs, query.columns())
+        .with(query.source(), query.nested());
+  }
+
+  /// Returns the tables whose row keys follow the columns in each row of a cursor's query.
+  public List<Table> keyedTables() {
+    return keyed.stream().map(Rel.Scan::table).toList();
+  }
+
+  /// Returns the statement's `WHERE CURRENT OF`, or null.
+  public @Nullable CurrentRow currentRow() {
+    return currentRow;
+  }
+
+  /// Waits while another transaction keeps readers out of one of the statement's tables.
+  public void awaitTables(StatementContext context) {
+    context.awaitReadable(tables);
   }
 
   /// The reader decides which views are barriers.
@@ -161,6 +194,7 @@ public final class Prepared {
   /// Runs the statement. Changes are complete on return; a query's rows are computed as they are
   /// read. The parameters must not change until the result is closed.
   public Result execute(StatementContext context, @Nullable Object[] parameters) {
+    awaitTables(context);
     if (explain != null) {
       return explain(context, parameters, explain.analyze());
     }

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.type.TypeContext;
 import java.time.Instant;
 
@@ -36,6 +37,11 @@ public interface FunctionContext extends TypeContext {
   /// Returns the session's settings.
   default Settings settings() {
     return new Settings();
+  }
+
+  /// Returns the session's advisory locks.
+  default AdvisoryLocks advisoryLocks() {
+    throw new UnsupportedOperationException("this context has no session");
   }
 
   /// Sends a notice or a warning to the client.

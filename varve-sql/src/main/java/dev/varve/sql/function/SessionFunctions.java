@@ -4,19 +4,69 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that read and change the session's settings.
+/// The functions that read and change the session's settings, and take its advisory locks.
 final class SessionFunctions {
+  /// The result of a function that has none.
+  private static final String VOID = "";
+
   private SessionFunctions() {}
 
   static void addTo(Builtins table) {
     table.add("current_setting(text, boolean?) text", SessionFunctions::read, STABLE);
     table.add(
         "set_config(text, text, boolean) text", SessionFunctions::set, VOLATILE, ACCEPTS_NULL);
+    for (String key : List.of("(bigint)", "(integer, integer)")) {
+      addAdvisoryLocks(table, key, false);
+      addAdvisoryLocks(table, "_shared" + key, true);
+    }
+    table.add(
+        "pg_advisory_unlock_all() text",
+        a -> {
+          a.context().advisoryLocks().unlockAll();
+          return VOID;
+        },
+        VOLATILE);
+  }
+
+  private static void addAdvisoryLocks(Builtins table, String suffix, boolean shared) {
+    for (String name : List.of("advisory_lock", "advisory_xact_lock")) {
+      boolean forTransaction = name.contains("xact");
+      table.add(
+          "pg_" + name + suffix + " text",
+          a -> {
+            var _ = a.context().advisoryLocks().lock(request(a, shared), forTransaction, true);
+            return VOID;
+          },
+          VOLATILE);
+      table.add(
+          "pg_try_" + name + suffix + " boolean",
+          a -> a.context().advisoryLocks().lock(request(a, shared), forTransaction, false),
+          VOLATILE);
+    }
+    table.add("pg_advisory_unlock" + suffix + " boolean", a -> unlock(a, shared), VOLATILE);
+  }
+
+  private static AdvisoryLocks.Request request(Arguments a, boolean shared) {
+    boolean pair = a.count() == 2;
+    long key = pair ? a.integer(0) << 32 | (a.integer(1) & 0xFFFF_FFFFL) : a.integer(0);
+    return new AdvisoryLocks.Request(key, pair, shared);
+  }
+
+  private static boolean unlock(Arguments a, boolean shared) {
+    boolean held = a.context().advisoryLocks().unlock(request(a, shared));
+    if (!held) {
+      a.context()
+          .notice(Notice.warning(SqlState.WARNING, "this session does not hold the advisory lock"));
+    }
+    return held;
   }
 
   private static @Nullable Object read(Arguments a) {

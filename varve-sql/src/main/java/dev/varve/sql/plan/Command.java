@@ -74,8 +74,8 @@ public record Command(
   public record When(
       Statement.Match match, Scalar condition, @Nullable Change change, List<Scalar> values) {}
 
-  /// Locks the rows of `SELECT ... FOR UPDATE`.
-  public record Lock(List<Rel.Scan> targets) implements Change {}
+  /// Marks a query that locks rows. It runs to its end before it returns any.
+  public record Lock() implements Change {}
 
   /// Returns all expressions that are evaluated on the source's rows.
   public List<Scalar> expressions() {
@@ -105,7 +105,7 @@ public record Command(
         }
         yield all;
       }
-      case Lock c -> c.targets().stream().map(target -> target.columns().getLast()).toList();
+      case Lock _ -> List.of();
     };
   }
 }

@@ -32,9 +32,9 @@ public final class PlanText {
       case Command.Update c -> text.lines.add("Update " + c.target().table().name());
       case Command.Delete c -> text.lines.add("Delete from " + c.target().table().name());
       case Command.Merge c -> text.lines.add("Merge into " + c.target().table().name());
-      case Command.Lock _ -> text.lines.add("Lock rows");
+      case Command.Lock _ -> {}
     }
-    text.add(command.source(), command.change() == null ? "" : "  ", false);
+    text.add(command.source(), text.lines.isEmpty() ? "" : "  ", false);
     text.addSubqueries(command.expressions(), "  ");
     for (Command.Nested nested : command.nested()) {
       text.lines.add("  CTE " + nested.rows());
@@ -77,6 +77,7 @@ public final class PlanText {
       case Rel.Returned r -> "CTE Scan on " + r.rows();
       case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
+      case Rel.Lock _ -> "Lock rows";
       case Rel.Barrier r -> "Security Barrier on " + r.view();
       case Rel.Compute r -> "Compute " + list(r.values(), ", ");
       case Rel.Aggregate r ->

@@ -2,6 +2,7 @@ package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Locking;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,17 @@ public sealed interface Rel {
   /// @param opaque whether `EXPLAIN ANALYZE` must not count the rows below it
   /// @param gate conditions that read no row; the input is read only if they are true
   record Barrier(Rel input, String view, boolean opaque, List<Scalar> gate) implements Unary {}
+
+  /// Locks the table rows that each row comes from.
+  record Lock(Rel input, List<LockTarget> targets) implements Unary {
+    /// Returns the row key of each target.
+    public List<Scalar> keys() {
+      return targets.stream().<Scalar>map(target -> target.scan().columns().getLast()).toList();
+    }
+  }
+
+  /// A table whose rows are locked.
+  record LockTarget(Scan scan, Locking.Strength strength, Locking.Policy policy) {}
 
   /// Adds columns.
   record Compute(Rel input, List<Var> columns, List<Scalar> values) implements Unary {}

@@ -43,6 +43,7 @@ public final class Rels {
       case Rel.Scan r -> r.access().operands();
       case Rel.Filter r -> r.conditions();
       case Rel.Barrier r -> r.gate();
+      case Rel.Lock r -> r.keys();
       case Rel.Compute r -> r.values();
       case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
       case Rel.Rows r -> r.rows().stream().flatMap(List::stream).toList();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Parsed;
@@ -15,6 +16,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +35,20 @@ public final class Command {
   private final String sql;
   private final long treeBytes;
   private final boolean planned;
+  private final boolean fetches;
   private final boolean returnsRows;
+
+  /// The prepared statement that the command runs, if it is an `EXECUTE`.
+  private final @Nullable String executes;
+
   private final Class<?>[] plannedClasses;
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
   private @Nullable Described described;
   private boolean narrow;
+
+  /// The parameter types of `PREPARE`, which may be more than the statement uses.
+  private @Nullable List<SqlType> fixedTypes;
 
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
@@ -47,11 +57,17 @@ public final class Command {
     this.treeBytes = treeBytes;
     tree = statement;
     sql = parsed.sql();
-    planned = !(statement instanceof Ddl || statement instanceof Statement.Control);
+    boolean declares = statement instanceof Statement.Declare;
+    planned = declares || !(statement instanceof Ddl || statement instanceof Statement.Control);
+    executes = statement instanceof Statement.Execute execute ? execute.name().text() : null;
+    fetches = statement instanceof Statement.Fetch;
     returnsRows =
-        statement instanceof Statement.Dml dml
-            ? !dml.returning().isEmpty()
-            : planned || statement instanceof Statement.Show;
+        switch (statement) {
+          case Statement.Dml dml -> !dml.returning().isEmpty();
+          case Statement.Fetch fetch -> !fetch.move();
+          case Statement.Show _ -> true;
+          default -> planned && !declares;
+        };
     if (parsed.parameterCount() > 0 && !planned) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
@@ -110,7 +126,27 @@ public final class Command {
 
   /// Returns whether the result has rows.
   public boolean returnsRows() {
-    return returnsRows;
+    return executes == null ? returnsRows : target().returnsRows;
+  }
+
+  /// Returns the command that runs: for `EXECUTE` the prepared statement if it exists, and
+  /// otherwise this one.
+  public Command target() {
+    Command prepared = executes == null || owner == null ? null : owner.named.find(executes);
+    return prepared != null ? prepared : this;
+  }
+
+  /// Returns whether the columns are those of a cursor or prepared statement that the text names.
+  public boolean refersByName() {
+    return executes != null || fetches;
+  }
+
+  void fixTypes(List<SqlType> types) {
+    fixedTypes = List.copyOf(types);
+  }
+
+  List<SqlType> fixedTypes() {
+    return requireNonNull(fixedTypes);
   }
 
   boolean isPlanned() {
@@ -142,6 +178,9 @@ public final class Command {
         plannedTypes[i] = narrow ? SqlType.INTEGER : Values.typeOf(parameters[i]);
       }
     }
+    if (fixedTypes != null) {
+      Arrays.setAll(plannedTypes, fixedTypes::get);
+    }
     plan = null;
     plan = Prepared.prepare(statement(), context, functions, List.of(plannedTypes));
     return plan;
@@ -156,15 +195,17 @@ public final class Command {
 
   Description describe(
       StatementContext context, FunctionRegistry functions, List<SqlType> declared) {
-    Prepared typed = Prepared.prepare(statement(), context, functions, declared);
+    List<SqlType> given = fixedTypes == null ? declared : fixedTypes.subList(0, declared.size());
+    Prepared typed = Prepared.prepare(statement(), context, functions, given);
     List<SqlType> types =
         typed.parameterTypes().stream()
             .map(type -> type.equals(SqlType.NULL) ? SqlType.TEXT : type.unconstrained())
             .toList();
-    if (!types.equals(declared)) {
+    if (!types.equals(given)) {
       typed = Prepared.prepare(statement(), context, functions, types);
     }
-    described = new Described(context.schema(), declared, new Description(types, typed.columns()));
+    List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();
+    described = new Described(context.schema(), declared, new Description(types, columns));
     return described.description;
   }
 

@@ -22,6 +22,7 @@ final class Commands {
   private static final int BY_TEXT_COUNT = 128;
   private static final int BY_TEXT_LENGTH = 4096;
 
+  final PreparedStatements named;
   private final Object monitor;
   private final Interrupts interrupts;
   private final SqlMemory.Account memory;
@@ -36,6 +37,7 @@ final class Commands {
     this.monitor = monitor;
     this.interrupts = interrupts;
     this.memory = memory;
+    named = new PreparedStatements(this, memory);
   }
 
   Command prepare(String sql) {
@@ -44,6 +46,19 @@ final class Commands {
     if (command != null) {
       return command;
     }
+    command = create(sql);
+    if (isShort) {
+      byText.put(sql, command);
+      if (byText.size() > BY_TEXT_COUNT) {
+        evict(byText.pollFirstEntry().getValue());
+      }
+    }
+    return command;
+  }
+
+  /// Parses a command that no other caller shares.
+  Command create(String sql) {
+    Command command;
     try {
       command = new Command(parse(sql), currentBytes);
     } catch (RuntimeException e) {
@@ -53,12 +68,6 @@ final class Commands {
     command.owner = this;
     current = command;
     offer(command);
-    if (isShort) {
-      byText.put(sql, command);
-      if (byText.size() > BY_TEXT_COUNT) {
-        evict(byText.pollFirstEntry().getValue());
-      }
-    }
     return command;
   }
 
@@ -135,7 +144,7 @@ final class Commands {
     return true;
   }
 
-  private void evict(Command command) {
+  void evict(Command command) {
     if (command.cachedBytes > 0) {
       forget(command);
       command.shed();
@@ -160,6 +169,7 @@ final class Commands {
 
   void close() {
     closed = true;
+    named.deallocate(null);
     releaseCurrent();
     byText.clear();
     cached.clear();

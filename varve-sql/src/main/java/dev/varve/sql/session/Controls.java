@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
@@ -18,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Executes transaction control, `SET`, `SHOW` and `DESCRIBE`.
+/// Executes the statements about a session and its transaction, `SHOW` and `DESCRIBE`.
 record Controls(Session session) {
   SqlResult execute(Statement.Control control) {
     Transactions transactions = session.transactions;
@@ -35,8 +36,18 @@ record Controls(Session session) {
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
       case Statement.Reset reset -> set(reset, null);
       case Statement.Copy _ -> throw needsServer("COPY");
-      case Statement.Deallocate _ -> throw needsServer("DEALLOCATE");
-      case Statement.Discard _ -> discard();
+      case Statement.Prepare prepare -> session.commands.named.prepare(prepare, session::plan);
+      case Statement.Deallocate deallocate -> session.commands.named.deallocate(deallocate.name());
+      case Statement.CloseCursor close -> session.cursors.close(close.cursor());
+      case Statement.Discard discard -> discard(discard.what());
+      case Statement.Unlisten _ -> {}
+      case Statement.LockTable lock ->
+          new TableLocking(session, transactions.require()).execute(lock);
+      case Statement.Declare _, Statement.Execute _ ->
+          throw new IllegalArgumentException("the session runs these itself");
+      case Statement.Fetch fetch -> {
+        return session.cursors.fetch(fetch);
+      }
       case Statement.Show show -> {
         return show(show);
       }
@@ -78,11 +89,19 @@ record Controls(Session session) {
     settings().execute(statement);
   }
 
-  private void discard() {
-    if (session.transactions.open() != null) {
+  /// Plans are never stale, so `DISCARD PLANS` has nothing to do.
+  private void discard(String what) {
+    if (!what.equals("all")) {
+      return;
+    }
+    SqlTransaction open = session.transactions.open();
+    if (open != null && (open.isStarted() || !session.transactions.implicit)) {
       throw new SqlException(
           SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run in a transaction");
     }
+    session.cursors.close(null);
+    session.commands.named.deallocate(null);
+    session.store.advisoryLocks(session.interrupts).unlockAll();
     session.settings().resetAll();
   }
 

@@ -1,5 +1,7 @@
 package dev.varve.sql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
@@ -9,6 +11,8 @@ import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -48,12 +52,13 @@ public final class Session implements AutoCloseable {
 
   final Interrupts interrupts;
   final Transactions transactions;
+  final Cursors cursors;
   final Deque<StreamingResult> results = new ArrayDeque<>();
 
-  private final SqlStore store;
+  final SqlStore store;
   private final FunctionRegistry functions;
   private final Consumer<Session> onClose;
-  private final Commands commands;
+  final Commands commands;
   private final SqlMemory.Account memory;
   private long lastInsertId;
   private long held;
@@ -62,12 +67,13 @@ public final class Session implements AutoCloseable {
   Session(
       SqlStore store, FunctionRegistry functions, Settings settings, Consumer<Session> onClose) {
     interrupts = new Interrupts(settings);
-    transactions = new Transactions(store, interrupts, results);
     this.store = store;
     this.functions = functions;
     this.onClose = onClose;
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
+    cursors = new Cursors(this, interrupts, memory);
+    transactions = new Transactions(store, interrupts, results, cursors);
   }
 
   /// Parses one statement, or finds it among those used recently.
@@ -91,6 +97,14 @@ public final class Session implements AutoCloseable {
   /// @param declared a type for each parameter; [SqlType#NULL] lets its context decide
   public synchronized Description describe(Command command, List<SqlType> declared) {
     if (!command.isPlanned() && command.returnsRows()) {
+      Command target = command.target();
+      if (target != command) {
+        List<SqlType> unknown = Collections.nCopies(target.parameterCount(), SqlType.NULL);
+        return new Description(List.of(), describe(target, unknown).columns());
+      }
+      if (command.statement() instanceof Statement.Fetch fetch) {
+        return new Description(List.of(), cursors.require(fetch.cursor().text()).columns);
+      }
       try (SqlResult result = execute(command, new Object[0], new Cancellation(0), null)) {
         return new Description(List.of(), result.columns());
       }
@@ -105,7 +119,7 @@ public final class Session implements AutoCloseable {
   }
 
   /// Leaves a transaction without statements untouched, so that it can still change its modes.
-  private Description plan(Command command, List<SqlType> declared) {
+  Description plan(Command command, List<SqlType> declared) {
     SqlTransaction transaction = transactions.open();
     if (transaction != null && transaction.isStarted()) {
       return run(context -> command.describe(context, functions, declared));
@@ -237,10 +251,16 @@ public final class Session implements AutoCloseable {
           "expected " + command.parameterCount() + " parameter values, found " + values.length);
     }
     interrupts.notices().clear();
-    if (!command.isPlanned()) {
-      return runUnplanned(command.statement());
-    }
     Statement statement = command.statement();
+    if (statement instanceof Statement.Execute execute) {
+      return executePrepared(execute, cancellation, written);
+    }
+    if (!command.isPlanned()) {
+      return runUnplanned(statement);
+    }
+    if (statement instanceof Statement.Declare declare && !declare.hold()) {
+      var _ = transactions.require();
+    }
     int before = written == null ? 0 : written.size();
     return run(
         context -> {
@@ -252,13 +272,30 @@ public final class Session implements AutoCloseable {
           Prepared plan = command.plan(context, functions, values);
           commands.offer(command);
           command.hasRun = true;
-          Privileges.check(context, statement, plan);
+          Privileges.check(context, plan);
+          if (statement instanceof Statement.Declare declare) {
+            cursors.declare(declare, plan, context, values);
+            return FixedResult.count(0);
+          }
           // Once the changes are made, nothing may keep the caller from reading what they return.
           SqlResult result =
               start(plan, context, values, statement.changesRows() ? null : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
+  }
+
+  private SqlResult executePrepared(
+      Statement.Execute execute, Cancellation cancellation, @Nullable List<Object[]> written) {
+    Command target = commands.named.require(execute.name());
+    Command arguments = commands.named.arguments(execute);
+    @Nullable Object[] values = {};
+    if (arguments != null) {
+      try (SqlResult result = dispatch(arguments, values, cancellation, null)) {
+        values = Arrays.copyOf(requireNonNull(result.next()), target.parameterCount());
+      }
+    }
+    return dispatch(target, values, cancellation, written);
   }
 
   private SqlResult runUnplanned(Statement statement) {
@@ -283,7 +320,9 @@ public final class Session implements AutoCloseable {
       StatementContext context,
       @Nullable Object[] values,
       @Nullable Cancellation cancellation) {
-    Result rows = plan.execute(context, values);
+    CurrentRow current = plan.currentRow();
+    Result rows =
+        plan.execute(context, current == null ? values : cursors.locate(current, context, values));
     if (!plan.returnsRows()) {
       try (rows) {
         return FixedResult.count(rows.updateCount());
@@ -303,6 +342,17 @@ public final class Session implements AutoCloseable {
 
   private <T> T run(Function<StatementContext, T> body) {
     return transactions.run(lastInsertId, body);
+  }
+
+  /// Returns the statement that `PREPARE` gave this name, or null.
+  public synchronized @Nullable Command findPrepared(String name) {
+    return commands.named.find(name);
+  }
+
+  /// Returns the columns of the cursor with this name, or null if there is none.
+  public synchronized @Nullable List<ResultColumn> findCursor(String name) {
+    Cursor cursor = cursors.find(name);
+    return cursor == null ? null : cursor.columns;
   }
 
   /// Returns the session's settings. Only the thread that runs its statements may use them.
@@ -442,6 +492,8 @@ public final class Session implements AutoCloseable {
     hold(-held);
     closed = true;
     rollback();
+    cursors.closeAll();
+    store.advisoryLocks(interrupts).unlockAll();
     commands.close();
     List.copyOf(results).reversed().forEach(SqlResult::close);
     onClose.accept(this);

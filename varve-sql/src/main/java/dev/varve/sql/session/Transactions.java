@@ -22,14 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A session's open transaction with its savepoints, and the session state that follows it:
-/// settings and open results.
+/// settings, cursors and open results.
 ///
 /// A transaction is *implicit* if it only groups the statements of one request. `BEGIN` makes it
 /// explicit.
 ///
 /// @threads the holder of the session's monitor
 final class Transactions {
-  private record Savepoint(String name, SqlTransaction.Mark mark, Settings.Mark settings) {}
+  private record Savepoint(
+      String name, SqlTransaction.Mark mark, Settings.Mark settings, long cursors) {}
 
   boolean autoCommit = true;
   boolean implicit;
@@ -37,10 +38,13 @@ final class Transactions {
   private final Interrupts interrupts;
   private final Settings settings;
   private final Collection<StreamingResult> results;
+  private final Cursors cursors;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable SqlTransaction open;
 
-  Transactions(SqlStore store, Interrupts interrupts, Collection<StreamingResult> results) {
+  Transactions(
+      SqlStore store, Interrupts interrupts, Collection<StreamingResult> results, Cursors cursors) {
+    this.cursors = cursors;
     this.store = store;
     this.interrupts = interrupts;
     this.results = results;
@@ -67,7 +71,7 @@ final class Transactions {
     if (current == null) {
       throw noTransaction();
     }
-    return current;
+    return withCurrentModes(current);
   }
 
   static SqlException noTransaction() {
@@ -105,6 +109,7 @@ final class Transactions {
   private SqlTransaction withCurrentModes(SqlTransaction current) {
     if (current.isStarted()
         || current.isEnded()
+        || !savepoints.isEmpty()
         || (current.isolation() == settings.get(TRANSACTION_ISOLATION).effective()
             && current.isReadOnly() == settings.get(TRANSACTION_READ_ONLY))) {
       return current;
@@ -186,22 +191,29 @@ final class Transactions {
 
   private void finish(SqlTransaction ending) {
     try {
+      cursors.beforeCommit();
       ending.commit();
       settings.commit();
-    } catch (RuntimeException | OutOfMemoryError e) {
+      cursors.commit();
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       store.observeAll(interrupts);
-      settings.rollback();
-      closeResults(ending, null);
+      discard(ending);
       throw Failures.translate(e);
     }
   }
 
   void rollback() {
-    try (SqlTransaction ending = detach()) {
-      if (ending != null) {
-        settings.rollback();
-        closeResults(ending, null);
-      }
+    SqlTransaction ending = detach();
+    if (ending != null) {
+      discard(ending);
+    }
+  }
+
+  private void discard(SqlTransaction ending) {
+    try (ending) {
+      settings.rollback();
+      cursors.rollback();
+      closeResults(ending, null);
     }
   }
 
@@ -216,10 +228,8 @@ final class Transactions {
       return;
     }
     Settings.Mark modes = settings.mark();
-    settings.rollback();
+    discard(open);
     settings.restoreModes(modes);
-    closeResults(open, null);
-    open.close();
   }
 
   private @Nullable SqlTransaction detach() {
@@ -238,7 +248,7 @@ final class Transactions {
   }
 
   void savepoint(String name) {
-    savepoints.add(new Savepoint(name, withCurrentModes(require()).mark(), settings.mark()));
+    savepoints.add(new Savepoint(name, require().mark(), settings.mark(), cursors.mark()));
   }
 
   void rollbackTo(String name) {
@@ -247,6 +257,7 @@ final class Transactions {
   }
 
   private void undo(Savepoint savepoint) {
+    cursors.rollbackTo(savepoint.cursors());
     closeResults(require(), savepoint.mark());
     require().rollbackTo(savepoint.mark());
     settings.rollbackTo(savepoint.settings());

@@ -120,6 +120,7 @@ public final class SettingTable {
         enable_seqscan enable_sort enable_tidscan geqo jit parallel_leader_participation
         check_function_bodies row_security escape_string_warning synchronize_seqscans\
         """);
+    hints(1000L, MILLISECONDS, "deadlock_timeout");
     hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");
     hints(0L, KILOBYTES, "min_parallel_table_scan_size min_parallel_index_scan_size");
     hints(

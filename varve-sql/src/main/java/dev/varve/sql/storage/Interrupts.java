@@ -6,6 +6,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notices;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
 ///
 /// @threads [#cancel] from any thread, the rest from the session's
-public final class Interrupts {
+public final class Interrupts implements LockOwner {
   private final Settings settings;
   private final Notices notices;
   private volatile Cancellation current = new Cancellation(0);
@@ -30,6 +32,7 @@ public final class Interrupts {
   long confirmed;
 
   SqlMemory.@Nullable Account memory;
+  @Nullable AdvisoryLocks advisoryLocks;
 
   /// How long the current call has waited for memory.
   long memoryWaitNanos;
@@ -114,7 +117,19 @@ public final class Interrupts {
     observed = Math.max(observed, commit);
   }
 
-  /// Throws if the execution was cancelled or has timed out.
+  @Override
+  public long lockTimeoutMillis() {
+    return settings.get(SettingTable.LOCK_TIMEOUT);
+  }
+
+  @Override
+  public boolean setWorking(boolean value) {
+    boolean previous = working;
+    working = value;
+    return previous;
+  }
+
+  @Override
   public void check() {
     if (current.isCancelled()) {
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");

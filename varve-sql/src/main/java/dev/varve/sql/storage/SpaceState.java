@@ -4,6 +4,8 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.txn.LockQueues;
+import dev.varve.sql.txn.ModeLock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +34,9 @@ final class SpaceState {
 
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
+
+  /// The lock of `LOCK TABLE`, if the space holds a table's rows.
+  final ModeLock tableLock = new ModeLock();
 
   private final List<WriteSet> writers = new ArrayList<>();
   private final LockQueues queues = new LockQueues();
@@ -104,58 +109,77 @@ final class SpaceState {
     synchronized (this) {
       node = own.node(key);
       // A transaction that already has a lock on the key may be what the queue is waiting for.
-      if (locks != WriteSet.WRITE || node.locks != 0 || writers.size() == 1) {
+      if ((locks & WriteSet.WRITE) == 0
+          || node.locks != 0
+          || writers.size() == 1
+          || !own.owner.waits) {
         return acquire(node, locks, 0);
       }
       if (!queues.has(key) && holder(own, key, locks) == null) {
         return grant(node, locks);
       }
-      ticket = queues.join(key, own.owner);
+      ticket = queues.join(key, own.owner.interrupts);
     }
     try {
       long start = System.nanoTime();
-      ticket.awaitTurn(start);
+      ticket.awaitTurn(own.owner.store.lockWaits, start);
       return acquire(node, locks, start);
     } finally {
       synchronized (this) {
         queues.leave(key, ticket);
       }
       if (node.locks == 0) {
-        own.owner.store.lockWaits.released(own.owner);
+        own.owner.store.lockWaits.released(own.owner.interrupts);
       }
     }
+  }
+
+  /// Like [#lock], but returns null instead of waiting.
+  WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
+    own.owner.charge(0);
+    synchronized (this) {
+      if (holder(own, key, locks) != null) {
+        return null;
+      }
+      WriteSet.Node node = own.node(key);
+      return grant(node, locks & ~node.locks);
+    }
+  }
+
+  /// Returns whether another transaction may be about to commit the deletion of a key.
+  synchronized boolean isBeingDeleted(WriteSet own, byte[] key) {
+    for (WriteSet other : writers) {
+      WriteSet.Node node = other == own ? null : other.find(key);
+      WriteSet.Version version = node == null ? null : node.version;
+      if (version == null ? other != own && other.isDiscarded() : version.value() == null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// @param start when the wait began, or 0 if it begins now
   private synchronized WriteSet.Node acquire(WriteSet.Node node, int locks, long start) {
     int needed = locks & ~node.locks;
     if (needed != 0 && writers.size() > 1 && holder(node.set, node.key, needed) != null) {
-      SqlTransaction owner = node.set.owner;
-      owner.store.lockWaits.await(
-          owner,
-          this,
-          start == 0 ? System.nanoTime() : start,
-          () -> holder(node.set, node.key, needed));
+      node.set.owner.await(
+          this, start == 0 ? System.nanoTime() : start, () -> holder(node.set, node.key, needed));
     }
     return grant(node, needed);
   }
 
   private static WriteSet.Node grant(WriteSet.Node node, int needed) {
     if (needed != 0) {
-      if (node.locks == 0) {
-        node.set.owner.locked(node);
-      }
-      node.locks |= needed;
+      node.set.owner.locked(node);
+      node.earlierLocks = (short) (node.earlierLocks << WriteSet.LOCK_BITS | node.locks);
+      node.locks = (byte) (node.locks | needed);
       node.set.owner.observe(node.key);
     }
     return node;
   }
 
   private @Nullable SqlTransaction holder(WriteSet own, byte[] key, int locks) {
-    int conflicting =
-        (locks & WriteSet.WRITE)
-            | ((locks & WriteSet.REFERENCE) != 0 ? WriteSet.REMOVE : 0)
-            | ((locks & WriteSet.REMOVE) != 0 ? WriteSet.REFERENCE : 0);
+    int conflicting = WriteSet.conflicts(locks);
     for (WriteSet other : writers) {
       WriteSet.Node node = other == own ? null : other.find(key);
       if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
@@ -165,8 +189,10 @@ final class SpaceState {
     return null;
   }
 
+  /// Undoes the last grant on a key.
   synchronized void unlock(WriteSet.Node node) {
-    node.locks = 0;
+    node.locks = (byte) (node.earlierLocks & ((1 << WriteSet.LOCK_BITS) - 1));
+    node.earlierLocks = (short) (node.earlierLocks >> WriteSet.LOCK_BITS);
     notifyAll();
   }
 

@@ -12,6 +12,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -34,6 +36,11 @@ public final class SqlStore {
   final Storage storage;
   final RowRules.Compiler compiler;
   final LockWaits lockWaits = new LockWaits();
+  private final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
+
+  /// The number of transactions that keep readers out of a table.
+  final AtomicInteger readBlockers = new AtomicInteger();
+
   final UnsyncedCommits unsynced = new UnsyncedCommits();
   final DerivedIndexes derivedIndexes = new DerivedIndexes(this);
 
@@ -83,6 +90,14 @@ public final class SqlStore {
   /// Returns the committed schema, without temporary objects and with `public` as its search path.
   public Schema schema() {
     return schema;
+  }
+
+  /// Returns a session's advisory locks.
+  public AdvisoryLocks advisoryLocks(Interrupts session) {
+    if (session.advisoryLocks == null) {
+      session.advisoryLocks = new AdvisoryLocks(advisoryLocks, session);
+    }
+    return session.advisoryLocks;
   }
 
   /// Starts a transaction. Its snapshot is taken by its first statement.

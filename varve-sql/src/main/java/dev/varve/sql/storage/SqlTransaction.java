@@ -9,6 +9,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
@@ -36,7 +39,12 @@ public final class SqlTransaction implements AutoCloseable {
   private static final int VERSION_BYTES = 56;
 
   /// A point to which the transaction can be rolled back.
-  public record Mark(int statement, int writes, int locks, @Nullable Schema schema) {}
+  public record Mark(
+      int statement,
+      int writes,
+      int locks,
+      TransactionLocks.Mark others,
+      @Nullable Schema schema) {}
 
   /// Signals that the statement must run again on a newer snapshot.
   private static final class Restart extends RuntimeException {
@@ -65,6 +73,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   final SqlMemory.Account memory;
   final DeferredChecks deferred = new DeferredChecks();
+  private final TransactionLocks locks = new TransactionLocks(this);
 
   /// The number of open results that may still read this transaction's writes.
   int readers;
@@ -106,9 +115,14 @@ public final class SqlTransaction implements AutoCloseable {
     return readOnly;
   }
 
-  /// Returns whether a statement has run.
+  /// Returns the transaction's table and advisory locks.
+  public TransactionLocks locks() {
+    return locks;
+  }
+
+  /// Returns whether a statement has run or a table was locked.
   public boolean isStarted() {
-    return statement > 0;
+    return statement > 0 || !sets.isEmpty();
   }
 
   /// Returns whether the transaction was committed, rolled back or aborted by a conflict.
@@ -210,23 +224,36 @@ public final class SqlTransaction implements AutoCloseable {
   /// Returns the current point, for [#rollbackTo].
   public Mark mark() {
     requireOpen();
-    return new Mark(statement, written.size(), locked.size(), changedSchema);
+    return new Mark(statement, written.size(), locked.size(), locks.mark(), changedSchema);
   }
 
-  /// Undoes later changes, and releases the row locks first taken for them.
+  /// Undoes later changes, and releases the locks taken for them.
   public void rollbackTo(Mark mark) {
     requireOpen();
     undo(mark);
-    while (locked.size() > mark.locks()) {
-      WriteSet.Node node = locked.removeLast();
-      node.set.space.unlock(node);
-    }
-    store.lockWaits.released(this);
+    unlockAfter(mark.locks());
+    locks.rollbackTo(mark.others());
+    store.lockWaits.released(interrupts);
     long spare = Math.min(reserved, credit - RESERVATION_STEP);
     if (spare > 0) {
       memory.charge(-spare);
       reserved -= spare;
       credit -= spare;
+    }
+  }
+
+  int lockCount() {
+    return locked.size();
+  }
+
+  /// Releases the key locks after the first `count`, which must not cover any writes.
+  void unlockAfter(int count) {
+    if (locked.size() > count) {
+      while (locked.size() > count) {
+        WriteSet.Node node = locked.removeLast();
+        node.set.space.unlock(node);
+      }
+      store.lockWaits.released(interrupts);
     }
   }
 
@@ -242,7 +269,7 @@ public final class SqlTransaction implements AutoCloseable {
     deferred.undoAfter(mark.statement());
   }
 
-  private void requireOpen() {
+  void requireOpen() {
     if (ended) {
       throw new SqlException(
           SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -284,19 +311,27 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
   TableRows rows(Table table, Schema schema) {
+    return rows(table, schema, LockMode.ROW_SHARE);
+  }
+
+  TableRows rows(Table table, Schema schema, LockMode mode) {
     requireWritable();
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
+      known.hold = locks.forStatement(known.writes.space, mode, known.hold);
       return known;
     }
     requireStored(table);
-    WriteSet writes = writes(state(table.space()));
+    SpaceState state = state(table.space());
+    ModeLock.Hold hold = locks.forStatement(state, mode, null);
+    WriteSet writes = writes(state);
     Schema latest = store.schema();
     Catalog seen = schema.catalog().base();
     if (latest.catalog() != seen && !latest.catalog().hasSameTable(seen, table.id())) {
       throw conflict();
     }
     TableRows rows = new TableRows(table, writes);
+    rows.hold = hold;
     tables.put(table.id(), rows);
     return rows;
   }
@@ -322,8 +357,23 @@ public final class SqlTransaction implements AutoCloseable {
 
   void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {
     if (holder.get() != null) {
-      store.lockWaits.await(this, monitor, System.nanoTime(), holder);
+      await(monitor, System.nanoTime(), holder);
     }
+  }
+
+  /// Waits for a lock that is taken.
+  void await(SpaceState monitor, long start, Supplier<@Nullable SqlTransaction> holder) {
+    if (!waits) {
+      throw LockWaits.notAvailable("a row");
+    }
+    store.lockWaits.await(
+        interrupts,
+        monitor,
+        start,
+        () -> {
+          SqlTransaction other = holder.get();
+          return other == null ? null : other.interrupts;
+        });
   }
 
   void locked(WriteSet.Node node) {
@@ -533,6 +583,10 @@ public final class SqlTransaction implements AutoCloseable {
     if (!sets.isEmpty()) {
       sets.forEach((_, writes) -> writes.space.leave(writes));
       store.writers.decrementAndGet();
+    }
+    locks.release();
+    if (!sets.isEmpty()) {
+      store.lockWaits.released(interrupts);
     }
     if (reserved > 0) {
       memory.charge(-reserved);

@@ -17,6 +17,8 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -82,6 +84,18 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   @Override
   public void notice(Notice notice) {
     transaction.interrupts.notices().add(notice);
+  }
+
+  @Override
+  public AdvisoryLocks advisoryLocks() {
+    return transaction.locks().advisory();
+  }
+
+  /// Waits while another transaction has locked one of the tables against readers.
+  public void awaitReadable(List<Table> tables) {
+    if (!keepOpen) {
+      transaction.locks().awaitReadable(tables);
+    }
   }
 
   @Override
@@ -181,7 +195,12 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   public @Nullable Object @Nullable [] get(
       Table table, @Nullable Object[] primaryKey, int[] columns) {
     byte[] key = Keys.prefix(table, requireNonNull(table.primaryKey()), primaryKey);
-    byte[] stored = key == null ? null : read(table.space(), key);
+    return key == null ? null : get(table, key, columns);
+  }
+
+  /// Returns the chosen columns of the row with this row key, or null.
+  public @Nullable Object @Nullable [] get(Table table, byte[] key, int[] columns) {
+    byte[] stored = read(table.space(), key);
     if (stored == null) {
       return null;
     }
@@ -349,7 +368,8 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
         return writers.get(i);
       }
     }
-    TableWriter writer = new TableWriter(this, transaction.rows(table, schema));
+    TableWriter writer =
+        new TableWriter(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
     writers.add(writer);
     return writer;
   }

@@ -6,6 +6,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
@@ -20,6 +21,9 @@ final class TableRows {
   final WriteSet writes;
   final RowRules rules;
   final IndexKeys[] secondary;
+
+  /// The table lock that the transaction last asked for.
+  ModeLock.@Nullable Hold hold;
 
   private final SqlTransaction transaction;
   private final byte @Nullable [] seriesPrefix;
@@ -60,7 +64,11 @@ final class TableRows {
 
   /// Locks a key for writing. With a fixed snapshot, the key must not have changed since then.
   Node lock(StatementContext context, WriteSet set, byte[] key) {
-    Node node = set.space.lock(set, key, WriteSet.WRITE);
+    return lock(context, set, key, WriteSet.WRITE);
+  }
+
+  Node lock(StatementContext context, WriteSet set, byte[] key, int locks) {
+    Node node = set.space.lock(set, key, locks);
     if (transaction.hasFixedSnapshot() && changed(context, node)) {
       throw transaction.conflict();
     }
@@ -73,6 +81,28 @@ final class TableRows {
     return node.version == null
         && state.lastCommit > context.view.commit
         && !Arrays.equals(state.committed(node.key), context.view.get(state.space, node.key));
+  }
+
+  /// Returns whether a committed row that nobody is deleting has the row's key in a unique index.
+  /// It takes no lock.
+  boolean isCommitted(StatementContext context, IndexKeys keys, @Nullable Object[] row) {
+    byte[] key = keys.index.deferral().deferrable() ? null : keys.uniqueKey(context, row);
+    if (key == null) {
+      return false;
+    }
+    WriteSet set = writes(keys.index);
+    Node own = set.find(key);
+    if ((own != null && own.version != null) || set.space.isBeingDeleted(set, key)) {
+      return false;
+    }
+    byte[] value = set.space.committed(key);
+    transaction.observe(key);
+    if (value != null
+        && transaction.hasFixedSnapshot()
+        && !Arrays.equals(value, context.read(set.space.space, key))) {
+      throw transaction.conflict();
+    }
+    return value != null;
   }
 
   /// Locks the row's key in a unique index, and returns the key of the row that has it, if any.
@@ -104,6 +134,9 @@ final class TableRows {
   }
 
   void remove(StatementContext context, Node node, @Nullable Object[] row) {
+    if ((node.locks & WriteSet.REMOVE) == 0) {
+      writes.space.lock(writes, node.key, WriteSet.REMOVE);
+    }
     transaction.write(node, null, -1);
     for (IndexKeys keys : secondary) {
       removeEntries(context, keys, node.key, row);

@@ -62,6 +62,24 @@ public final class TableWriter {
     return null;
   }
 
+  /// Inserts a row and returns true, unless it collides in one of the indexes. A collision leaves
+  /// no lock behind, and waits only for a transaction that inserts or deletes the key.
+  public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
+    long lastId = context.generatedId;
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    int locks = context.transaction.lockCount();
+    for (Index index : arbiters) {
+      IndexKeys keys = rows.rules.keys(index);
+      if (rows.isCommitted(context, keys, row) || rows.owner(context, keys, row) != null) {
+        context.generatedId = lastId;
+        context.transaction.unlockAfter(locks);
+        return false;
+      }
+    }
+    add(row);
+    return true;
+  }
+
   private void add(@Nullable Object[] row) {
     rows.add(context, rows.key(row, null), row, false);
     if (foreignKeys != null) {
@@ -72,7 +90,7 @@ public final class TableWriter {
 
   /// Replaces a row that the statement has read. Returns false if it already changed that row.
   public boolean update(byte[] key, @Nullable Object[] row) {
-    Node node = claim(key);
+    Node node = claim(key, WriteSet.WRITE);
     if (node == null) {
       return false;
     }
@@ -83,7 +101,7 @@ public final class TableWriter {
 
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
-    Node node = claim(key);
+    Node node = claim(key, WriteSet.WRITE | WriteSet.REMOVE);
     if (node == null) {
       return false;
     }
@@ -95,13 +113,13 @@ public final class TableWriter {
     return true;
   }
 
-  /// Locks a row that the statement has read, until the transaction ends.
-  public void lock(byte[] key) {
-    claim(key);
+  /// Locks a row that the statement is going to delete.
+  void lock(byte[] key) {
+    claim(key, WriteSet.WRITE | WriteSet.REMOVE);
   }
 
-  private @Nullable Node claim(byte[] key) {
-    Node node = rows.lock(context, rows.writes, key);
+  private @Nullable Node claim(byte[] key, int locks) {
+    Node node = rows.lock(context, rows.writes, key, locks);
     context.stale =
         context.stale
             || (!context.transaction.hasFixedSnapshot() && TableRows.changed(context, node));

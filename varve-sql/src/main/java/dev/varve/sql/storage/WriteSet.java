@@ -19,6 +19,11 @@ final class WriteSet {
   /// Marks a key that is being removed, and keeps others from referring to it.
   static final int REMOVE = 4;
 
+  /// Keeps others from writing the key, and lets them share it.
+  static final int SHARE = 8;
+
+  static final int LOCK_BITS = 4;
+
   private static final int LEVELS = 12;
   private static final Node[] NO_LINKS = {};
 
@@ -32,7 +37,10 @@ final class WriteSet {
     @Nullable Node next;
     @Nullable Node previous;
     @Nullable Version version;
-    int locks;
+    byte locks;
+
+    /// The value of `locks` before each of its additions, the latest in the lowest bits.
+    short earlierLocks;
 
     Node(WriteSet set, byte[] key, int height) {
       this.set = set;
@@ -100,6 +108,14 @@ final class WriteSet {
       changes += node.version == null ? 0 : 1;
     }
     return changes;
+  }
+
+  /// Returns the locks that exclude any of the given ones.
+  static int conflicts(int locks) {
+    return ((locks & WRITE) != 0 ? WRITE | SHARE : 0)
+        | ((locks & SHARE) != 0 ? WRITE : 0)
+        | ((locks & REFERENCE) != 0 ? REMOVE : 0)
+        | ((locks & REMOVE) != 0 ? REFERENCE : 0);
   }
 
   @Nullable Node first() {

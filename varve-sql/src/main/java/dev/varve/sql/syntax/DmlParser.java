@@ -22,17 +22,13 @@ record DmlParser(Tokens in, QueryParser queries) {
           target(),
           assignments(),
           in.accept("from") ? queries.from() : null,
-          queries.clause("where"),
+          where(),
           returning());
     }
     if (in.accept("delete")) {
       in.expect("from");
       return new Statement.Delete(
-          with,
-          target(),
-          in.accept("using") ? queries.from() : null,
-          queries.clause("where"),
-          returning());
+          with, target(), in.accept("using") ? queries.from() : null, where(), returning());
     }
     return in.accept("merge") ? merge(with) : null;
   }
@@ -187,5 +183,14 @@ record DmlParser(Tokens in, QueryParser queries) {
       in.expect(")");
     }
     return new Statement.Returning(in.list(queries::item), oldAlias, newAlias);
+  }
+
+  private @Nullable Expr where() {
+    if (!(in.at("where") && in.peek(1).is("current") && in.peek(2).is("of"))) {
+      return queries.clause("where");
+    }
+    in.expect("where", "current", "of");
+    Name cursor = in.name();
+    return new Expr.CurrentOf(cursor.text(), cursor.position());
   }
 }

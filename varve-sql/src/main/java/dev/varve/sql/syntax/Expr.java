@@ -23,6 +23,9 @@ public sealed interface Expr {
   /// `DEFAULT` in `VALUES` or `SET`.
   record Default(int position) implements Expr {}
 
+  /// `CURRENT OF cursor`, as the whole condition of `UPDATE` or `DELETE`.
+  record CurrentOf(String cursor, int position) implements Expr {}
+
   /// An operator, named by its symbol or lower-case keywords. `and` and `or` take any number of
   /// operands; `in` takes the tested value followed by the list; `row` is a row constructor.
   record Operation(String operator, List<Expr> operands, int position) implements Expr {}

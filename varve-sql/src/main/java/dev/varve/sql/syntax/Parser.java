@@ -120,6 +120,8 @@ public final class Parser {
     }
     Statement statement = new DdlParser(in, queries).statement();
     statement = statement == null ? new SessionParser(in).statement() : statement;
+    statement =
+        statement == null ? new CursorParser(in, queries, this::queryOrDml).statement() : statement;
     statement = statement == null ? new ServerParser(in, queries).statement() : statement;
     return statement == null ? queryOrDml() : statement;
   }

@@ -12,11 +12,11 @@ public record Query(
     @Nullable Expr limit,
     @Nullable Expr offset,
     boolean withTies,
-    boolean forUpdate)
+    List<Locking> locking)
     implements Statement {
   /// Creates a query that consists of a body alone.
   public Query(Body body) {
-    this(List.of(), body, List.of(), null, null, false, false);
+    this(List.of(), body, List.of(), null, null, false, List.of());
   }
 
   /// One entry of `WITH`: a query, or at the top level also a statement that changes rows.

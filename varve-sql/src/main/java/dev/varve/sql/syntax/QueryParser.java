@@ -155,26 +155,7 @@ final class QueryParser {
       throw in.error(SqlState.SYNTAX_ERROR, "WITH TIES needs ORDER BY");
     }
     return new Query(
-        with, body, order, limit == null ? null : limit.count, offset, withTies, locking());
-  }
-
-  /// Every form locks the rows of all tables exclusively, which is at least what it asks for.
-  private boolean locking() {
-    if (!in.accept("for")) {
-      return false;
-    }
-    if (in.accept("no", "key")) {
-      in.expect("update");
-    } else if (!in.acceptAny("update", "share") && !in.accept("key", "share")) {
-      throw in.expected("UPDATE or SHARE");
-    }
-    if (in.accept("of")) {
-      var _ = in.list(in::name);
-    }
-    if (in.at("nowait") || in.at("skip")) {
-      throw in.unsupported("NOWAIT or SKIP LOCKED");
-    }
-    return true;
+        with, body, order, limit == null ? null : limit.count, offset, withTies, Locking.parse(in));
   }
 
   private record Limit(Expr count, boolean withTies) {}

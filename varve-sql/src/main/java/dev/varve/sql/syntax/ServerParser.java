@@ -17,11 +17,24 @@ record ServerParser(Tokens in, QueryParser queries) {
     if (in.accept("copy")) {
       return copy();
     }
-    if (in.accept("deallocate")) {
-      in.accept("prepare");
-      return new Statement.Deallocate(in.accept("all") ? null : in.name());
+    if (in.at("listen") || in.at("notify")) {
+      throw in.unsupported("LISTEN or NOTIFY");
     }
-    return in.accept("discard", "all") ? new Statement.Discard() : null;
+    if (in.accept("unlisten")) {
+      var _ = in.accept("*") ? null : in.name();
+      return new Statement.Unlisten();
+    }
+    return in.accept("discard") ? discard() : null;
+  }
+
+  private Statement discard() {
+    if (in.acceptAny("temp", "temporary")) {
+      return new Statement.Discard("temp");
+    }
+    if (in.at("all") || in.at("plans") || in.at("sequences")) {
+      return new Statement.Discard(in.next().text());
+    }
+    throw in.expected("ALL, PLANS, SEQUENCES or TEMP");
   }
 
   private Ddl grant(boolean revoke) {

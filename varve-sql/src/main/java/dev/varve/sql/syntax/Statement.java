@@ -1,6 +1,5 @@
 package dev.varve.sql.syntax;
 
-import dev.varve.sql.exec.batch.Source;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -134,8 +133,37 @@ public sealed interface Statement
   /// `DEALLOCATE name`, or `DEALLOCATE ALL` without a name.
   record Deallocate(@Nullable Name name) implements Control {}
 
-  /// `DISCARD ALL`.
-  record Discard() implements Control {}
+  /// `DISCARD all`, `plans`, `sequences` or `temp`.
+  record Discard(String what) implements Control {}
+
+  /// `UNLISTEN`, which finds nothing to end.
+  record Unlisten() implements Control {}
+
+  /// `PREPARE name (types) AS body`. The types are SQL text.
+  record Prepare(Name name, List<String> types, Ddl.Source body) implements Control {}
+
+  /// `EXECUTE name (arguments)`. The arguments are SQL text.
+  record Execute(Name name, List<String> arguments) implements Control {}
+
+  /// `DECLARE name [[NO] SCROLL] CURSOR [WITH HOLD] FOR query`. It is planned like its query.
+  record Declare(Name name, @Nullable Boolean scroll, boolean hold, Query query)
+      implements Control {}
+
+  /// What the count of `FETCH` means: a number of rows, or the position of one row.
+  enum Direction {
+    FORWARD,
+    ABSOLUTE,
+    RELATIVE
+  }
+
+  /// `FETCH` or `MOVE`. A negative count goes backward.
+  record Fetch(Name cursor, Direction direction, long count, boolean move) implements Control {}
+
+  /// `CLOSE cursor`, or `CLOSE ALL` without a name.
+  record CloseCursor(@Nullable Name cursor) implements Control {}
+
+  /// `LOCK TABLE`. The mode is in upper case, with underscores between its words.
+  record LockTable(List<Name> tables, String mode, boolean nowait) implements Control {}
 
   /// `COPY table FROM STDIN`, or `COPY ... TO STDOUT` of a table or a query.
   record Copy(

@@ -307,6 +307,15 @@ final class Tokens {
     return new Ddl.Source(sql.substring(start, previous.end()), start);
   }
 
+  /// Like [#source], for a statement within this one whose parameters are its own.
+  Ddl.Source ownParameters(Runnable parser) {
+    return source(
+        () -> {
+          parser.run();
+          parameterCount = 0;
+        });
+  }
+
   Expr parameter() {
     reference();
     String digits = current.text();

@@ -2,6 +2,7 @@ package dev.varve.sql.exec.batch;
 
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.SpillFile;
+import dev.varve.kv.Store;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
@@ -27,6 +28,8 @@ public final class Workspace {
   private static final AtomicLong HEAP_USED = new AtomicLong();
 
   private final Supplier<StatementContext> context;
+  private final Supplier<Store> store;
+  private final Runnable cancellation;
   private final Set<SpillFile> files = new HashSet<>();
   private @Nullable MemoryReservation reservation;
   private long reserved;
@@ -34,7 +37,24 @@ public final class Workspace {
   private long spilledBytes;
 
   public Workspace(Supplier<StatementContext> context) {
+    this(context, () -> context.get().store(), () -> context.get().checkCancelled());
+  }
+
+  /// Creates a workspace that outlives its statement, and so can only store rows.
+  public Workspace(Store store, Runnable cancellation) {
+    this(
+        () -> {
+          throw new IllegalStateException("the workspace has no statement");
+        },
+        () -> store,
+        cancellation);
+  }
+
+  private Workspace(
+      Supplier<StatementContext> context, Supplier<Store> store, Runnable cancellation) {
     this.context = context;
+    this.store = store;
+    this.cancellation = cancellation;
   }
 
   /// The memory of one data structure.
@@ -83,7 +103,7 @@ public final class Workspace {
 
   private boolean reserve(long bytes, boolean force) {
     if (reservation == null) {
-      reservation = context.get().store().memoryReservation();
+      reservation = store.get().memoryReservation();
     }
     if (force) {
       reservation.reserve(bytes);
@@ -101,7 +121,7 @@ public final class Workspace {
   }
 
   SpillFile createFile() {
-    SpillFile file = context.get().store().createSpillFile();
+    SpillFile file = store.get().createSpillFile();
     files.add(file);
     return file;
   }
@@ -120,7 +140,7 @@ public final class Workspace {
 
   /// Throws if the statement was cancelled or has timed out.
   public void checkCancelled() {
-    context.get().checkCancelled();
+    cancellation.run();
   }
 
   /// Returns the most memory that was reserved at one time.

@@ -126,6 +126,10 @@ public final class OperatorBuilder {
                   among(r.columns(), needed));
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);
+          case Rel.Lock r -> {
+            Node input = narrow(r.input(), plus(needed, r.keys()));
+            yield new Node(new LockRows(environment, input, r), input.layout);
+          }
           case Rel.Compute r -> compute(r, needed);
           case Rel.Rows r ->
               new Node(

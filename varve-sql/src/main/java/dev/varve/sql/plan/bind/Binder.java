@@ -2,12 +2,13 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
@@ -49,6 +50,7 @@ public final class Binder {
 
   final FunctionRegistry functions;
   final Coercion types;
+  final RowLocking locking = new RowLocking();
   final Resolver resolver = new Resolver(this);
   final Set<Use> uses = new LinkedHashSet<>();
 
@@ -69,6 +71,7 @@ public final class Binder {
   private final @Nullable Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
+  private @Nullable CurrentRow currentRow;
   private int expressions;
   private int tables;
   private LongConsumer memory = _ -> {};
@@ -99,6 +102,9 @@ public final class Binder {
         statement instanceof Statement.Dml dml
             ? new DmlBinder(this, dml, Scope.empty()).bind()
             : bindQuery((Query) statement);
+    for (Use use : locking.locked) {
+      writes.add(new Write(use.relation(), Privilege.UPDATE, use.through()));
+    }
     return nested.isEmpty() ? command : command.with(command.source(), List.copyOf(nested));
   }
 
@@ -106,7 +112,7 @@ public final class Binder {
     Relation rows = queries.bindOutermost(query, Scope.empty());
     SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
     return new Command(
-        rows.plan(), query.forUpdate() ? lock(rows.plan()) : null, list.values(), list.describe());
+        rows.plan(), locking.isUsed() ? new Command.Lock() : null, list.values(), list.describe());
   }
 
   /// Like [#bind(Statement)], and reports the estimated size of the plan as it grows.
@@ -134,23 +140,18 @@ public final class Binder {
         .bind(expr);
   }
 
-  private static Command.Lock lock(Rel plan) {
-    List<Rel.Scan> targets = new ArrayList<>();
-    Rels.visit(
-        plan,
-        rel -> {
-          if (rel instanceof Rel.Aggregate
-              || rel instanceof Rel.Union
-              || rel instanceof Rel.Window) {
-            throw new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "FOR UPDATE cannot be combined with grouping, DISTINCT, windows or set operations");
-          }
-          if (rel instanceof Rel.Scan scan) {
-            targets.add(scan);
-          }
-        });
-    return new Command.Lock(targets);
+  List<Scalar> currentOf(String cursor, Rel.Scan target) {
+    if (currentRow != null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "a statement can have only one WHERE CURRENT OF");
+    }
+    currentRow = new CurrentRow(cursor, target.table());
+    return currentRow.conditions(target, parameterTypes.size());
+  }
+
+  /// Returns the statement's `WHERE CURRENT OF`, or null.
+  public @Nullable CurrentRow currentRow() {
+    return currentRow;
   }
 
   /// Binds a query, and returns it with the meaning of its names.

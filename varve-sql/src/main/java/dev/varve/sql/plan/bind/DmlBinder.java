@@ -157,7 +157,11 @@ final class DmlBinder {
       plan = new Rel.Join(JoinType.INNER, plan, source.plan(), List.of());
       scope = new Scope(outer, Rels.concat(targetFields, source.fields()));
     }
-    return Rels.filter(plan, new ExprBinder(binder, scope).conditions(where));
+    return Rels.filter(
+        plan,
+        where instanceof Expr.CurrentOf current
+            ? binder.currentOf(current.cursor(), target)
+            : new ExprBinder(binder, scope).conditions(where));
   }
 
   private List<Integer> ordinals(List<Name> names) {

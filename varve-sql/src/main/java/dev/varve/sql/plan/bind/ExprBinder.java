@@ -90,6 +90,7 @@ final class ExprBinder {
         }
         case Expr.Any e -> any(e);
         case Expr.Star _ -> throw new SqlException(SqlState.SYNTAX_ERROR, "* is not allowed here");
+        case Expr.CurrentOf _ -> throw new IllegalArgumentException("not an expression");
         case Expr.Default _ ->
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed here");
       };

@@ -65,6 +65,7 @@ final class FromBinder {
               "table name " + Names.quote(alias.text()) + " is used twice; give one use an alias")
           .at(alias.position());
     }
+    binder.locking.entry(alias.text(), relation.plan());
     return new Source(relation.plan(), Scope.fields(alias.text(), relation));
   }
 

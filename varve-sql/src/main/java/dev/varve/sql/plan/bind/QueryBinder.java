@@ -33,14 +33,14 @@ final class QueryBinder {
   }
 
   Relation bind(Query query, Scope outer) {
-    if (query.forUpdate()) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED, "FOR UPDATE is supported only on the outermost SELECT");
-    }
-    return bindOutermost(query, outer);
+    return bind(query, outer, true);
   }
 
   Relation bindOutermost(Query query, Scope outer) {
+    return bind(query, outer, false);
+  }
+
+  private Relation bind(Query query, Scope outer, boolean nested) {
     if (++depth > Binder.MAX_QUERY_DEPTH) {
       throw new SqlException(
           SqlState.STATEMENT_TOO_COMPLEX,
@@ -52,7 +52,7 @@ final class QueryBinder {
       rows = rows.withPlan(limit(rows.plan(), query, scope));
     }
     depth--;
-    return rows;
+    return binder.locking.apply(rows, query.locking(), nested);
   }
 
   private Rel limit(Rel input, Query query, Scope scope) {

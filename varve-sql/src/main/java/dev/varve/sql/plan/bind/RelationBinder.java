@@ -39,6 +39,9 @@ record RelationBinder(Binder binder) {
           case Table table -> scan(table, from.alias().text());
           default -> throw wrongKind(entry, name, "read");
         };
+    if (entry.id() != 0) {
+      binder.locking.named(new Use(entry.id(), binder.view), rows.plan());
+    }
     StoredQuery.Binding binding = binder.resolver.binding(false, name);
     rows = binding == null || entry.id() == 0 ? rows : asBound(rows, entry, binding);
     boolean aliased = from.alias().position() != name.position();

@@ -137,7 +137,11 @@ final class WithBinder {
     }
     Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
     CommonTable definition =
-        new CommonTable(table.name().text(), named.plan(), named.columns(), table.materialized());
+        new CommonTable(
+            table.name().text(),
+            named.plan(),
+            named.columns(),
+            table.materialized() || !query.locking().isEmpty());
     return () -> {
       Rel.CommonScan scan = definition.reference();
       return new Relation(scan, scan.columns(), named.names());
@@ -188,7 +192,7 @@ final class WithBinder {
     if (!query.order().isEmpty()
         || query.limit() != null
         || query.offset() != null
-        || query.forUpdate()) {
+        || !query.locking().isEmpty()) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
               "a recursive query cannot have ORDER BY, LIMIT or FOR UPDATE; put them on the query"

@@ -88,6 +88,7 @@ public final class Optimizer {
           case Rel.Scan r -> scan(r, filters, goal);
           case Rel.Filter r -> filter(r, filters, goal);
           case Rel.Barrier r -> barrier(r, filters, goal);
+          case Rel.Lock r -> lock(r, filters, goal);
           case Rel.Compute r -> compute(r, filters, goal);
           case Rel.Join r -> joins.plan(r, filters, goal);
           case Rel.LoopJoin r -> lateral(r, filters, goal);
@@ -156,6 +157,12 @@ public final class Optimizer {
             new ScanPlanner(
                     context, estimates, scan, applied, applied == filters ? goal : Goal.NONE)
                 .best());
+  }
+
+  private Candidate lock(Rel.Lock lock, List<Scalar> filters, Goal goal) {
+    Candidate input = plan(lock.input(), filters, goal);
+    return estimates.candidate(
+        new Rel.Lock(input.plan(), lock.targets()), input.rows(), input.cost(), input.ordered());
   }
 
   private Candidate barrier(Rel.Barrier barrier, List<Scalar> filters, Goal goal) {

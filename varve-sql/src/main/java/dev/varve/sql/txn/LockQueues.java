@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.txn;
 
 import java.util.Arrays;
 import java.util.Map;
@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 /// competes for the lock, so none starves and a commit wakes one thread instead of all.
 ///
 /// @threads under the space's monitor, except for [Ticket#awaitTurn]
-final class LockQueues {
+public final class LockQueues {
   /// A place in a queue.
-  static final class Ticket {
-    private final SqlTransaction owner;
+  public static final class Ticket {
+    private final LockOwner owner;
     private volatile @Nullable Ticket ahead;
     private @Nullable Ticket behind;
 
-    private Ticket(SqlTransaction owner) {
+    private Ticket(LockOwner owner) {
       this.owner = owner;
     }
 
     /// Waits until the ticket is the first. For deadlock detection, it waits for the one ahead.
-    synchronized void awaitTurn(long start) {
+    public synchronized void awaitTurn(LockWaits waits, long start) {
       if (ahead != null) {
-        owner.store.lockWaits.await(
+        waits.await(
             owner,
             this,
             start,
@@ -42,11 +42,13 @@ final class LockQueues {
 
   private final Map<byte[], Ticket> last = new TreeMap<>(Arrays::compareUnsigned);
 
-  boolean has(byte[] key) {
+  /// Returns whether anyone waits for a key.
+  public boolean has(byte[] key) {
     return last.containsKey(key);
   }
 
-  Ticket join(byte[] key, SqlTransaction owner) {
+  /// Takes the last place in the queue of a key.
+  public Ticket join(byte[] key, LockOwner owner) {
     Ticket ticket = new Ticket(owner);
     Ticket ahead = last.put(key, ticket);
     if (ahead != null) {
@@ -56,7 +58,8 @@ final class LockQueues {
     return ticket;
   }
 
-  void leave(byte[] key, Ticket ticket) {
+  /// Gives up a place.
+  public void leave(byte[] key, Ticket ticket) {
     Ticket ahead = ticket.ahead;
     if (ahead != null) {
       ahead.behind = ticket.behind;

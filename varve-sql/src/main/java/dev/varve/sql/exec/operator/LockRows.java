@@ -1,0 +1,81 @@
+package dev.varve.sql.exec.operator;
+
+import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.storage.RowLocks;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Locks the table rows that each row comes from, and drops the rows that `SKIP LOCKED` leaves out.
+/// It locks no more rows than its consumer expects, and after those one at a time.
+final class LockRows extends Operator.Pipe {
+  private final Environment environment;
+  private final List<Rel.LockTarget> targets;
+  private final int[] keys;
+  private final RowLocks[] locks;
+  private final Batch out;
+  private @Nullable Batch batch;
+  private int at;
+  private long expected;
+
+  LockRows(Environment environment, OperatorBuilder.Node input, Rel.Lock lock) {
+    super(input.operator(), input.operator().types);
+    this.environment = environment;
+    targets = lock.targets();
+    keys = lock.keys().stream().mapToInt(input.layout()::indexOf).toArray();
+    locks = new RowLocks[keys.length];
+    out = new Batch(types);
+  }
+
+  @Override
+  public void open(long expectedRows) {
+    for (int i = 0; i < locks.length; i++) {
+      Rel.LockTarget target = targets.get(i);
+      locks[i] =
+          new RowLocks(
+              environment.statement(), target.scan().table(), target.strength(), target.policy());
+    }
+    expected = expectedRows;
+    batch = null;
+    super.open(expectedRows);
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    out.clear();
+    while (out.size == 0) {
+      if (batch == null || at == batch.size) {
+        batch = input.next();
+        at = 0;
+      }
+      if (batch == null) {
+        return null;
+      }
+      for (; at < batch.size && out.size < Math.max(1, expected); at++) {
+        if (lock(batch, at)) {
+          out.appendRow(batch, at);
+        }
+      }
+    }
+    expected -= out.size;
+    return out;
+  }
+
+  private boolean lock(Batch rows, int row) {
+    for (int i = 0; i < keys.length; i++) {
+      if (rows.columns[keys[i]].get(row) instanceof byte[] key && !locks[i].lock(key)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    // A cached plan must not keep the transaction.
+    Arrays.fill(locks, null);
+  }
+}

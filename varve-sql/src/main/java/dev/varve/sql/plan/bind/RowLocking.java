@@ -1,0 +1,139 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.plan.CommonTable;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Use;
+import dev.varve.sql.syntax.Locking;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Binds the locking clauses of one statement. A clause covers the tables in its query's `FROM`,
+/// also within views and subqueries there, but not those of `WITH` queries or of expressions.
+final class RowLocking {
+  /// The tables and views whose rows are locked, which needs the privilege to update them.
+  final Set<Use> locked = new LinkedHashSet<>();
+
+  private final IdentityHashMap<Rel, String> aliases = new IdentityHashMap<>(4);
+  private final IdentityHashMap<Rel, List<Use>> uses = new IdentityHashMap<>(4);
+  private boolean used;
+
+  /// Returns whether any query of the statement locks rows.
+  boolean isUsed() {
+    return used;
+  }
+
+  /// Notes the plan of an entry of `FROM`.
+  void entry(String alias, Rel plan) {
+    aliases.put(plan, alias);
+  }
+
+  /// Notes that a plan stands for a table or a view.
+  void named(Use use, Rel plan) {
+    uses.computeIfAbsent(plan, _ -> new ArrayList<>(1)).add(use);
+  }
+
+  /// Adds the locks to a query's plan, which includes its limit.
+  ///
+  /// @param nested whether the query is part of another statement
+  Relation apply(Relation rows, List<Locking> clauses, boolean nested) {
+    if (clauses.isEmpty()) {
+      return rows;
+    }
+    used = true;
+    Rel plan = rows.plan();
+    Rel.Limit limit = plan instanceof Rel.Limit l && !aliases.containsKey(l) ? l : null;
+    List<Rel.LockTarget> targets = targets(limit == null ? plan : limit.input(), clauses);
+    if (limit == null) {
+      return rows.withPlan(new Rel.Lock(plan, targets));
+    }
+    // Where no row is left out, the sort and the limit can still be planned as one.
+    boolean keepsAll =
+        limit.offset() == Scalars.NULL
+            && targets.stream().noneMatch(each -> each.policy() == Locking.Policy.SKIP_LOCKED);
+    plan =
+        keepsAll
+            ? new Rel.Lock(limit, targets)
+            : new Rel.Limit(new Rel.Lock(limit.input(), targets), limit.count(), limit.offset());
+    if (!nested || keepsAll) {
+      return rows.withPlan(plan);
+    }
+    // A second run could skip other rows and so exceed the limit. Stored rows allow only one.
+    return rows.withPlan(new CommonTable("locked rows", plan, rows.columns(), true).reference());
+  }
+
+  private List<Rel.LockTarget> targets(Rel plan, List<Locking> clauses) {
+    Map<Rel.Scan, Rel.LockTarget> targets = new LinkedHashMap<>();
+    for (Locking clause : clauses) {
+      Set<String> wanted = clause.tables().stream().map(Name::text).collect(Collectors.toSet());
+      Set<String> seen = new HashSet<>();
+      List<Rel.Scan> scans = new ArrayList<>();
+      try {
+        findEntries(plan, wanted, seen, scans);
+      } catch (SqlException e) {
+        throw e.at(clause.position());
+      }
+      for (Name name : clause.tables()) {
+        if (!seen.contains(name.text())) {
+          throw new SqlException(
+                  SqlState.UNDEFINED_TABLE,
+                  Names.quote(name.text()) + " in the locking clause is not in the FROM clause")
+              .at(name.position());
+        }
+      }
+      for (Rel.Scan scan : scans) {
+        targets.merge(
+            scan,
+            new Rel.LockTarget(scan, clause.strength(), clause.policy()),
+            (a, b) ->
+                new Rel.LockTarget(
+                    scan,
+                    Collections.max(List.of(a.strength(), b.strength())),
+                    Collections.max(List.of(a.policy(), b.policy()))));
+      }
+    }
+    return List.copyOf(targets.values());
+  }
+
+  private void findEntries(Rel rel, Set<String> wanted, Set<String> seen, List<Rel.Scan> scans) {
+    String alias = aliases.get(rel);
+    if (alias == null) {
+      requireLockable(rel);
+      Rels.inputs(rel).forEach(input -> findEntries(input, wanted, seen, scans));
+      return;
+    }
+    seen.add(alias);
+    if (wanted.isEmpty() || wanted.contains(alias)) {
+      Rels.visit(
+          rel,
+          part -> {
+            requireLockable(part);
+            locked.addAll(uses.getOrDefault(part, List.of()));
+            if (part instanceof Rel.Scan scan) {
+              scans.add(scan);
+            }
+          });
+    }
+  }
+
+  private static void requireLockable(Rel rel) {
+    if (rel instanceof Rel.Aggregate || rel instanceof Rel.Union || rel instanceof Rel.Window) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "FOR UPDATE cannot be combined with grouping, DISTINCT, windows or set operations");
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.type.Names;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's table locks and advisory locks. Its row locks are in its write sets.
+public final class TransactionLocks {
+  /// The numbers of locks at a savepoint.
+  public record Mark(int tables, int advisory) {
+    private static final Mark NONE = new Mark(0, 0);
+  }
+
+  private final SqlTransaction transaction;
+  private final List<ModeLock.Hold> holds = new ArrayList<>(0);
+
+  /// Null unless a statement of this transaction has used advisory locks.
+  private @Nullable AdvisoryLocks advisory;
+
+  private boolean blocksReaders;
+
+  TransactionLocks(SqlTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /// Executes `LOCK TABLE`. It takes no snapshot, so the transaction can then read the table's
+  /// latest state at any isolation level. Returns false if the table has been replaced.
+  public boolean lock(Table table, LockMode mode, boolean wait) {
+    transaction.requireOpen();
+    SqlTransaction.requireStored(table);
+    SpaceState state = transaction.store.find(table.space());
+    if (state == null) {
+      return false;
+    }
+    if (mode == LockMode.ACCESS_EXCLUSIVE && !blocksReaders) {
+      blocksReaders = true;
+      transaction.store.readBlockers.incrementAndGet();
+    }
+    if (find(state, mode) == null && acquire(state, mode, wait) == null) {
+      throw LockWaits.notAvailable("relation " + Names.quote(table.name()));
+    }
+    // Joining the table's writers keeps schema changes out.
+    boolean waits = transaction.waits;
+    transaction.waits = wait;
+    try {
+      transaction.writes(state);
+    } finally {
+      transaction.waits = waits;
+    }
+    Table latest = transaction.schema().findTable(table.id());
+    return latest != null && latest.space().equals(table.space());
+  }
+
+  /// Takes the lock that a statement needs to change or lock rows.
+  ///
+  /// @param last the transaction's latest lock on the table, if known
+  ModeLock.Hold forStatement(SpaceState table, LockMode mode, ModeLock.@Nullable Hold last) {
+    if (last != null
+        && (last.is(table.tableLock, mode) || last.is(table.tableLock, LockMode.ROW_EXCLUSIVE))) {
+      return last;
+    }
+    ModeLock.Hold hold = find(table, mode);
+    if (hold != null) {
+      return hold;
+    }
+    hold = acquire(table, mode, transaction.waits);
+    if (hold == null) {
+      throw LockWaits.notAvailable("a table");
+    }
+    if (hold.waited()) {
+      refreshSnapshot();
+    }
+    return hold;
+  }
+
+  private ModeLock.@Nullable Hold find(SpaceState table, LockMode mode) {
+    for (int i = holds.size() - 1; i >= 0; i--) {
+      if (holds.get(i).is(table.tableLock, mode)) {
+        return holds.get(i);
+      }
+    }
+    return null;
+  }
+
+  private ModeLock.@Nullable Hold acquire(SpaceState table, LockMode mode, boolean wait) {
+    ModeLock.Hold hold =
+        wait
+            ? table.tableLock.acquire(transaction.interrupts, mode, transaction.store.lockWaits)
+            : table.tableLock.tryAcquire(transaction.interrupts, mode);
+    if (hold != null) {
+      holds.add(hold);
+    }
+    return hold;
+  }
+
+  void awaitReadable(List<Table> tables) {
+    if (transaction.store.readBlockers.get() == 0) {
+      return;
+    }
+    for (Table table : tables) {
+      SpaceState state = table.isVirtual() ? null : transaction.store.find(table.space());
+      if (state != null
+          && state.tableLock.awaitReadable(transaction.interrupts, transaction.store.lockWaits)) {
+        refreshSnapshot();
+      }
+    }
+  }
+
+  /// At `READ COMMITTED`, a statement that waited for a table must see what its holder committed.
+  private void refreshSnapshot() {
+    if (!transaction.hasFixedSnapshot()) {
+      throw transaction.conflict();
+    }
+  }
+
+  AdvisoryLocks advisory() {
+    if (advisory == null) {
+      advisory = transaction.store.advisoryLocks(transaction.interrupts);
+    }
+    advisory.transactionEnded(transaction.isEnded());
+    return advisory;
+  }
+
+  Mark mark() {
+    return holds.isEmpty() && advisory == null
+        ? Mark.NONE
+        : new Mark(holds.size(), advisory == null ? 0 : advisory.mark());
+  }
+
+  void rollbackTo(Mark mark) {
+    while (holds.size() > mark.tables()) {
+      holds.removeLast().release();
+    }
+    if (advisory != null) {
+      advisory.rollbackTo(mark.advisory());
+    }
+  }
+
+  /// Releases all locks when the transaction ends.
+  void release() {
+    rollbackTo(Mark.NONE);
+    if (blocksReaders) {
+      transaction.store.readBlockers.decrementAndGet();
+    }
+  }
+}

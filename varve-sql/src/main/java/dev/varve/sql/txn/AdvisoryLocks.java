@@ -1,0 +1,170 @@
+package dev.varve.sql.txn;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// One session's advisory locks, whose keys mean something only to the application. A lock that is
+/// taken several times must be released as often.
+///
+/// @threads the session's
+public final class AdvisoryLocks {
+  /// The most locks that a session holds.
+  private static final int COUNT_MAX = 10_000;
+
+  /// A lock and its mode. Keys given as a pair of integers are apart from those given as one.
+  public record Request(long key, boolean pair, boolean shared) {}
+
+  /// The locks of all sessions of a store.
+  ///
+  /// @threads safe
+  public static final class Table {
+    private record Key(long value, boolean pair) {}
+
+    /// @param users the number of sessions that hold the lock or ask for it, for each mode
+    private record Entry(ModeLock lock, int users) {}
+
+    private final Map<Key, Entry> entries = new ConcurrentHashMap<>();
+    private final LockWaits waits;
+
+    /// Creates an empty table.
+    public Table(LockWaits waits) {
+      this.waits = waits;
+    }
+
+    private ModeLock retain(Request request) {
+      return entries
+          .merge(
+              new Key(request.key(), request.pair()),
+              new Entry(new ModeLock(), 1),
+              (old, _) -> new Entry(old.lock(), old.users() + 1))
+          .lock();
+    }
+
+    private void release(Request request) {
+      entries.computeIfPresent(
+          new Key(request.key(), request.pair()),
+          (_, old) -> old.users() == 1 ? null : new Entry(old.lock(), old.users() - 1));
+    }
+  }
+
+  private static final class Held {
+    final ModeLock.Hold hold;
+    long bySession;
+    boolean byTransaction;
+
+    Held(ModeLock.Hold hold) {
+      this.hold = hold;
+    }
+  }
+
+  private final Table table;
+  private final LockOwner owner;
+  private final Map<Request, Held> held = new HashMap<>();
+  private final List<Request> ofTransaction = new ArrayList<>();
+  private boolean transactionEnded;
+
+  /// Creates a session's empty set of locks.
+  public AdvisoryLocks(Table table, LockOwner owner) {
+    this.table = table;
+    this.owner = owner;
+  }
+
+  /// Notes whether the running statement's transaction has ended, as it has when the later rows of
+  /// a result are read. The statement's transaction locks are then released at once.
+  public void transactionEnded(boolean ended) {
+    transactionEnded = ended;
+  }
+
+  /// Takes a lock for the session or until the transaction ends, and returns whether it did.
+  public boolean lock(Request request, boolean forTransaction, boolean wait) {
+    Held known = held.get(request);
+    if (known == null) {
+      known = acquire(request, wait);
+      if (known == null) {
+        return false;
+      }
+      held.put(request, known);
+    }
+    if (!forTransaction) {
+      known.bySession++;
+    } else if (transactionEnded) {
+      releaseIfUnused(request, known);
+    } else if (!known.byTransaction) {
+      known.byTransaction = true;
+      ofTransaction.add(request);
+    }
+    return true;
+  }
+
+  private @Nullable Held acquire(Request request, boolean wait) {
+    if (held.size() == COUNT_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a session can hold at most " + COUNT_MAX + " advisory locks");
+    }
+    LockMode mode = request.shared() ? LockMode.SHARE : LockMode.EXCLUSIVE;
+    ModeLock lock = table.retain(request);
+    ModeLock.Hold hold = null;
+    try {
+      hold = wait ? lock.acquire(owner, mode, table.waits) : lock.tryAcquire(owner, mode);
+      return hold == null ? null : new Held(hold);
+    } finally {
+      if (hold == null) {
+        table.release(request);
+      }
+    }
+  }
+
+  /// Releases a session lock once, and returns false if it was not held.
+  public boolean unlock(Request request) {
+    Held known = held.get(request);
+    if (known == null || known.bySession == 0) {
+      return false;
+    }
+    known.bySession--;
+    releaseIfUnused(request, known);
+    return true;
+  }
+
+  /// Releases all session locks.
+  public void unlockAll() {
+    Map.copyOf(held)
+        .forEach(
+            (request, known) -> {
+              known.bySession = 0;
+              releaseIfUnused(request, known);
+            });
+  }
+
+  /// Returns the number of the transaction's locks, for [#rollbackTo].
+  public int mark() {
+    return ofTransaction.size();
+  }
+
+  /// Releases the locks that the transaction took after a mark.
+  public void rollbackTo(int mark) {
+    while (ofTransaction.size() > mark) {
+      Request request = ofTransaction.removeLast();
+      Held known = requireNonNull(held.get(request));
+      known.byTransaction = false;
+      releaseIfUnused(request, known);
+    }
+  }
+
+  private void releaseIfUnused(Request request, Held known) {
+    if (known.bySession == 0 && !known.byTransaction) {
+      held.remove(request);
+      known.hold.release();
+      table.release(request);
+      table.waits.released(owner);
+    }
+  }
+}

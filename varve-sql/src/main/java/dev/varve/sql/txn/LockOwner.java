@@ -1,0 +1,13 @@
+package dev.varve.sql.txn;
+
+/// A session, as the holder of locks. It waits for at most one lock at a time.
+public interface LockOwner {
+  /// Throws if the running statement was cancelled or has timed out.
+  void check();
+
+  /// Returns the longest wait for one lock; 0 means no limit.
+  long lockTimeoutMillis();
+
+  /// Notes whether the session makes progress, and returns the previous state.
+  boolean setWorking(boolean working);
+}

@@ -1,0 +1,109 @@
+package dev.varve.sql.txn;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A lock that sessions hold in [LockMode]s, for a table or an advisory key.
+///
+/// Conflicting requests are granted in order of arrival, so a stream of writers cannot starve a
+/// stronger request. A session that already holds the lock skips the queue, which may be waiting
+/// for it.
+///
+/// @threads safe
+public final class ModeLock {
+  /// One grant of the lock.
+  public final class Hold {
+    private final LockOwner owner;
+    private final LockMode mode;
+    private boolean waited;
+    private boolean released;
+
+    private Hold(LockOwner owner, LockMode mode) {
+      this.owner = owner;
+      this.mode = mode;
+    }
+
+    /// Returns whether the request had to wait.
+    public boolean waited() {
+      return waited;
+    }
+
+    /// Returns whether this still holds the given lock in the given mode.
+    public boolean is(ModeLock lock, LockMode wanted) {
+      return !released && lock == ModeLock.this && mode == wanted;
+    }
+
+    /// Gives up the grant.
+    public void release() {
+      released = true;
+      synchronized (ModeLock.this) {
+        holds.remove(this);
+        if (!queue.isEmpty()) {
+          ModeLock.this.notifyAll();
+        }
+      }
+    }
+  }
+
+  private final List<Hold> holds = new ArrayList<>(0);
+  private final List<Hold> queue = new ArrayList<>(0);
+
+  /// Takes the lock, or returns null if that would have to wait.
+  public synchronized @Nullable Hold tryAcquire(LockOwner owner, LockMode mode) {
+    Hold request = new Hold(owner, mode);
+    if (blocker(request) != null) {
+      return null;
+    }
+    holds.add(request);
+    return request;
+  }
+
+  /// Takes the lock, and waits for it if necessary.
+  public synchronized Hold acquire(LockOwner owner, LockMode mode, LockWaits waits) {
+    Hold request = new Hold(owner, mode);
+    if (blocker(request) != null) {
+      request.waited = true;
+      queue.add(request);
+      try {
+        waits.await(owner, this, System.nanoTime(), () -> blocker(request));
+      } finally {
+        queue.remove(request);
+        notifyAll();
+      }
+    }
+    holds.add(request);
+    return request;
+  }
+
+  /// Waits until no other session holds `ACCESS EXCLUSIVE`, and returns whether one did.
+  public synchronized boolean awaitReadable(LockOwner owner, LockWaits waits) {
+    Hold request = new Hold(owner, LockMode.ACCESS_SHARE);
+    if (conflict(holds, request) == null) {
+      return false;
+    }
+    waits.await(owner, this, System.nanoTime(), () -> conflict(holds, request));
+    return true;
+  }
+
+  private @Nullable LockOwner blocker(Hold request) {
+    LockOwner holder = conflict(holds, request);
+    if (holder != null
+        || queue.isEmpty()
+        || holds.stream().anyMatch(hold -> hold.owner == request.owner)) {
+      return holder;
+    }
+    return conflict(queue, request);
+  }
+
+  /// Returns the owner of the first conflicting entry before the request.
+  private static @Nullable LockOwner conflict(List<Hold> entries, Hold request) {
+    for (int i = 0; i < entries.size() && entries.get(i) != request; i++) {
+      Hold other = entries.get(i);
+      if (other.owner != request.owner && other.mode.conflictsWith(request.mode)) {
+        return other.owner;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,216 @@
+# Row locks, table locks and advisory locks.
+
+## A job queue
+CREATE TABLE jobs (id int PRIMARY KEY, worker text) => ok
+INSERT INTO jobs SELECT n, NULL FROM generate_series(1, 8) n => ok 8
+BEGIN => ok
+SELECT id FROM jobs WHERE worker IS NULL ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED => 1; 2
+b: BEGIN => ok
+b: UPDATE jobs SET worker = 'b' WHERE id = (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id => 3
+c: WITH next AS (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id DESC LIMIT 2 FOR UPDATE SKIP LOCKED) UPDATE jobs SET worker = 'c' FROM next WHERE jobs.id = next.id RETURNING jobs.id => @unordered 7; 8
+c: DELETE FROM jobs WHERE id IN (SELECT id FROM jobs ORDER BY id % 7, id LIMIT 3 FOR UPDATE SKIP LOCKED) RETURNING id => @unordered 4; 7; 8
+c: SELECT id FROM jobs ORDER BY id FOR SHARE SKIP LOCKED => 5; 6
+c: SELECT id FROM jobs WHERE id = 1 FOR UPDATE NOWAIT => error 55P03
+c: SELECT id FROM jobs WHERE id = 1 FOR UPDATE SKIP LOCKED => (no rows)
+c: SELECT id FROM jobs ORDER BY id OFFSET 1 LIMIT 1 FOR UPDATE SKIP LOCKED => 6
+COMMIT => ok
+b: COMMIT => ok
+
+## The four strengths
+CREATE TABLE t (id int PRIMARY KEY, code int UNIQUE, n int) => ok
+INSERT INTO t VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0), (4, 4, 0) => ok 4
+BEGIN => ok
+SELECT id FROM t WHERE id = 1 FOR KEY SHARE => 1
+SELECT id FROM t WHERE id = 2 FOR SHARE => 2
+SELECT id FROM t WHERE id = 3 FOR NO KEY UPDATE => 3
+SELECT id FROM t WHERE id = 4 FOR UPDATE => 4
+b: SELECT id FROM t ORDER BY id FOR KEY SHARE SKIP LOCKED => 1; 2; 3
+b: SELECT id FROM t ORDER BY id FOR SHARE SKIP LOCKED => 1; 2
+b: SELECT id FROM t ORDER BY id FOR NO KEY UPDATE SKIP LOCKED => 1
+b: SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED => (no rows)
+b: UPDATE t SET n = 1 WHERE id = 1 => ok 1
+b: UPDATE t SET code = 9 WHERE id = 1 => @blocks
+c: UPDATE t SET n = 1 WHERE id = 2 => @blocks
+COMMIT => ok
+b: ... => ok 1
+c: ... => ok 1
+BEGIN => ok
+UPDATE t SET n = 2 WHERE id = 1 => ok 1
+DELETE FROM t WHERE id = 2 => ok 1
+UPDATE t SET code = 8 WHERE id = 3 => ok 1
+b: SELECT id FROM t ORDER BY id FOR KEY SHARE SKIP LOCKED => 1; 4
+ROLLBACK => ok
+
+## A foreign key takes KEY SHARE
+CREATE TABLE parent (id int PRIMARY KEY, code int UNIQUE) => ok
+CREATE TABLE child (id int REFERENCES parent, code int REFERENCES parent (code)) => ok
+INSERT INTO parent VALUES (1, 10), (2, 20), (3, 30) => ok 3
+BEGIN => ok
+INSERT INTO child VALUES (1, 20) => ok 1
+b: SELECT id FROM parent ORDER BY id FOR NO KEY UPDATE NOWAIT => 1; 2; 3
+b: SELECT id FROM parent ORDER BY id FOR UPDATE SKIP LOCKED => 3
+COMMIT => ok
+BEGIN => ok
+SELECT id FROM parent WHERE id = 3 FOR UPDATE => 3
+b: INSERT INTO child VALUES (NULL, 30) => @blocks
+COMMIT => ok
+b: ... => ok 1
+
+## Two sharers that upgrade deadlock
+CREATE TABLE t (id int PRIMARY KEY) => ok
+INSERT INTO t VALUES (1) => ok 1
+BEGIN => ok
+SET deadlock_timeout = '1min' => ok
+SELECT * FROM t FOR SHARE => 1
+b: BEGIN => ok
+b: SELECT * FROM t FOR SHARE => 1
+DELETE FROM t => @blocks
+b: DELETE FROM t => error 40P01
+... => ok 1
+COMMIT => ok
+b: ROLLBACK => ok
+
+## A waiter sees the new row
+CREATE TABLE t (id int PRIMARY KEY, n int) => ok
+INSERT INTO t VALUES (1, 0), (2, 0) => ok 2
+BEGIN => ok
+UPDATE t SET n = 5 WHERE id = 1 => ok 1
+b: SELECT * FROM t WHERE n = 0 ORDER BY id LIMIT 1 FOR UPDATE => @blocks
+c: SELECT * FROM t ORDER BY id FOR SHARE => @blocks
+COMMIT => ok
+b: ... => 2|0
+c: ... => 1|5; 2|0
+BEGIN ISOLATION LEVEL REPEATABLE READ => ok
+SELECT count(*) FROM t => 2
+b: UPDATE t SET n = 6 => ok 2
+SELECT * FROM t WHERE id = 1 FOR KEY SHARE => 1|5
+SELECT * FROM t WHERE id = 1 FOR SHARE => error 40001
+ROLLBACK => ok
+
+## Which tables a clause covers
+CREATE TABLE a (id int PRIMARY KEY) => ok
+CREATE TABLE z (id int) => ok
+CREATE VIEW v AS SELECT id FROM z => ok
+INSERT INTO a VALUES (1), (2), (3) => ok 3
+INSERT INTO z VALUES (1), (2), (3) => ok 3
+BEGIN => ok
+SELECT * FROM a x JOIN z ON x.id = z.id WHERE x.id = 1 FOR UPDATE OF x => 1|1
+SELECT * FROM a LEFT JOIN z USING (id) WHERE id = 1 FOR UPDATE OF a => 1
+SELECT * FROM a, v WHERE a.id = 2 AND v.id = 2 FOR UPDATE OF v FOR KEY SHARE OF a => 2|2
+SELECT * FROM (SELECT * FROM a FOR NO KEY UPDATE) s WHERE id = 3 => 3
+SELECT * FROM a WHERE id = 1 AND id IN (SELECT id FROM z) FOR UPDATE => 1
+b: SELECT id FROM a ORDER BY id FOR SHARE SKIP LOCKED => 2
+b: SELECT id FROM z ORDER BY id FOR SHARE SKIP LOCKED => 1; 3
+ROLLBACK => ok
+SELECT * FROM a x FOR UPDATE OF a => error 42P01
+SELECT count(*) FROM a FOR UPDATE => error 0A000
+SELECT DISTINCT id FROM a FOR SHARE => error 0A000
+SELECT count(*) FROM (SELECT * FROM a FOR UPDATE) s => 3
+SELECT a.id FROM a, (SELECT max(id) m FROM z) s WHERE id = m FOR UPDATE OF a => 3
+SELECT id FROM a WHERE id = 1 FOR READ ONLY => 1
+BEGIN READ ONLY => ok
+SELECT * FROM a WHERE id = 9 FOR SHARE => error 25006
+ROLLBACK => ok
+
+## Savepoints and errors release locks
+CREATE TABLE t (id int PRIMARY KEY) => ok
+INSERT INTO t VALUES (1), (2) => ok 2
+BEGIN => ok
+SELECT * FROM t WHERE id = 1 FOR SHARE => 1
+SAVEPOINT s => ok
+DELETE FROM t => ok 2
+LOCK t IN EXCLUSIVE MODE => ok
+SELECT 1 / 0 => error 22012
+b: SELECT * FROM t ORDER BY id FOR SHARE NOWAIT => 1; 2
+b: SELECT * FROM t ORDER BY id FOR UPDATE SKIP LOCKED => 2
+ROLLBACK => ok
+BEGIN => ok
+DELETE FROM t => ok 2
+SELECT 1 / 0 => error 22012
+b: SELECT * FROM t ORDER BY id FOR UPDATE NOWAIT => 1; 2
+ROLLBACK => ok
+
+## DO NOTHING does not lock the existing row
+CREATE TABLE t (id int PRIMARY KEY, code int UNIQUE, n int) => ok
+INSERT INTO t VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0) => ok 3
+BEGIN => ok
+INSERT INTO t VALUES (1, 7, 0), (8, 2, 0) ON CONFLICT DO NOTHING => ok
+b: INSERT INTO t VALUES (1, 1, 0) ON CONFLICT DO NOTHING => ok
+b: UPDATE t SET n = 1 WHERE id = 1 => ok 1
+b: DELETE FROM t WHERE id = 2 => ok 1
+b: INSERT INTO t VALUES (8, 7, 0) => ok 1
+SELECT id FROM t WHERE id = 1 FOR UPDATE => 1
+b: INSERT INTO t VALUES (1, 9, 0) ON CONFLICT DO NOTHING => ok
+DELETE FROM t WHERE id = 3 => ok 1
+INSERT INTO t VALUES (4, 4, 0) => ok 1
+b: INSERT INTO t VALUES (3, 30, 1) ON CONFLICT DO NOTHING => @blocks
+c: BEGIN => ok
+c: INSERT INTO t VALUES (4, 40, 1) ON CONFLICT DO NOTHING => @blocks
+COMMIT => ok
+b: ... => ok 1
+c: ... => ok
+SELECT * FROM t ORDER BY id FOR UPDATE NOWAIT => 1|1|1; 3|30|1; 4|4|0; 8|7|0
+c: COMMIT => ok
+BEGIN ISOLATION LEVEL REPEATABLE READ => ok
+SELECT count(*) FROM t => 4
+b: INSERT INTO t VALUES (5, 5, 0) => ok 1
+INSERT INTO t VALUES (5, 5, 0) ON CONFLICT DO NOTHING => error 40001
+ROLLBACK => ok
+
+## Table locks
+CREATE TABLE t (n int) => ok
+LOCK t => error 25P01
+BEGIN => ok
+LOCK TABLE t IN SHARE MODE => ok
+b: BEGIN => ok
+b: LOCK t IN SHARE MODE NOWAIT => ok
+b: SELECT * FROM t FOR UPDATE => (no rows)
+b: LOCK t IN SHARE ROW EXCLUSIVE MODE NOWAIT => error 55P03
+b: ROLLBACK => ok
+b: INSERT INTO t SELECT count(*) FROM t => @blocks
+INSERT INTO t VALUES (0) => ok 1
+COMMIT => ok
+b: ... => ok 1
+BEGIN => ok
+LOCK t => ok
+b: SELECT n FROM t ORDER BY n => @blocks
+TRUNCATE t => ok
+INSERT INTO t VALUES (7) => ok 1
+COMMIT => ok
+b: ... => 7
+BEGIN => ok
+UPDATE t SET n = 8 => ok 1
+b: BEGIN ISOLATION LEVEL REPEATABLE READ => ok
+b: LOCK t IN EXCLUSIVE MODE => @blocks
+c: DELETE FROM t WHERE n = 99 => @blocks
+COMMIT => ok
+b: ... => ok
+b: SELECT * FROM t => 8
+b: COMMIT => ok
+c: ... => ok
+BEGIN => ok
+LOCK missing => error 42P01
+ROLLBACK => ok
+BEGIN => ok
+LOCK t IN SOME MODE => error 42601
+ROLLBACK => ok
+
+## Advisory locks
+SELECT pg_advisory_lock(1), pg_advisory_lock(1), pg_advisory_lock_shared(2) => ''|''|''
+b: SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(0, 1), pg_try_advisory_lock_shared(2), pg_try_advisory_lock(2) => f|t|t|f
+SELECT pg_advisory_unlock(1), pg_advisory_unlock(2), pg_advisory_unlock(3) => t|f|f
+b: SELECT pg_advisory_xact_lock(1) => @blocks
+SELECT pg_advisory_unlock_all() => ''
+b: ... => ''
+BEGIN => ok
+SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_lock(5) => t|t
+SAVEPOINT s => ok
+SELECT pg_try_advisory_xact_lock(6) => t
+ROLLBACK TO s => ok
+b: SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(6) => f|t
+ROLLBACK => ok
+b: SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(5) => t|f
+DISCARD ALL => ok
+b: SELECT pg_try_advisory_xact_lock(5) => t
+SELECT count(*) FILTER (WHERE pg_try_advisory_xact_lock(n)) FROM generate_series(100, 150) n => 51
+b: SELECT pg_try_advisory_xact_lock(150) => t
