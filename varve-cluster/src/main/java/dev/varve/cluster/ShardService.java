@@ -16,7 +16,6 @@ import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.shard.NotCommittedException;
-import dev.varve.server.transaction.WholeShards;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +83,11 @@ final class ShardService implements Sharding {
   @Override
   public boolean isSharded() {
     return !controller.layout().shards().isEmpty();
+  }
+
+  @Override
+  public boolean isUpgraded() {
+    return status.formation().version() >= 2;
   }
 
   @Override

@@ -14,6 +14,9 @@ public interface Sharding {
   /// Returns whether shards besides shard 0 exist.
   boolean isSharded();
 
+  /// Returns whether the cluster version is at least 2, so that every node runs 0.2.0 or later.
+  boolean isUpgraded();
+
   /// Returns the last known owner of a slot. Only the shard itself knows for certain.
   int shardOf(int slot);
 

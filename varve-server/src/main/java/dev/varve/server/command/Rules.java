@@ -8,17 +8,21 @@ import org.jspecify.annotations.Nullable;
 ///   words are certain to hold no secret; 0 if it is not audited
 /// @param neverQueued trait `never_queued`: it runs at once, even after `MULTI`
 /// @param whileSubscribed trait `while_subscribed`: a RESP2 subscriber may send it
-public record Rules(int auditedWords, boolean neverQueued, boolean whileSubscribed) {
-  public static final Rules NONE = new Rules(0, false, false);
+/// @param inspects trait `inspects`: it does not count as a use of its keys, for eviction
+public record Rules(
+    int auditedWords, boolean neverQueued, boolean whileSubscribed, boolean inspects) {
+  public static final Rules NONE = new Rules(0, false, false, false);
 
   /// Returns these rules with an upper-case trait applied, or null if the trait names no rule.
   @Nullable Rules with(String trait) {
     return switch (trait) {
-      case "NEVER_QUEUED" -> new Rules(auditedWords, true, whileSubscribed);
-      case "WHILE_SUBSCRIBED" -> new Rules(auditedWords, neverQueued, true);
+      case "NEVER_QUEUED" -> new Rules(auditedWords, true, whileSubscribed, inspects);
+      case "WHILE_SUBSCRIBED" -> new Rules(auditedWords, neverQueued, true, inspects);
+      case "INSPECTS" -> new Rules(auditedWords, neverQueued, whileSubscribed, true);
       default ->
           trait.startsWith("AUDIT:")
-              ? new Rules(Integer.parseInt(trait.substring(6)), neverQueued, whileSubscribed)
+              ? new Rules(
+                  Integer.parseInt(trait.substring(6)), neverQueued, whileSubscribed, inspects)
               : null;
     };
   }

@@ -42,7 +42,17 @@ public enum Setting {
   BACKUP_INTERVAL(Kind.DURATION, "0"),
   BACKUP_KEEP(Kind.COUNT, "7"),
   VERIFY_INTERVAL(Kind.DURATION, "7d"),
-  VERIFY_RATE(Kind.BYTES, "16MiB");
+  VERIFY_RATE(Kind.BYTES, "16MiB"),
+  MAXMEMORY(Kind.LIMIT, "0"),
+  MAXMEMORY_POLICY(Kind.POLICY, "noeviction"),
+  NOTIFY_KEYSPACE_EVENTS(Kind.EVENTS, ""),
+  TRACKING_TABLE_MAX_KEYS(Kind.NATURAL, "1000000"),
+  LATENCY_MONITOR_THRESHOLD(Kind.NATURAL, "0");
+
+  /// The classes of keyspace events that `A` stands for. Varve has no modules, whose class is `d`.
+  public static final String COMMON_EVENTS = "g$lshzxetd";
+
+  private static final String ALL_EVENTS = COMMON_EVENTS + "nKEm";
 
   /// The syntax and range of a value.
   private enum Kind {
@@ -55,6 +65,10 @@ public enum Setting {
     COUNT("a positive integer", 1, Integer.MAX_VALUE),
     LENGTH("an integer from 0 to 10000", 0, 10_000),
     INTEGER("an integer of at least -1", -1, Integer.MAX_VALUE),
+    NATURAL("an integer of at least 0", 0, Integer.MAX_VALUE),
+    LIMIT("0 or a size such as 100mb or 2GiB", 0, Long.MAX_VALUE),
+    POLICY("one of " + String.join(", ", EvictionPolicy.labels()), 0, Integer.MAX_VALUE),
+    EVENTS("letters out of A" + ALL_EVENTS, 0, 0),
     BYTES("a size of at least 1KiB, such as 64MiB", 1024, 1L << 50),
     DURATION("a duration such as 30s, 15m, 12h or 7d", 0, TimeUnit.DAYS.toMillis(36_500));
 
@@ -96,6 +110,11 @@ public enum Setting {
       case MAX_CLIENTS,
           MAX_MULTI_COMMANDS,
           IDLE_TIMEOUT,
+          MAXMEMORY,
+          MAXMEMORY_POLICY,
+          NOTIFY_KEYSPACE_EVENTS,
+          TRACKING_TABLE_MAX_KEYS,
+          LATENCY_MONITOR_THRESHOLD,
           SLOWLOG_LOG_SLOWER_THAN,
           SLOWLOG_MAX_LEN ->
           true;
@@ -115,7 +134,7 @@ public enum Setting {
         throw invalid(text);
       }
       return value;
-    } catch (ConfigException | NumberFormatException e) {
+    } catch (ConfigException | IllegalArgumentException e) {
       throw invalid(text);
     }
   }
@@ -124,14 +143,45 @@ public enum Setting {
     return switch (kind) {
       case TEXT -> 0;
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
-      case PORT, COUNT, LENGTH, INTEGER, ITERATIONS -> Long.parseLong(text);
+      case PORT, COUNT, LENGTH, INTEGER, ITERATIONS, NATURAL -> Long.parseLong(text);
       case PORT_OR_OFF -> text.equals("off") ? 0 : Long.parseLong(text);
       case OPTIONAL_PORT ->
           text.matches("auto|off") ? 0 : Long.parseLong(text.replaceFirst("^auto:", ""));
+      case LIMIT -> typed(withRedisUnit(text)).getBytes(key());
+      case POLICY -> EvictionPolicy.labels().indexOf(text.toLowerCase(Locale.ROOT));
+      case EVENTS ->
+          text.chars().allMatch(each -> each == 'A' || ALL_EVENTS.indexOf(each) >= 0) ? 0 : -1;
       case BYTES -> typed(text).getBytes(key());
       case DURATION ->
           typed(text.matches("[\\d.]+") ? text + "s" : text)
               .getDuration(key(), TimeUnit.MILLISECONDS);
+    };
+  }
+
+  /// In Redis, `mb` is a power of two and `m` a power of ten, in either case.
+  private static String withRedisUnit(String text) {
+    String upper = text.toUpperCase(Locale.ROOT);
+    if (upper.matches("\\d+[KMG]B")) {
+      return upper.replace("B", "iB");
+    }
+    return upper.matches("\\d+[KMG]") ? upper.replace('K', 'k') + "B" : text;
+  }
+
+  /// Returns a valid value as `CONFIG GET` shows it.
+  public String normalize(String text) {
+    return switch (kind) {
+      case LIMIT -> Long.toString(number(text));
+      case POLICY -> text.toLowerCase(Locale.ROOT);
+      case EVENTS -> {
+        String given = text.replace("A", COMMON_EVENTS);
+        StringBuilder ordered = new StringBuilder();
+        ALL_EVENTS
+            .chars()
+            .filter(each -> given.indexOf(each) >= 0)
+            .forEach(ordered::appendCodePoint);
+        yield ordered.toString().replace(COMMON_EVENTS, "A");
+      }
+      default -> text;
     };
   }
 

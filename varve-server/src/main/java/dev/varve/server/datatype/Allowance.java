@@ -7,15 +7,27 @@ public final class Allowance {
   /// The estimated heap bytes of the objects around one element.
   private static final int ELEMENT_OVERHEAD = 48;
 
-  private final long limit;
+  private final long max;
+  private long limit;
   private long used;
 
   Allowance(long limit) {
+    this.max = limit;
     this.limit = limit;
   }
 
   void reset() {
     used = 0;
+    limit = max;
+  }
+
+  /// Lowers the limit for the current command.
+  public void lowerTo(long bytes) {
+    limit = Math.min(limit, bytes);
+  }
+
+  public boolean isExceeded() {
+    return used > limit;
   }
 
   /// Accounts for an element of `bytes` bytes.

@@ -146,6 +146,7 @@ public final class ConsumerGroup {
     if (reader == null) {
       reader = new Reader(entry.parts(), consumer, Bytes.prefixed(Packed.EMPTY.bytes(), now, -1));
       loaded.put(consumer, reader);
+      stream.announce("xgroup-createconsumer");
     }
     reader.seenAt = now;
     return reader;

@@ -65,6 +65,10 @@ public final class Database {
     return ByteBuffer.allocate(Integer.BYTES).putInt(generation).array();
   }
 
+  Databases owner() {
+    return owner;
+  }
+
   Storage storage() {
     return storage;
   }
@@ -99,6 +103,14 @@ public final class Database {
 
   /// Reads a key, which need not exist.
   public Entry entry(byte[] key) {
+    Entry entry = lookUp(key);
+    if (owner.access != null) {
+      owner.access.accessed(key, entry, now());
+    }
+    return entry;
+  }
+
+  private Entry lookUp(byte[] key) {
     CRC32C hash = new CRC32C();
     hash.update(key, 0, key.length);
     byte[] storedKey = storedKey(((long) Slots.of(key) << 32) | hash.getValue(), key);
@@ -129,8 +141,11 @@ public final class Database {
 
   /// Updates the counts and the expiry index after a key's record changed.
   void changed(byte[] key, Header before, Header after) {
-    if (before.expiresAt() != after.expiresAt()) {
-      reindex(key, before.expiresAt(), after.expiresAt());
+    if (before.dueAt() != after.dueAt()) {
+      reindex(key, before.dueAt(), after.dueAt());
+    }
+    if (after.fields().first() != 0) {
+      storage.upgrade();
     }
     int added = Boolean.compare(after.type() != Type.NONE, before.type() != Type.NONE);
     int addedExpiring = Boolean.compare(after.expiresAt() != 0, before.expiresAt() != 0);
@@ -148,6 +163,12 @@ public final class Database {
     owner.listener.changed(index, key);
   }
 
+  void announce(EventClass type, String event, byte[] key) {
+    if (owner.listener.wants(type) && !owner.quiet && index != Databases.INTERNAL) {
+      owner.listener.announced(new KeyEvent(type, event, new DatabaseKey(index, key)));
+    }
+  }
+
   private void reindex(byte[] key, long before, long after) {
     if (before != 0) {
       storage.expiry.delete(expiryKey(before, key));
@@ -161,10 +182,12 @@ public final class Database {
     }
   }
 
-  /// Removes expired keys until their [Storage#weight] reaches `limit`, and returns that weight.
+  /// Removes expired keys and fields until their [Storage#weight] reaches `limit`, and returns that
+  /// weight.
   int removeExpired(int limit) {
     byte[] end = expiryKey(now(), Bytes.EMPTY);
-    if (expiring == 0 || Arrays.compareUnsigned(expiryFloor, end) >= 0) {
+    boolean mayExpire = expiring > 0 || (size > 0 && storage.isUpgraded());
+    if (!mayExpire || Arrays.compareUnsigned(expiryFloor, end) >= 0) {
       return 0;
     }
     int removed = 0;
@@ -175,8 +198,12 @@ public final class Database {
         if (owner.reserved.test(key)) {
           return removed;
         }
-        owner.expiredKeys++;
-        entry(key).delete();
+        Entry entry = entry(key);
+        if (entry.exists()) {
+          removed += Members.hash(entry).removeExpired(limit - removed);
+        } else {
+          entry.delete();
+        }
       }
     }
     if (removed < limit) {
@@ -209,6 +236,45 @@ public final class Database {
       }
     }
     return 0;
+  }
+
+  /// Receives a key and its expiry time, or 0, and returns whether to continue.
+  @FunctionalInterface
+  interface TimeVisitor {
+    boolean visit(byte[] key, long expiresAt);
+  }
+
+  /// Visits up to `count` stored keys from a position on, and returns the position at which to
+  /// continue. The first position is empty, and follows the last.
+  byte[] visitFrom(byte[] position, int count, TimeVisitor visitor) {
+    byte[] from = Bytes.after(Integer.BYTES, position);
+    Bytes.putInt(from, 0, generation);
+    try (Scan scan =
+        storage.keys.scan(KeyRange.of(from, storedKey(POSITIONS, Bytes.EMPTY)), false)) {
+      boolean more = true;
+      for (int seen = 0; scan.next(); seen++) {
+        if (!more || seen == count) {
+          return Bytes.tail(scan.key(), Integer.BYTES);
+        }
+        more =
+            visitor.visit(Bytes.tail(scan.key(), KEY_PREFIX), Header.of(scan.value()).expiresAt());
+      }
+    }
+    return Bytes.EMPTY;
+  }
+
+  /// Visits the keys of the expiry index, soonest first.
+  void visitExpiring(TimeVisitor visitor) {
+    try (Scan scan =
+        storage.expiry.scan(
+            KeyRange.prefix(prefix()).intersect(KeyRange.atLeast(expiryFloor)), false)) {
+      boolean more = true;
+      for (boolean first = true; more && scan.next(); first = false) {
+        expiryFloor = first ? scan.key() : expiryFloor;
+        byte[] key = Bytes.tail(scan.key(), EXPIRY_PREFIX);
+        more = visitor.visit(key, Header.of(lookUp(key).record()).expiresAt());
+      }
+    }
   }
 
   /// Returns a random key, or null if there is none.

@@ -1,8 +1,11 @@
 package dev.varve.server.datatype;
 
+import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.View;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The numbered databases of one shard.
@@ -22,8 +25,12 @@ public final class Databases {
   Predicate<byte[]> reserved = _ -> false;
 
   long expiredKeys;
+  long expiredFields;
+  boolean quiet;
+  @Nullable AccessListener access;
 
-  private final View view;
+  final View view;
+  private final Evictor evictor;
   private final Database[] databases = new Database[COUNT + 1];
   private long epoch;
   private long now;
@@ -40,6 +47,7 @@ public final class Databases {
     this.listener = listener;
     storage = new Storage(view, new Allowance(readLimitBytes));
     Arrays.setAll(databases, index -> new Database(this, index));
+    evictor = new Evictor(this);
     load();
   }
 
@@ -54,10 +62,37 @@ public final class Databases {
   /// Starts a command that sees `nowMillis` as the current time.
   public void begin(long nowMillis) {
     now = nowMillis;
+    access = null;
     storage.allowance.reset();
     if (epoch != view.epoch()) {
       load();
     }
+  }
+
+  /// Reports the lookups of the command that has just begun.
+  public void reportAccess(AccessListener receiver) {
+    access = receiver;
+  }
+
+  /// Runs `work` without keyspace events.
+  public <T> T quietly(Supplier<T> work) {
+    boolean before = quiet;
+    quiet = true;
+    try {
+      return work.get();
+    } finally {
+      quiet = before;
+    }
+  }
+
+  /// Reports a keyspace event that no [Entry] is at hand for.
+  public void announce(KeyEvent event) {
+    get(event.key().database()).announce(event.type(), event.name(), event.key().key());
+  }
+
+  /// Allows data that earlier releases cannot read only while `condition` holds.
+  public void upgradeOnlyIf(BooleanSupplier condition) {
+    storage.upgradeAllowed = condition;
   }
 
   long now() {
@@ -87,6 +122,25 @@ public final class Databases {
     return get(key.database()).entry(key.key());
   }
 
+  /// Returns the number of keys in a slot of a database.
+  public long countInSlot(int index, int slot) {
+    long[] count = {0};
+    visitSlot(index, slot, _ -> ++count[0] > 0);
+    return count[0];
+  }
+
+  /// Visits the keys in a slot of a database until the visitor returns false.
+  public void visitSlot(int index, int slot, Predicate<byte[]> visitor) {
+    try (Scan scan = storage.keys.scan(get(index).slots(slot, slot), false)) {
+      boolean more = true;
+      while (more && scan.next()) {
+        more =
+            !Header.of(scan.value()).isLiveAt(now)
+                || visitor.test(Bytes.tail(scan.key(), Database.KEY_PREFIX));
+      }
+    }
+  }
+
   /// Removes all data of all databases at once.
   public void clear() {
     for (Database database : databases) {
@@ -106,9 +160,24 @@ public final class Databases {
     return storage.clean(STEP) || left <= 0;
   }
 
-  /// Returns the number of expired keys that [#maintain] has removed since startup.
+  /// Returns the number of expired keys that were removed since startup or [#resetStatistics].
   public long expiredKeys() {
     return expiredKeys;
+  }
+
+  /// Like [#expiredKeys], for the fields of hashes.
+  public long expiredFields() {
+    return expiredFields;
+  }
+
+  public void resetStatistics() {
+    expiredKeys = 0;
+    expiredFields = 0;
+    evictor.resetStatistics();
+  }
+
+  public Evictor evictor() {
+    return evictor;
   }
 
   /// Returns the number of deleted values and flushed databases that await cleanup.

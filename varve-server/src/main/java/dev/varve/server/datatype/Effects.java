@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
+import dev.varve.server.shard.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class Effects {
 
   private final Map<byte[], byte @Nullable []> parts = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Long> discarded = new ArrayList<>();
+  private final List<KeyEvent> events = new ArrayList<>();
   private long lastId;
 
   private Effects() {}
@@ -35,8 +37,9 @@ public final class Effects {
         stored -> effects.records.put(requireNonNull(databases.keyOf(stored)), Bytes.EMPTY);
     Consumer<byte[]> onPart = stored -> effects.parts.put(stored, null);
     KeyListener listener = databases.listener;
+    List<KeyEvent> announced = new ArrayList<>();
     long backlog = storage.backlog();
-    databases.listener = effects.new Changes();
+    databases.listener = effects.new Changes(listener, databases.view, announced);
     storage.keys.observers.add(onKey);
     storage.parts.observers.add(onPart);
     try {
@@ -52,11 +55,35 @@ public final class Effects {
     effects.parts.replaceAll((stored, _) -> storage.parts.get(stored));
     effects.discarded.addAll(storage.lastDiscarded(storage.backlog() - backlog));
     effects.lastId = storage.lastId();
+    effects.events.addAll(announced);
     return effects;
   }
 
   /// Notes keys whose elements changed although their record did not.
   private final class Changes implements KeyListener {
+    private final KeyListener original;
+    private final View view;
+    private final List<KeyEvent> announced;
+
+    Changes(KeyListener original, View view, List<KeyEvent> announced) {
+      this.original = original;
+      this.view = view;
+      this.announced = announced;
+    }
+
+    @Override
+    public boolean wants(EventClass type) {
+      return original.wants(type);
+    }
+
+    @Override
+    public void announced(KeyEvent event) {
+      if (event.type() != EventClass.KEY_MISS) {
+        announced.add(event);
+        view.onRollback(announced::removeLast);
+      }
+    }
+
     @Override
     public void changed(int database, byte[] key) {
       records.put(new DatabaseKey(database, key), Bytes.EMPTY);
@@ -66,6 +93,11 @@ public final class Effects {
     public void replaced(int database) {
       throw CommandException.error("this command cannot be part of a transaction across shards");
     }
+  }
+
+  /// Returns the keyspace events of the writes.
+  public List<KeyEvent> events() {
+    return events;
   }
 
   /// Keeps other commands from allocating the value ids that these writes use.
@@ -84,6 +116,7 @@ public final class Effects {
         });
     records.forEach((key, record) -> databases.entry(key).install(record));
     discarded.forEach(databases.storage::discardValue);
+    events.forEach(databases::announce);
   }
 
   public void writeTo(Packet out) {
@@ -95,6 +128,9 @@ public final class Effects {
                     .bytes(each.getValue()))
         .list(parts.entrySet(), each -> out.bytes(each.getKey()).bytes(each.getValue()))
         .list(discarded, out::number);
+    if (!events.isEmpty()) {
+      out.list(events, event -> event.writeTo(out));
+    }
   }
 
   public static Effects read(Packet.Reader in) {
@@ -106,6 +142,9 @@ public final class Effects {
       effects.parts.put(in.bytes(), in.optionalBytes());
     }
     effects.discarded.addAll(in.list(in::number));
+    if (in.hasMore()) {
+      effects.events.addAll(in.list(() -> KeyEvent.read(in)));
+    }
     return effects;
   }
 }

@@ -14,6 +14,16 @@ public final class Entry {
   private Type type;
   private long expiresAt;
   private Parts parts;
+  private Header.FieldTimes fields;
+
+  /// Whether the key exists as last read or saved. Unlike [#exists], [#reset] does not change it.
+  private boolean present;
+
+  /// Whether the stored record has expired, which the first write reports.
+  private boolean lapsed;
+
+  /// Whether a save deleted the key, which the next event reports.
+  private boolean emptied;
 
   Entry(Database db, byte[] key, byte[] storedKey, byte @Nullable [] record) {
     this.db = db;
@@ -24,6 +34,9 @@ public final class Entry {
     Header live = stored.isLiveAt(db.now()) ? stored : Header.ABSENT;
     type = live.type();
     expiresAt = live.expiresAt();
+    fields = live.fields();
+    present = type != Type.NONE;
+    lapsed = !present && record != null;
     parts = new Parts(db.storage(), live.id(), live.lastNumber());
   }
 
@@ -56,6 +69,7 @@ public final class Entry {
   public Entry reset() {
     type = Type.NONE;
     expiresAt = 0;
+    fields = Header.FieldTimes.NONE;
     if (!isInline()) {
       parts = new Parts(db.storage(), 0, 0);
     }
@@ -93,7 +107,9 @@ public final class Entry {
   public boolean delete() {
     boolean existed = exists();
     reset();
+    present = false;
     if (stored.type() != Type.NONE) {
+      reportLapse();
       db.storage().keys.delete(storedKey);
       replaceHeader(Header.ABSENT);
       db.notifyChanged(key);
@@ -101,10 +117,76 @@ public final class Entry {
     return existed;
   }
 
+  /// Deletes the stored record without reporting that it has expired.
+  void discard() {
+    lapsed = false;
+    delete();
+  }
+
+  private void reportLapse() {
+    if (!lapsed) {
+      return;
+    }
+    lapsed = false;
+    if (Header.hasPassed(stored.expiresAt(), now())) {
+      db.owner().expiredKeys++;
+      announce(EventClass.EXPIRED, "expired");
+    } else {
+      countExpiredFields(Members.storedFields(parts, new Packed(body())));
+      announce(EventClass.HASH, "hexpired");
+      announce(EventClass.GENERIC, "del");
+    }
+  }
+
+  /// Reports a keyspace event of this key, followed by `del` if the change left a collection empty.
+  /// Subscribers get it once the command's writes are durable.
+  public void announce(EventClass eventClass, String event) {
+    db.announce(eventClass, event, key);
+    announceEmptied();
+  }
+
+  /// Reports a stored result. An empty one has no event of its own.
+  public void announceStored(EventClass eventClass, String event) {
+    if (exists()) {
+      db.announce(eventClass, event, key);
+    }
+    announceEmptied();
+  }
+
+  private void announceEmptied() {
+    if (emptied) {
+      emptied = false;
+      db.announce(EventClass.GENERIC, "del", key);
+    }
+  }
+
+  long now() {
+    return db.now();
+  }
+
+  boolean hasLapsedFields() {
+    return Header.hasPassed(fields.first(), now());
+  }
+
+  void setFieldTimes(Header.FieldTimes times) {
+    fields = times;
+  }
+
+  void checkFieldsMayExpire() {
+    if (!db.storage().mayUpgrade()) {
+      throw CommandException.error(
+          "hash fields cannot expire until every node of the cluster runs Varve 0.2.0 or later");
+    }
+  }
+
+  void countExpiredFields(long count) {
+    db.owner().expiredFields += count;
+  }
+
   /// Moves the value and its expiry to a different key without reading its parts.
   public void moveTo(Entry target) {
     saveAs(target, parts);
-    stored = new Header(stored.type(), stored.expiresAt(), 0, 0); // The target owns the parts now.
+    stored = stored.withParts(0, 0); // The target owns the parts now.
     delete();
   }
 
@@ -116,6 +198,9 @@ public final class Entry {
   private void saveAs(Entry target, Parts targetParts) {
     target.parts = targetParts;
     target.expiresAt = expiresAt;
+    target.fields = fields;
+    target.present = false; // As in Redis, a replaced target counts as new.
+
     target.save(type, body());
   }
 
@@ -157,10 +242,16 @@ public final class Entry {
   /// Saves a collection, or deletes the key if the collection is empty.
   void saveOrDelete(Type newType, long size, Packed body) {
     if (size == 0) {
-      delete();
+      deleteEmptied();
     } else {
       save(newType, body.bytes());
     }
+  }
+
+  /// Deletes a collection that has lost its last element.
+  void deleteEmptied() {
+    emptied = present;
+    delete();
   }
 
   void save(Type newType, byte[] body) {
@@ -173,9 +264,14 @@ public final class Entry {
     if (key.length > Database.KEY_BYTES_MAX) {
       throw CommandException.error("key is longer than " + Database.KEY_BYTES_MAX + " bytes");
     }
+    reportLapse();
+    if (!present) {
+      present = true;
+      db.announce(EventClass.NEW, "new", key);
+    }
     parts.flush();
     type = newType;
-    Header header = new Header(type, expiresAt, parts.id(), parts.lastNumber());
+    Header header = new Header(type, expiresAt, fields, parts.id(), parts.lastNumber());
     byte[] updated = header.encode(body);
     // Changing an element of a large value often leaves the record as it is.
     if (isInline() || !header.equals(stored) || !Arrays.equals(updated, record)) {

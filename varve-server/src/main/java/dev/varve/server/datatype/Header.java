@@ -5,42 +5,82 @@ package dev.varve.server.datatype;
 /// @param expiresAt milliseconds since the epoch, or 0 for no expiry
 /// @param id the prefix of the value's parts, or 0 if the body is the whole value
 /// @param lastNumber the highest part number allocated under `id`
-record Header(Type type, long expiresAt, long id, long lastNumber) {
-  static final Header ABSENT = new Header(Type.NONE, 0, 0, 0);
+record Header(Type type, long expiresAt, FieldTimes fields, long id, long lastNumber) {
+  static final Header ABSENT = new Header(Type.NONE, 0, FieldTimes.NONE, 0, 0);
 
   private static final int TYPE_MASK = 0x0f;
   private static final int EXPIRES = 0x10;
   private static final int HAS_PARTS = 0x20;
+  private static final int FIELDS_EXPIRE = 0x40;
+
+  /// When the fields of a hash expire.
+  ///
+  /// @param first the earliest time, or 0 if no field expires
+  /// @param last the latest time if every field expires, otherwise 0
+  record FieldTimes(long first, long last) {
+    static final FieldTimes NONE = new FieldTimes(0, 0);
+  }
 
   static Header of(byte[] record) {
     boolean expires = (record[0] & EXPIRES) != 0;
+    boolean fieldsExpire = (record[0] & FIELDS_EXPIRE) != 0;
     boolean hasParts = (record[0] & HAS_PARTS) != 0;
-    int idAt = expires ? 9 : 1;
+    int fieldsAt = expires ? 9 : 1;
+    int idAt = fieldsAt + (fieldsExpire ? 16 : 0);
     return new Header(
         Type.ofCode(record[0] & TYPE_MASK),
         expires ? Bytes.longAt(record, 1) : 0,
+        fieldsExpire
+            ? new FieldTimes(Bytes.longAt(record, fieldsAt), Bytes.longAt(record, fieldsAt + 8))
+            : FieldTimes.NONE,
         hasParts ? Bytes.longAt(record, idAt) : 0,
         hasParts ? Bytes.longAt(record, idAt + 8) : 0);
   }
 
+  Header withParts(long newId, long newLastNumber) {
+    return new Header(type, expiresAt, fields, newId, newLastNumber);
+  }
+
   int length() {
-    return 1 + (expiresAt == 0 ? 0 : 8) + (id == 0 ? 0 : 16);
+    return 1 + (expiresAt == 0 ? 0 : 8) + (fields.first == 0 ? 0 : 16) + (id == 0 ? 0 : 16);
   }
 
   boolean isLiveAt(long now) {
-    return type != Type.NONE && (expiresAt == 0 || now <= expiresAt);
+    return type != Type.NONE && !hasPassed(expiresAt, now) && !hasPassed(fields.last, now);
+  }
+
+  static boolean hasPassed(long time, long now) {
+    return time != 0 && time < now;
+  }
+
+  /// Returns the key's time in the expiry index, or 0 if neither it nor a field expires.
+  long dueAt() {
+    return expiresAt == 0 || fields.first == 0
+        ? Math.max(expiresAt, fields.first)
+        : Math.min(expiresAt, fields.first);
   }
 
   byte[] encode(byte[] body) {
     byte[] record = Bytes.after(length(), body);
-    record[0] = (byte) (type.code | (expiresAt == 0 ? 0 : EXPIRES) | (id == 0 ? 0 : HAS_PARTS));
+    int flags = type.code;
+    int at = 1;
     if (expiresAt != 0) {
-      Bytes.putLong(record, 1, expiresAt);
+      flags |= EXPIRES;
+      Bytes.putLong(record, at, expiresAt);
+      at += 8;
+    }
+    if (fields.first != 0) {
+      flags |= FIELDS_EXPIRE;
+      Bytes.putLong(record, at, fields.first);
+      Bytes.putLong(record, at + 8, fields.last);
+      at += 16;
     }
     if (id != 0) {
-      Bytes.putLong(record, length() - 16, id);
-      Bytes.putLong(record, length() - 8, lastNumber);
+      flags |= HAS_PARTS;
+      Bytes.putLong(record, at, id);
+      Bytes.putLong(record, at + 8, lastNumber);
     }
+    record[0] = (byte) flags;
     return record;
   }
 }

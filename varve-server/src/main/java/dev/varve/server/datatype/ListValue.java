@@ -28,6 +28,11 @@ public final class ListValue {
     return tree.range(from, to, reverse, entry.allowance(), item -> item);
   }
 
+  /// Visits a range until the visitor returns false.
+  public void visit(long from, long to, boolean reverse, Predicate<byte[]> visitor) {
+    tree.visit(from, to, reverse, visitor);
+  }
+
   /// Returns the indexes of up to `count` elements equal to `value`, after skipping `skip` matches
   /// and comparing at most `window` elements from one end.
   public List<Long> find(byte[] value, boolean reverse, long skip, long count, long window) {
@@ -79,5 +84,16 @@ public final class ListValue {
 
   public void save() {
     entry.saveOrDelete(Type.LIST, size(), tree.root());
+  }
+
+  /// Saves, and reports a keyspace event.
+  public void save(String event) {
+    save();
+    announce(event);
+  }
+
+  /// See [Entry#announce].
+  public void announce(String event) {
+    entry.announce(EventClass.LIST, event);
   }
 }

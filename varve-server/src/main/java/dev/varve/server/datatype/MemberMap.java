@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A small map is one packed array in insertion order. A large map stores two parts per member:
 /// name to index and value, and index to name. Removal moves the last member into the gap. The
 /// dense indexes give uniform random picks and a scan cursor that needs no state.
-public sealed class MemberMap permits Members {
+final class MemberMap {
   private static final int INLINE_MEMBERS_MAX = 128;
   private static final int INLINE_BYTES_MAX = 2048;
   private static final int LARGE_TAG = 1;
@@ -43,19 +43,19 @@ public sealed class MemberMap permits Members {
     }
   }
 
-  final Packed encode() {
+  Packed encode() {
     return names == 0 ? inline : Packed.of(LARGE_TAG, Bytes.ofLongs(names, size));
   }
 
-  public final long size() {
+  long size() {
     return size;
   }
 
-  public final boolean contains(byte[] name) {
+  boolean contains(byte[] name) {
     return get(name) != null;
   }
 
-  public final byte @Nullable [] get(byte[] name) {
+  byte @Nullable [] get(byte[] name) {
     if (names == 0) {
       int at = find(name);
       return at < 0 ? null : inline.get(at + 1);
@@ -64,14 +64,21 @@ public sealed class MemberMap permits Members {
     return stored == null ? null : Bytes.tail(stored, Long.BYTES);
   }
 
-  public final byte[] nameAt(long index) {
+  byte[] nameAt(long index) {
     return names == 0
         ? inline.get(2 * (int) index)
         : requireNonNull(parts.get(names + 1, Bytes.ofLongs(index)));
   }
 
+  /// Returns the index of an existing member.
+  long indexOf(byte[] name) {
+    return names == 0
+        ? find(name) / 2
+        : Bytes.longAt(requireNonNull(parts.get(names, nameKey(name))), 0);
+  }
+
   /// Sets a member's value and returns whether the member is new.
-  public final boolean put(byte[] name, byte[] value) {
+  boolean put(byte[] name, byte[] value) {
     if (names == 0) {
       return putInline(name, value);
     }
@@ -99,7 +106,7 @@ public sealed class MemberMap permits Members {
   }
 
   /// Converts an inline map to the large form.
-  final void spill() {
+  void spill() {
     names = parts.newNumber();
     parts.newNumber();
     for (int i = 0; i < inline.size(); i += 2) {
@@ -114,7 +121,7 @@ public sealed class MemberMap permits Members {
   }
 
   /// Removes a member and returns whether it existed.
-  public final boolean remove(byte[] name) {
+  boolean remove(byte[] name) {
     if (names == 0) {
       int at = find(name);
       if (at >= 0) {
@@ -139,12 +146,26 @@ public sealed class MemberMap permits Members {
   }
 
   /// Visits names and values until the visitor returns false.
-  public final void visit(BiPredicate<byte[], byte[]> visitor) {
+  void visit(BiPredicate<byte[], byte[]> visitor) {
     if (size > INLINE_MEMBERS_MAX) {
-      visitByName(visitor);
+      visitByName(Bytes.EMPTY, visitor);
       return;
     }
-    for (int i = 0; i < (int) size; i++) {
+    visitByIndex(0, visitor);
+  }
+
+  /// See [Members#visitAfter].
+  void visitAfter(byte @Nullable [] last, BiPredicate<byte[], byte[]> visitor) {
+    if (names == 0) {
+      visitByIndex(last == null ? 0 : (int) indexOf(last) + 1, visitor);
+    } else {
+      byte[] key = last == null ? null : nameKey(last);
+      visitByName(key == null ? Bytes.EMPTY : Arrays.copyOf(key, key.length + 1), visitor);
+    }
+  }
+
+  private void visitByIndex(int first, BiPredicate<byte[], byte[]> visitor) {
+    for (int i = first; i < (int) size; i++) {
       byte[] name = nameAt(i);
       if (!visitor.test(name, names == 0 ? inline.get(2 * i + 1) : requireNonNull(get(name)))) {
         return;
@@ -152,7 +173,7 @@ public sealed class MemberMap permits Members {
     }
   }
 
-  final List<byte[]> sortedNames(Allowance allowance) {
+  List<byte[]> sortedNames(Allowance allowance) {
     List<byte[]> sorted = new ArrayList<>();
     visit(
         (name, value) -> {
@@ -163,8 +184,8 @@ public sealed class MemberMap permits Members {
     return sorted;
   }
 
-  private void visitByName(BiPredicate<byte[], byte[]> visitor) {
-    try (Scan scan = parts.scan(names)) {
+  private void visitByName(byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    try (Scan scan = parts.scan(names, from)) {
       while (scan.next()) {
         byte[] key = Bytes.tail(scan.key(), Parts.PREFIX);
         byte[] stored = scan.value();
@@ -180,7 +201,7 @@ public sealed class MemberMap permits Members {
   ///
   /// Successive calls go from high indexes to low ones. Members move only downwards, so none that
   /// exists throughout is missed.
-  public final long scan(long cursor, long count, Consumer<byte[]> visitor) {
+  long scan(long cursor, long count, Consumer<byte[]> visitor) {
     long end = names == 0 || cursor <= 0 ? size : Math.min(cursor, size);
     long start = names == 0 ? 0 : Math.max(0, end - count);
     for (long i = start; i < end; i++) {

@@ -7,11 +7,16 @@ import dev.varve.server.shard.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the keys that are written to a table, including writes that are later undone.
 final class ObservedTable implements Table {
   final List<Consumer<byte[]>> observers = new ArrayList<>();
+
+  /// If set, receives each written key and the bytes by which the table grew.
+  @Nullable ObjLongConsumer<byte[]> meter;
+
   private final Table table;
 
   ObservedTable(Table table) {
@@ -25,14 +30,26 @@ final class ObservedTable implements Table {
 
   @Override
   public void put(byte[] key, byte[] value) {
+    measure(key, value);
     table.put(key, value);
     report(key);
   }
 
   @Override
   public void delete(byte[] key) {
+    measure(key, null);
     table.delete(key);
     report(key);
+  }
+
+  private void measure(byte[] key, byte @Nullable [] value) {
+    if (meter != null) {
+      meter.accept(key, size(key, value) - size(key, table.get(key)));
+    }
+  }
+
+  private static long size(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) key.length + value.length;
   }
 
   private void report(byte[] key) {

@@ -55,8 +55,9 @@ final class Parts {
     storage.parts.delete(Bytes.prefixed(suffix, id, number));
   }
 
-  Scan scan(long number) {
-    return storage.parts.scan(KeyRange.prefix(Bytes.ofLongs(id, number)), false);
+  Scan scan(long number, byte[] fromSuffix) {
+    return storage.parts.scan(
+        KeyRange.of(Bytes.prefixed(fromSuffix, id, number), Bytes.ofLongs(id, number + 1)), false);
   }
 
   Packed page(long number) {

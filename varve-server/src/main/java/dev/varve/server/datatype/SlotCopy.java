@@ -152,8 +152,7 @@ public final class SlotCopy implements AutoCloseable {
 
   private static byte[] withId(byte[] record, long id) {
     Header header = Header.of(record);
-    return new Header(header.type(), header.expiresAt(), id, header.lastNumber())
-        .encode(Bytes.tail(record, header.length()));
+    return header.withParts(id, header.lastNumber()).encode(Bytes.tail(record, header.length()));
   }
 
   /// Writes a page. Pages must arrive in order, and no key of the range may be removed meanwhile.
@@ -206,7 +205,7 @@ public final class SlotCopy implements AutoCloseable {
             break;
           }
           left -= Storage.weight(key);
-          database.entry(key).delete();
+          database.entry(key).discard();
         }
       }
     }

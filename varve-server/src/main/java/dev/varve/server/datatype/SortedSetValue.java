@@ -79,7 +79,11 @@ public final class SortedSetValue {
 
   /// Visits a range of ranks until the visitor returns false.
   public void visit(long from, long to, Predicate<Scored> visitor) {
-    tree.visit(from, to, false, item -> visitor.test(decode(item)));
+    visit(from, to, false, visitor);
+  }
+
+  public void visit(long from, long to, boolean reverse, Predicate<Scored> visitor) {
+    tree.visit(from, to, reverse, item -> visitor.test(decode(item)));
   }
 
   /// Visits `count` members, or all of a small set, and returns the next cursor, 0 at the end.
@@ -125,7 +129,7 @@ public final class SortedSetValue {
       return;
     }
     if (to - from == size()) {
-      entry.delete();
+      entry.deleteEmptied();
       return;
     }
     MemberMap index = scores;
@@ -142,6 +146,11 @@ public final class SortedSetValue {
         Type.ZSET,
         size(),
         scores == null ? Packed.of(0, root) : Packed.of(0, root, scores.encode().bytes()));
+  }
+
+  /// See [Entry#announce].
+  public void announce(String event) {
+    entry.announce(EventClass.ZSET, event);
   }
 
   private static Scored decode(byte[] item) {

@@ -12,12 +12,17 @@ import dev.varve.server.shard.View;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /// The tables that all databases share, the allocator of value ids, and the queue of deleted data
 /// that awaits cleanup.
 final class Storage {
-  private static final long FORMAT_VERSION = 1;
+  private static final long FIRST_VERSION = 1;
+
+  /// Adds expiring fields and the count of stored bytes. Data gets it with their first use.
+  private static final long LATEST_VERSION = 2;
+
   private static final byte[] HEADER_KEY = {'h'};
   private static final long DELETED_VALUE = 0;
   private static final long FLUSHED_DATABASE = 1;
@@ -27,7 +32,10 @@ final class Storage {
   final Table expiry;
   final Table state;
   final Allowance allowance;
+  final Usage usage = new Usage(this);
 
+  BooleanSupplier upgradeAllowed = () -> true;
+  private long version;
   private long lastId;
   private long queueHead;
   private long queueTail;
@@ -43,23 +51,40 @@ final class Storage {
 
   void load() {
     byte[] header =
-        Objects.requireNonNullElse(state.get(HEADER_KEY), Bytes.ofLongs(FORMAT_VERSION, 0, 0, 0));
-    long version = Bytes.longAt(header, 0);
-    if (version != FORMAT_VERSION) {
+        Objects.requireNonNullElse(state.get(HEADER_KEY), Bytes.ofLongs(FIRST_VERSION, 0, 0, 0));
+    version = Bytes.longAt(header, 0);
+    if (version < FIRST_VERSION || version > LATEST_VERSION) {
       throw new UsageException(
           "the server's data has format version "
               + version
-              + ", but this release reads version "
-              + FORMAT_VERSION
+              + ", but this release reads up to version "
+              + LATEST_VERSION
               + "; upgrade Varve");
     }
     lastId = Bytes.longAt(header, 8);
     queueHead = Bytes.longAt(header, 16);
     queueTail = Bytes.longAt(header, 24);
+    usage.load();
   }
 
   void saveHeader() {
-    state.put(HEADER_KEY, Bytes.ofLongs(FORMAT_VERSION, lastId, queueHead, queueTail));
+    state.put(HEADER_KEY, Bytes.ofLongs(version, lastId, queueHead, queueTail));
+  }
+
+  boolean isUpgraded() {
+    return version == LATEST_VERSION;
+  }
+
+  boolean mayUpgrade() {
+    return isUpgraded() || upgradeAllowed.getAsBoolean();
+  }
+
+  /// Makes earlier releases refuse the data, which they would misread.
+  void upgrade() {
+    if (!isUpgraded()) {
+      version = LATEST_VERSION;
+      saveHeader();
+    }
   }
 
   long newId() {
@@ -106,6 +131,7 @@ final class Storage {
     keys.deleteRange(all);
     parts.deleteRange(all);
     expiry.deleteRange(all);
+    usage.cleared();
     queueHead = queueTail;
     saveHeader();
   }

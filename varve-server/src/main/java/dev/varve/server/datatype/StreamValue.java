@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.server.reply.Reply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A stream and its consumer groups. Unlike other collections, it may be empty. Ranges of ids
@@ -88,6 +89,15 @@ public final class StreamValue {
 
   public long countBefore(StreamId id) {
     return messages.countBefore(id);
+  }
+
+  public long countThrough(StreamId id) {
+    return messages.countThrough(id);
+  }
+
+  /// Visits a range of indexes, which excludes its end, until the visitor returns false.
+  public void visit(long from, long to, boolean reverse, Predicate<Message> visitor) {
+    messages.pages().visit(from, to, reverse, item -> visitor.test(decode(item)));
   }
 
   /// Returns up to `count` entries.
@@ -193,5 +203,10 @@ public final class StreamValue {
             maxDeletedId.sequence(),
             added);
     return Packed.of(0, counters, messages.encode(), groups.encode().bytes()).bytes();
+  }
+
+  /// See [Entry#announce].
+  public void announce(String event) {
+    entry.announce(EventClass.STREAM, event);
   }
 }

@@ -17,6 +17,7 @@ public final class StringValue {
   private static final int INLINE_BYTES_MAX = 6 * CHUNK + 16;
 
   private final Entry entry;
+  private boolean written;
 
   /// @throws CommandException if the key has another type
   public StringValue(Entry entry) {
@@ -82,6 +83,7 @@ public final class StringValue {
     if (offset > BYTES_MAX - data.length) {
       throw CommandException.error("string exceeds maximum allowed size (proto-max-bulk-len)");
     }
+    written = true;
     int length = Math.max(length(), (int) offset + data.length);
     if (length <= INLINE_BYTES_MAX) {
       byte[] value = read(0, length);
@@ -96,6 +98,11 @@ public final class StringValue {
     }
     writeChunks((int) offset, data);
     entry.save(Type.STRING, Bytes.ofLongs(length));
+  }
+
+  /// Returns whether [#write] was called on this object.
+  public boolean wasWritten() {
+    return written;
   }
 
   private void writeChunks(int from, byte[] data) {
@@ -115,5 +122,10 @@ public final class StringValue {
   /// Returns how many of the bytes from `at` to `end` lie in the same chunk as `at`.
   private static int span(int at, int end) {
     return Math.min(end - at, CHUNK - at % CHUNK);
+  }
+
+  /// See [Entry#announce].
+  public void announce(String event) {
+    entry.announce(EventClass.STRING, event);
   }
 }

@@ -8,6 +8,9 @@ import java.util.UUID;
 
 /// A transaction as one of its shards knows it.
 final class Hold {
+  /// The id of operations that belong to no transaction.
+  static final UUID DRY_RUN = new UUID(0, 0);
+
   final UUID id;
 
   /// The shard that records the decision.

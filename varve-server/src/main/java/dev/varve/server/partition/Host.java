@@ -5,10 +5,11 @@ import dev.varve.server.command.Args;
 import dev.varve.server.command.Handler;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /// What a [Partition] needs from its server.
-public interface Host extends KeyListener {
+public interface Host {
   Sharding sharding();
 
   /// Returns the handler of a data command, or null.
@@ -22,4 +23,18 @@ public interface Host extends KeyListener {
 
   /// Reports that commands which wait for keys may be able to run.
   void keysReleased();
+
+  /// Returns the receiver of the changes to a shard's keys.
+  KeyListener listener(Shard shard);
+
+  /// Evicts keys from a shard that this node leads, if it exceeds `maxmemory`.
+  void makeRoom(Partition partition);
+
+  /// Precedes a command of a transaction across shards.
+  ///
+  /// @throws dev.varve.server.reply.CommandException if the shard is too full for it
+  void admit(Partition partition, Args args);
+
+  /// Reports that a shard has given up slots.
+  void slotsMoved();
 }

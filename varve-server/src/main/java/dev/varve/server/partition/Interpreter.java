@@ -8,6 +8,8 @@ import dev.varve.server.command.Handler;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Effects;
+import dev.varve.server.datatype.EventClass;
+import dev.varve.server.datatype.KeyEvent;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.PendingView;
@@ -69,6 +71,16 @@ final class Interpreter implements Context {
     databases().begin(hold.millis);
     return switch (operation.kind()) {
       case COMMAND -> command(operation);
+      case QUIET_COMMAND -> databases().quietly(() -> command(operation));
+      case EVENT -> {
+        databases()
+            .announce(
+                new KeyEvent(
+                    EventClass.of(args.get(1)[0]),
+                    args.text(2),
+                    new DatabaseKey(database, args.get(0))));
+        yield new Operation.Result(Reply.OK);
+      }
       case STAMP -> new Operation.Result(Reply.of(stamp(args.get(0))));
       case CHECK -> {
         if (stamp(args.get(0)) != args.integer(1)) {
@@ -95,6 +107,9 @@ final class Interpreter implements Context {
     if (handler == null) {
       throw CommandException.error(
           "a node does not have the command '" + operation.args().word(0) + "'");
+    }
+    if (!hold.id.equals(Hold.DRY_RUN) && database != Databases.INTERNAL) {
+      partition.host.admit(partition, operation.args());
     }
     int savepoint = partition.shard().view().savepoint();
     blockMillis = -1;

@@ -24,7 +24,13 @@ public record Operation(Kind kind, int database, Args args, boolean vital) {
     /// Requires the key in position 0 to have the stamp in position 1.
     CHECK,
     /// Empties the database.
-    FLUSH
+    FLUSH,
+
+    /// A data command without keyspace events. Needs cluster version 2, as does the next.
+    QUIET_COMMAND,
+
+    /// Reports a keyspace event: the key, the letter of its class, and its name.
+    EVENT
   }
 
   /// The reply, and what a blocking command would wait for.

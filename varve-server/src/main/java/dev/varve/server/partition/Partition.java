@@ -4,6 +4,8 @@ import dev.varve.kv.Store;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.EventClass;
+import dev.varve.server.datatype.KeyEvent;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.reply.CommandException;
@@ -37,6 +39,9 @@ public final class Partition {
   public record Summary(
       long keys, long commandsPerSecond, List<LayoutStatus.HotKey> hotKeys, int unfinished) {}
 
+  /// The results of a [#dryRun], and the keyspace events that it would have caused.
+  public record Rehearsal(List<Operation.Result> results, List<KeyEvent> events) {}
+
   final Host host;
   final Ownership ownership;
   final Participant participant;
@@ -68,24 +73,41 @@ public final class Partition {
     this.committer = committer;
     this.host = host;
     intentBytesMax = Math.min(24 << 20, store.options().memory().bytes() / 20);
-    databases = new Databases(shard.view(), new Changes(), readBytesMax);
+    databases = new Databases(shard.view(), new Changes(host.listener(shard)), readBytesMax);
     ownership = new Ownership(shard.view(), id);
     participant = new Participant(this);
     transfer = new Transfer(this);
     databases.reserve(key -> !isAvailable(key));
+    databases.upgradeOnlyIf(host.sharding()::isUpgraded);
   }
 
   private final class Changes implements KeyListener {
+    private final KeyListener server;
+
+    Changes(KeyListener server) {
+      this.server = server;
+    }
+
+    @Override
+    public boolean wants(EventClass type) {
+      return server.wants(type);
+    }
+
+    @Override
+    public void announced(KeyEvent event) {
+      server.announced(event);
+    }
+
     @Override
     public void changed(int database, byte[] key) {
       stamps.changed(database, key);
-      host.changed(database, key);
+      server.changed(database, key);
     }
 
     @Override
     public void replaced(int database) {
       stamps.replaced(database);
-      host.replaced(database);
+      server.replaced(database);
     }
   }
 
@@ -169,6 +191,9 @@ public final class Partition {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     shard.execute(
         () -> {
+          if (kind == Request.STEP && leads()) {
+            host.makeRoom(this);
+          }
           if (bytes > SHARED_BATCH_BYTES && leads()) {
             shard.submit();
           }
@@ -291,15 +316,21 @@ public final class Partition {
   }
 
   /// Runs operations on any replica and undoes them. They must first overwrite the keys they read.
-  public CompletableFuture<List<Operation.Result>> dryRun(
-      List<Operation> operations, boolean resp3) {
+  public CompletableFuture<Rehearsal> dryRun(List<Operation> operations, boolean resp3) {
     return CompletableFuture.supplyAsync(
         () -> {
           enter();
-          return new Interpreter(this, new Hold(new UUID(0, 0), id, List.of()), resp3)
-              .tentatively(operations);
+          Hold hold = new Hold(Hold.DRY_RUN, id, List.of());
+          List<Operation.Result> results =
+              new Interpreter(this, hold, resp3).tentatively(operations);
+          return new Rehearsal(results, hold.effects.events());
         },
         shard);
+  }
+
+  /// See [Sharding#isUpgraded].
+  public boolean isUpgraded() {
+    return host.sharding().isUpgraded();
   }
 
   /// Does the periodic work.

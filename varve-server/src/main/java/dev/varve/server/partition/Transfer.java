@@ -110,6 +110,9 @@ final class Transfer {
       BitSet slots = ownership.slots();
       slots.set(move.first(), move.last() + 1, move.role() == Ownership.Role.RECEIVING);
       ownership.save(move.as(Ownership.Role.NONE), slots);
+      if (move.role() != Ownership.Role.RECEIVING) {
+        partition.host.slotsMoved();
+      }
       dropCopy();
       partition.host.keysReleased();
     }

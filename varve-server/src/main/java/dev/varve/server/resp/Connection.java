@@ -3,7 +3,6 @@ package dev.varve.server.resp;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.reply.Reply;
 import dev.varve.server.session.Output;
 import dev.varve.server.session.ServerStats;
 import dev.varve.server.session.Service;
@@ -34,6 +33,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[16 << 10]);
   private static final int LINGER_SECONDS = 1;
+  private static final int UNPARSED_MAX = 2;
+
+  /// The memory of a queued write besides its bytes.
+  private static final int WRITE_OVERHEAD = 256;
 
   private final SocketChannel channel;
   private final ServerStats stats;
@@ -41,10 +44,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final byte[] scratch = SCRATCH.get();
   private final ReplyEncoder encoder = new ReplyEncoder(scratch, this::write);
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
+  private final Backlog backlog = new Backlog();
   private final Queue<Output> outbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final Session session;
   private ChannelFuture lastWrite;
+  private long encodedBytes;
   private boolean endOfStream;
   private boolean ignoresInput;
 
@@ -67,7 +72,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     stats.inputBytes.add(bytes.readableBytes());
-    unparsed.add(bytes);
+    if (backlog.isEmpty() && unparsed.size() < UNPARSED_MAX) {
+      unparsed.add(bytes);
+    } else {
+      backlog.add(bytes);
+    }
     parse();
   }
 
@@ -88,13 +97,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       return;
     }
     try {
-      while (!unparsed.isEmpty() && session.acceptsInput()) {
+      while (hasInput() && session.acceptsInput()) {
+        if (unparsed.isEmpty()) {
+          unparsed.add(backlog.remove());
+        }
         parse(unparsed.element());
         if (!unparsed.element().isReadable()) {
           unparsed.remove().release();
         }
       }
     } catch (CommandException malformed) {
+      session.logDisconnection(
+          "its request is malformed, or exceeds max-request or the limit before a login");
       ignoreInput();
       session.endInput(List.of(malformed.reply()));
       return;
@@ -104,13 +118,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
       buffered += waiting.capacity();
     }
     session.buffered(buffered);
-    channel.config().setAutoRead(unparsed.isEmpty());
-    if (endOfStream && unparsed.isEmpty()) {
+    session.readAhead(backlog.heapBytes());
+    channel.config().setAutoRead(!hasInput() || session.readsAhead());
+    if (endOfStream && !hasInput()) {
       session.endInput(List.of());
     } else {
       // Tasks run after all ready sockets have been read, so the shard wakes once for all of them.
       onEventLoop(session::schedule);
     }
+  }
+
+  private boolean hasInput() {
+    return !unparsed.isEmpty() || !backlog.isEmpty();
   }
 
   /// Queues the requests at the start of `bytes`; before a login, only the first.
@@ -139,6 +158,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     ignoresInput = true;
     unparsed.forEach(ByteBuf::release);
     unparsed.clear();
+    backlog.clear();
     channel.config().setAutoRead(channel.isActive());
   }
 
@@ -165,11 +185,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   }
 
   private void encode(Output output) {
-    for (Reply reply : output.replies()) {
-      encoder.encode(reply, output.resp3());
-    }
-    encoder.flush();
-    output.replies().clear();
+    encodedBytes = 0;
+    output.moveTo(encoder);
+    session.encoded(output, encodedBytes);
     lastWrite.addListener(
         _ -> {
           session.written(output);
@@ -181,6 +199,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
 
   private void write(byte[] bytes, int length) {
     stats.outputBytes.add(length);
+    encodedBytes += length + WRITE_OVERHEAD;
     lastWrite = channel.write(channel.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
   }
 
@@ -197,6 +216,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
           });
       var _ = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
     }
+  }
+
+  @Override
+  public boolean takesPages() {
+    return true;
   }
 
   @Override

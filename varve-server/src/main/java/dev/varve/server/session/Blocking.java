@@ -61,6 +61,9 @@ final class Blocking {
   void unblock(Session session, Reply reply) {
     Wait wait = session.blocked;
     cancel(session);
+    if (wait != null) {
+      wait.call.entry.stats().record(0, reply instanceof Reply.Failure);
+    }
     // A timeout reports that the keys stayed empty, which only their shard's leader can confirm.
     boolean local =
         wait != null && (service.routing == null || service.routing.staysLocal(wait.call));
@@ -72,6 +75,15 @@ final class Blocking {
     while (!byDeadline.isEmpty() && byDeadline.first().deadline < now()) {
       unblock(byDeadline.first().call.session, Reply.NULL_ARRAY);
     }
+  }
+
+  int keys() {
+    return waiters.keys().size();
+  }
+
+  /// Counts the clients that wait with a timeout.
+  long timed() {
+    return byDeadline.stream().filter(wait -> wait.deadline < Long.MAX_VALUE / 2).count();
   }
 
   private long now() {

@@ -38,7 +38,9 @@ final class Buffers {
   private synchronized void evictLargest() {
     if (total.get() > totalMax) {
       accounts.stream()
-          .max(Comparator.comparingLong(Account::bytes))
+          .max(
+              Comparator.comparing((Account each) -> !each.spared && each.bytes() >= LARGE_BYTES)
+                  .thenComparingLong(Account::bytes))
           .ifPresent(largest -> largest.evict(Setting.MAX_TOTAL_BUFFER));
     }
   }
@@ -47,6 +49,9 @@ final class Buffers {
   final class Account {
     /// So far below zero that later additions leave it negative.
     private static final long CLOSED = Long.MIN_VALUE / 2;
+
+    /// After `CLIENT NO-EVICT`, other large accounts are evicted first.
+    volatile boolean spared;
 
     private final AtomicLong bytes = new AtomicLong();
     private final Consumer<Setting> onEviction;

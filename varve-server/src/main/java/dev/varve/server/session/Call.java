@@ -1,5 +1,7 @@
 package dev.varve.server.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
@@ -37,6 +39,12 @@ final class Call implements Context {
   /// Set if the handler asked to block.
   Blocking.@Nullable Request blockOn;
 
+  /// Whether a large reply may be streamed, which it cannot as part of another.
+  boolean mayStream;
+
+  /// Set if the reply is to be streamed.
+  @Nullable ReplyStream stream;
+
   /// The time spent in the handler, if the command continues on another thread.
   long handlerNanos;
 
@@ -50,6 +58,12 @@ final class Call implements Context {
   /// Returns the shard in which the command runs.
   Shard shard() {
     return route instanceof Route.Local local ? local.partition().shard() : service.shard;
+  }
+
+  Capacity capacity() {
+    return route instanceof Route.Local local
+        ? requireNonNull(service.partitions).capacity(local.partition())
+        : service.capacity;
   }
 
   /// Returns the shard whose batch the reply must wait for, or null if there is none.

@@ -62,6 +62,24 @@ final class ClientCommands {
         "Turns replies on or off.",
         ClientCommands::reply);
     table.add(
+        "client|no-evict ON|OFF",
+        3,
+        admin,
+        "Has other clients disconnected first when max-total-buffer is exceeded.",
+        (call, args) -> {
+          call.session.account.spared = isOn(args);
+          return Reply.OK;
+        });
+    table.add(
+        "client|no-touch ON|OFF",
+        3,
+        own,
+        "Keeps the connection's commands from counting as uses of keys.",
+        (call, args) -> {
+          call.session.touches = !isOn(args);
+          return Reply.OK;
+        });
+    table.add(
         "client|list [TYPE type] [ID id ...]",
         -2,
         admin,
@@ -69,7 +87,7 @@ final class ClientCommands {
         ClientCommands::list);
     table.add(
         "client|kill ip:port | [ID id] [TYPE type] [USER name] [ADDR ip:port] [LADDR ip:port]"
-            + " [SKIPME yes|no]",
+            + " [MAXAGE seconds] [SKIPME yes|no]",
         -3,
         admin + " audit:16",
         "Closes connections.",
@@ -97,6 +115,13 @@ final class ClientCommands {
         });
   }
 
+  private static boolean isOn(Args args) {
+    if (!args.is(2, "on") && !args.is(2, "off")) {
+      throw CommandException.syntax();
+    }
+    return args.is(2, "on");
+  }
+
   static String label(String text, String what) {
     if (text.chars().anyMatch(each -> each < '!' || each > '~')) {
       throw CommandException.error(
@@ -113,10 +138,17 @@ final class ClientCommands {
     long now = System.nanoTime();
     PubSub pubSub = session.service.pubSub;
     Transactions.Multi multi = session.multi;
+    Tracker tracker = session.tracker;
     String flags =
-        (session.subscriptions > 0 ? "P" : "")
+        (session.service.monitors.contains(session) ? "O" : "")
+            + (session.subscriptions > 0 ? "P" : "")
             + (multi != null ? "x" : "")
-            + (session.blocked != null ? "b" : "");
+            + (session.blocked != null ? "b" : "")
+            + (tracker != null ? "t" : "")
+            + (tracker != null && tracker.redirectBroken ? "R" : "")
+            + (tracker != null && tracker.mode == Tracker.Mode.BCAST ? "B" : "")
+            + (session.account.spared ? "e" : "")
+            + (session.touches ? "" : "T");
     Fields fields =
         new Fields()
             .put("id", session.id)
@@ -142,6 +174,7 @@ final class ClientCommands {
             .put("tot-mem", session.account.bytes())
             .put("cmd", session.lastCommand)
             .put("user", session.user)
+            .put("redir", TrackingCommands.redirect(session))
             .put("resp", session.resp3 ? 3 : 2)
             .put("lib-name", session.libraryName)
             .put("lib-ver", session.libraryVersion);
@@ -217,6 +250,11 @@ final class ClientCommands {
         long id = args.atLeast(at + 1, 1, "client-id should be greater than 0");
         yield session -> session.id == id;
       }
+      case "maxage" -> {
+        long seconds = args.atLeast(at + 1, 1, "maxage should be greater than 0");
+        yield session ->
+            TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - session.createdAt) >= seconds;
+      }
       case "addr" -> session -> Texts.address(session.remote).equals(value);
       case "laddr" -> session -> Texts.address(session.local).equals(value);
       case "user" -> {
@@ -229,7 +267,7 @@ final class ClientCommands {
           switch (args.word(at + 1)) {
             case "normal" -> session -> session.subscriptions == 0;
             case "pubsub" -> session -> session.subscriptions > 0;
-            case "master", "replica", "slave" -> _ -> false;
+            case "master", "primary", "replica", "slave" -> _ -> false;
             default -> throw CommandException.error("Unknown client type '" + value + "'");
           };
       case "skipme" ->

@@ -13,6 +13,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.transaction.Coordinator;
 import dev.varve.server.transaction.Priority;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -49,6 +50,26 @@ final class ClusterCommands {
     describe(table, "nodes", "Returns one line per node.", Topology::nodes);
     describe(table, "info", "Returns the state of the cluster.", Topology::info);
     describe(table, "myid", "Returns this node's id.", Topology::myId);
+    table.add(
+        "cluster|myshardid",
+        2,
+        "",
+        "Returns an id that this node shares with its master and replicas.",
+        (call, _) ->
+            call.service.topology().myShardId(cluster(call).sharding().layout().cluster().id()));
+    describe(table, "links", "Lists the nodes that this node is connected to.", Topology::links);
+    for (String name : List.of("replicas", "slaves")) {
+      table.add(
+          "cluster|" + name + " node",
+          3,
+          "admin",
+          "Returns the lines of CLUSTER NODES for a master's replicas.",
+          (call, args) -> {
+            var _ = cluster(call);
+            return call.service.topology().replicasOf(args.text(2));
+          });
+    }
+    SlotCommands.addTo(table);
     describe(table, "status", "Returns each replica's role, term and lag.", Topology::status);
     table.add(
         "cluster|keyslot key",
@@ -213,7 +234,7 @@ final class ClusterCommands {
     return requireNonNull(call.service.partitions).coordinator;
   }
 
-  private static Cluster cluster(Call call) {
+  static Cluster cluster(Call call) {
     if (call.service.routing == null) {
       throw CommandException.error("This instance has cluster support disabled");
     }

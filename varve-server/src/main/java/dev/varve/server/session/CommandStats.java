@@ -1,6 +1,7 @@
 package dev.varve.server.session;
 
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /// Counters of one command.
 ///
@@ -13,6 +14,8 @@ public final class CommandStats {
 
   private final String name;
   private final AtomicLongArray counters = new AtomicLongArray(4);
+
+  private volatile @Nullable Durations durations;
 
   CommandStats(String name) {
     this.name = name;
@@ -45,6 +48,17 @@ public final class CommandStats {
     add(CALLS, 1);
     add(NANOS, nanos);
     add(FAILED, failed ? 1 : 0);
+    Durations known = durations;
+    if (known == null) {
+      known = new Durations();
+      durations = known;
+    }
+    known.add(nanos);
+  }
+
+  /// Returns null before the first call.
+  @Nullable Durations durations() {
+    return durations;
   }
 
   void recordRejection() {
@@ -52,6 +66,7 @@ public final class CommandStats {
   }
 
   void reset() {
+    durations = null;
     for (int i = 0; i < counters.length(); i++) {
       counters.set(i, 0);
     }

@@ -53,6 +53,9 @@ public final class CommandTable {
     }
     ConnectionCommands.addTo(this);
     ClientCommands.addTo(this);
+    TrackingCommands.addTo(this);
+    Monitors.addTo(this);
+    LatencyMonitor.addTo(this);
     Transactions.addTo(this);
     PubSub.addTo(this);
     AclCommands.addTo(this);

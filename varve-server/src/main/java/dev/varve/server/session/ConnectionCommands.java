@@ -81,6 +81,10 @@ final class ConnectionCommands {
     session.service.transactions.discard(session);
     session.service.pubSub.unsubscribeAll(session);
     SqlCommands.close(session);
+    session.service.tracking.disable(session);
+    session.service.monitors.remove(session);
+    session.touches = true;
+    session.account.spared = false;
     session.database = 0;
     session.resp3 = false;
     session.staleReads = false;
@@ -143,6 +147,9 @@ final class ConnectionCommands {
     service.audit.record(
         "login", name, Texts.address(session.remote), "", limited ? "limited" : "rejected");
     session.quitting = limited;
+    if (limited) {
+      session.logDisconnection("login-attempts is exceeded");
+    }
     return Reply.error(
         limited
             ? "ERR too many failed logins; try again in a minute"

@@ -6,6 +6,8 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.command.Streamable;
+import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
@@ -19,14 +21,21 @@ final class Dispatcher {
   /// A larger request gets its own batch, so that its rejection fails no other command.
   static final int SHARED_BATCH_BYTES = 256 << 10;
 
+  private static final long MILLISECOND_NANOS = 1_000_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
   private long pausedUntil;
   private boolean pausesReads;
+  private @Nullable Session running;
 
   Dispatcher(Service service) {
     this.service = service;
+  }
+
+  /// Returns the session whose command is being evaluated, or null.
+  @Nullable Session running() {
+    return running;
   }
 
   void dispatch(Session session, Args args) {
@@ -43,6 +52,12 @@ final class Dispatcher {
       } else {
         evaluate(call);
       }
+    }
+    Tracker tracker = session.tracker;
+    if (tracker != null
+        && session.multi == null
+        && !(args.is(0, "client") && args.is(1, "caching"))) {
+      tracker.overridden = false;
     }
     service.pubSub.deliverPublished();
     shard.endCommand();
@@ -93,6 +108,23 @@ final class Dispatcher {
     if (service.routing != null) {
       service.routing.check(call);
     }
+    if (service.config().number(Setting.MAXMEMORY) > 0) {
+      checkCapacity(call);
+    }
+  }
+
+  private void checkCapacity(Call call) {
+    if (call.route instanceof Route.Local local && service.partitions != null) {
+      service.partitions.makeRoom(local.partition());
+    } else if (service.routing == null) {
+      var _ = service.capacity.makeRoom();
+    } else {
+      return;
+    }
+    call.capacity().check(call.entry.command());
+    if (call.session.multi != null && call.entry.name().equals("exec")) {
+      call.session.multi.calls.forEach(queued -> call.capacity().check(queued.entry.command()));
+    }
   }
 
   void authorize(Call call) {
@@ -126,6 +158,7 @@ final class Dispatcher {
   }
 
   private void evaluate(Call call) {
+    call.mayStream = call.session.canStream();
     Reply reply = runAlone(call);
     if (call.session.requestId != null
         && (call.entry.command().has(Flag.WRITE) || call.entry.name().equals("exec"))) {
@@ -133,6 +166,8 @@ final class Dispatcher {
     }
     if (call.blockOn != null) {
       service.blocking.suspend(call, call.blockOn);
+    } else if (call.stream != null) {
+      call.session.stream(call.stream, call.shard());
     } else if (!call.session.offloaded) {
       call.session.reply(reply, call.entry.onFailure(), call.replyShard());
     }
@@ -140,12 +175,16 @@ final class Dispatcher {
 
   /// Runs a command outside a transaction. Any failure undoes it and becomes its reply.
   Reply runAlone(Call call) {
+    Session outer = running;
+    running = call.session;
     try {
       return run(call, System.currentTimeMillis());
     } catch (RuntimeException | Error e) {
       call.blockOn = null;
       call.entry.stats().record(0, true);
       return undo(call, e);
+    } finally {
+      running = outer;
     }
   }
 
@@ -163,6 +202,9 @@ final class Dispatcher {
 
   /// Like Redis when it is out of memory, a full store accepts the writes without `DENYOOM`.
   private static Reply runHere(Call call) {
+    if (call.mayStream && call.entry.command().handler() instanceof Streamable handler) {
+      return ReplyStream.run(call, handler);
+    }
     return call.entry.command().has(Flag.WRITE) && !call.entry.command().has(Flag.DENYOOM)
         ? call.shard()
             .view()
@@ -173,6 +215,8 @@ final class Dispatcher {
 
   /// Runs a command. Errors of the command become its reply; errors of the store are thrown.
   Reply run(Call call, long nowMillis) {
+    Command<?> command = call.entry.command();
+    boolean monitored = !service.monitors.isEmpty();
     int savepoint = call.shard().view().savepoint();
     long began = System.nanoTime();
     Reply reply;
@@ -183,7 +227,14 @@ final class Dispatcher {
       if (service.routing != null) {
         service.routing.checkCurrent(call);
       }
+      if (call.inTransaction) {
+        call.capacity().check(command);
+      }
+      if (monitored && !command.name().equals("exec")) {
+        show(call);
+      }
       call.databases().begin(nowMillis);
+      service.lookups.observe(call.databases(), command, call.session.touches);
       reply =
           call.route instanceof Route.Spread && service.spreading != null
               ? service.spreading.start(call)
@@ -198,6 +249,12 @@ final class Dispatcher {
       call.shard().view().rollback(savepoint);
       reply = e.reply();
     }
+    if (call.session.tracker != null && command.has(Flag.READONLY)) {
+      service.tracking.read(call, call.session.tracker);
+    }
+    if (monitored && command.name().equals("exec")) {
+      show(call);
+    }
     call.session.activeAt = System.nanoTime();
     long nanos = call.session.activeAt - began;
     if (call.session.offloaded) {
@@ -207,9 +264,16 @@ final class Dispatcher {
     if (call.blockOn == null) {
       call.entry.stats().record(nanos, reply instanceof Reply.Failure);
       service.slowLog.offer(call, nanos);
+      if (nanos >= MILLISECOND_NANOS) {
+        service.latency.offer(command.has(Flag.FAST) ? "fast-command" : "command", nanos);
+      }
     }
     audit(call, reply);
     return reply;
+  }
+
+  private void show(Call call) {
+    service.monitors.show(call, Texts.address(call.session.remote));
   }
 
   /// Finishes an offloaded command that spent `awayNanos` on other threads.

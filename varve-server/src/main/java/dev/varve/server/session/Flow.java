@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// Reading pauses while the shard is behind. Evaluation pauses while the client's unread output
 /// exceeds its queued input; reading then continues, because many clients send a whole pipeline
-/// before they read and would otherwise deadlock.
+/// before they read and would otherwise deadlock. What is read then stays unparsed, in a backlog.
 ///
 /// @threads safe
 final class Flow {
@@ -20,13 +20,16 @@ final class Flow {
   private volatile boolean inputPaused;
   private volatile boolean outputStalled;
   private volatile boolean waiting;
+  private volatile boolean readingPaused;
+  private volatile boolean streaming;
+  private volatile long backlog;
 
   Flow(Buffers.Account account) {
     this.account = account;
   }
 
   long inputBytes() {
-    return input.get();
+    return input.get() + backlog;
   }
 
   long outputBytes() {
@@ -43,7 +46,32 @@ final class Flow {
     account.add(bytes);
   }
 
-  /// Returns whether to keep reading. If not, a later [#shouldResumeInput] returns true.
+  void setBacklog(long bytes) {
+    if (bytes != backlog) {
+      account.add(bytes - backlog);
+      backlog = bytes;
+    }
+  }
+
+  void setStreaming(boolean value) {
+    streaming = value;
+  }
+
+  /// Returns whether to read into the backlog. If not, [#shouldResumeInput] reports a change.
+  boolean readsAhead() {
+    readingPaused = true;
+    if (waitsForClient()) {
+      readingPaused = false;
+      return true;
+    }
+    return false;
+  }
+
+  private boolean waitsForClient() {
+    return outputStalled || streaming;
+  }
+
+  /// Returns whether to keep parsing. If not, a later [#shouldResumeInput] returns true.
   boolean acceptsInput(BooleanSupplier loggedIn) {
     if (wantsInput(loggedIn.getAsBoolean())) {
       return true;
@@ -55,8 +83,9 @@ final class Flow {
   /// @param blocked whether the client waits in a command; it is read to notice a disconnect
   boolean shouldResumeInput(boolean loggedIn, boolean blocked) {
     waiting = blocked;
-    if (inputPaused && wantsInput(loggedIn)) {
+    if ((inputPaused && wantsInput(loggedIn)) || (readingPaused && loggedIn && waitsForClient())) {
       inputPaused = false;
+      readingPaused = false;
       return true;
     }
     return false;
@@ -64,15 +93,15 @@ final class Flow {
 
   /// Before a login, each request may lift the limits on the next, so they are read one by one.
   private boolean wantsInput(boolean loggedIn) {
-    return loggedIn ? input.get() < INPUT_WINDOW || outputStalled || waiting : input.get() == 0;
+    return loggedIn ? input.get() < INPUT_WINDOW || waiting : input.get() == 0;
   }
 
   /// Returns whether to keep evaluating. If not, [#isStalled] is true after the next write.
   boolean acceptsOutput() {
-    if (output.get() > OUTPUT_WINDOW + input.get()) {
+    if (output.get() > OUTPUT_WINDOW + inputBytes()) {
       outputStalled = true;
     }
-    if (outputStalled && output.get() <= OUTPUT_WINDOW + input.get()) {
+    if (outputStalled && output.get() <= OUTPUT_WINDOW + inputBytes()) {
       outputStalled = false;
     }
     return !outputStalled;

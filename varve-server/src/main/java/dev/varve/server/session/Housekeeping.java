@@ -76,6 +76,8 @@ final class Housekeeping implements AutoCloseable {
     service.blocking.expire();
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
+      service.disconnections.tick();
+      service.info.sample();
       long now = System.nanoTime();
       service.sessions.values().forEach(session -> checkTimeouts(session, now));
       if (probe != null && service.leads() && service.shard.lastRejection() != null) {
@@ -85,7 +87,7 @@ final class Housekeeping implements AutoCloseable {
     }
     service.shard.endCommand();
     if (service.partitions == null) {
-      cleanUnlessBusy(service.shard, service.databases, () -> true);
+      cleanUnlessBusy(service.shard, service.databases, service.capacity, () -> true);
       return;
     }
     Sharding sharding = service.partitions.sharding();
@@ -93,13 +95,15 @@ final class Housekeeping implements AutoCloseable {
       cleanUnlessBusy(
           partition.shard(),
           partition.databases(),
+          service.partitions.capacity(partition),
           () -> partition.leads() && sharding.writeRefusal() == null);
     }
   }
 
-  private void cleanUnlessBusy(Shard shard, Databases databases, BooleanSupplier mayWrite) {
+  private void cleanUnlessBusy(
+      Shard shard, Databases databases, Capacity capacity, BooleanSupplier mayWrite) {
     if (!cleaning.contains(shard)) {
-      clean(shard, databases, mayWrite);
+      clean(shard, databases, capacity, mayWrite);
     }
   }
 
@@ -110,10 +114,18 @@ final class Housekeeping implements AutoCloseable {
     }
     boolean late =
         session.loggedIn
-            ? session.subscriptions == 0 && exceeds(idle, Setting.IDLE_TIMEOUT)
+            ? session.subscriptions == 0
+                && !service.monitors.contains(session)
+                && exceeds(idle, Setting.IDLE_TIMEOUT)
             : exceeds(
                 TimeUnit.NANOSECONDS.toMillis(now - session.anonymousSince), Setting.LOGIN_TIMEOUT);
-    if (late && !session.offloaded) {
+    if (late && !session.offloaded && session.isOpen()) {
+      session.logDisconnection(
+          session.loggedIn ? "idle-timeout has passed" : "login-timeout has passed");
+      session.kill(null);
+    } else if (session.isStreaming()
+        && TimeUnit.NANOSECONDS.toMillis(now - session.activeAt) > PAGER_IDLE_MILLIS) {
+      session.logDisconnection("it has not read a large reply for 10 minutes");
       session.kill(null);
     }
   }
@@ -124,15 +136,18 @@ final class Housekeeping implements AutoCloseable {
   }
 
   /// Runs one step, and queues the next after the waiting clients.
-  private void clean(Shard shard, Databases databases, BooleanSupplier mayWrite) {
+  private void clean(
+      Shard shard, Databases databases, Capacity capacity, BooleanSupplier mayWrite) {
     cleaning.remove(shard);
     if (service.dispatcher.checkPause() || timer.isShutdown() || !mayWrite.getAsBoolean()) {
       return;
     }
-    boolean more = false;
+    boolean more = capacity.makeRoom();
+    long began = System.nanoTime();
     try {
-      more = shard.view().removing(true, () -> databases.maintain(System.currentTimeMillis()));
+      more |= shard.view().removing(true, () -> databases.maintain(System.currentTimeMillis()));
       cleanupFailed = false;
+      service.latency.offer("expire-cycle", System.nanoTime() - began);
     } catch (RuntimeException e) {
       shard.view().rollback(0);
       LOG.log(
@@ -148,7 +163,7 @@ final class Housekeeping implements AutoCloseable {
           failure ->
               shard.execute(
                   failure == null
-                      ? () -> clean(shard, databases, mayWrite)
+                      ? () -> clean(shard, databases, capacity, mayWrite)
                       : () -> cleaning.remove(shard)));
     }
     shard.endCommand();

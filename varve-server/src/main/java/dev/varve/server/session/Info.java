@@ -6,6 +6,8 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.Reply;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,9 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The sections of `INFO`.
 final class Info {
@@ -28,6 +32,13 @@ final class Info {
   private final long startedAt = System.nanoTime();
   private final String runId =
       new Random().ints(5).mapToObj(HexFormat.of()::toHexDigits).collect(Collectors.joining());
+
+  private long peakBytes;
+
+  // The store's commits when they were last read, the time of that, and how many are known synced.
+  private long seenCommits;
+  private long seenAt = startedAt;
+  private long syncedCommits;
 
   Info(Service service) {
     this.service = service;
@@ -41,7 +52,10 @@ final class Info {
     sections.put("Persistence", this::persistence);
     sections.put("Stats", this::stats);
     sections.put("Replication", () -> service.topology().replication());
+    sections.put("CPU", ProcessUsage::cpu);
     sections.put("Commandstats", this::commands);
+    sections.put("Errorstats", this::errors);
+    sections.put("Latencystats", this::percentiles);
     sections.put(
         "Cluster", () -> new Fields().put("cluster_enabled", service.routing == null ? 0 : 1));
     sections.put("Keyspace", this::keyspace);
@@ -53,7 +67,7 @@ final class Info {
           if (wanted.contains(name)
               || wanted.contains("all")
               || wanted.contains("everything")
-              || (wanted.contains("default") && !name.equals("Commandstats"))) {
+              || (wanted.contains("default") && !name.matches("Commandstats|Latencystats"))) {
             text.add("# " + name + "\r\n" + fields.get().toText(":", "\r\n"));
           }
         });
@@ -72,9 +86,11 @@ final class Info {
         .put("redis_mode", service.mode())
         .put("os", System.getProperty("os.name") + " " + System.getProperty("os.arch"))
         .put("java_version", Runtime.version())
+        .put("arch_bits", System.getProperty("sun.arch.data.model", "64"))
         .put("process_id", ProcessHandle.current().pid())
         .put("run_id", runId)
         .put("tcp_port", session.local.getPort())
+        .put("server_time_usec", ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
         .put("uptime_in_seconds", uptime.toSeconds())
         .put("uptime_in_days", uptime.toDays());
   }
@@ -83,22 +99,113 @@ final class Info {
     return new Fields()
         .put("connected_clients", service.stats().connectedClients)
         .put("maxclients", service.config().number(Setting.MAX_CLIENTS))
-        .put("blocked_clients", service.stats().blockedClients);
+        .put("blocked_clients", service.stats().blockedClients)
+        .put("tracking_clients", service.tracking.clients())
+        .put(
+            "pubsub_clients",
+            service.sessions.values().stream().filter(each -> each.subscriptions > 0).count())
+        .put(
+            "watching_clients",
+            service.transactions.watchers()
+                + service.sessions.values().stream().filter(each -> !each.stamps.isEmpty()).count())
+        .put("clients_in_timeout_table", service.blocking.timed())
+        .put("total_blocking_keys", service.blocking.keys());
+  }
+
+  private static long heapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  /// Returns what `maxmemory` bounds if it is set, so that the two can be compared, else the heap.
+  private long usedBytes() {
+    long used =
+        service.config().number(Setting.MAXMEMORY) == 0
+            ? heapBytes()
+            : service.ownDatabases().stream()
+                .mapToLong(each -> each.evictor().storedBytes())
+                .max()
+                .orElse(0);
+    peakBytes = Math.max(peakBytes, used);
+    return used;
+  }
+
+  /// Notes the memory in use, for its peak.
+  void sample() {
+    var _ = usedBytes();
+  }
+
+  void resetStatistics() {
+    service.stats().reset();
+    service.lookups.hits = 0;
+    service.lookups.misses = 0;
+    service.ownDatabases().forEach(Databases::resetStatistics);
+    peakBytes = 0;
+  }
+
+  private static void putBytes(Fields fields, String name, long bytes) {
+    fields
+        .put(name, bytes)
+        .put(name + "_human", String.format(Locale.ROOT, "%.2fM", bytes / 1048576.0));
   }
 
   private Fields memory() {
-    Runtime runtime = Runtime.getRuntime();
-    long used = runtime.totalMemory() - runtime.freeMemory();
     StoreStats store = service.store().stats();
-    return new Fields()
-        .put("used_memory", used)
-        .put("used_memory_human", String.format(Locale.ROOT, "%.2fM", used / 1048576.0))
-        .put("maxmemory", 0)
-        .put("maxmemory_policy", "noeviction")
+    Fields fields = new Fields();
+    putBytes(fields, "used_memory", usedBytes());
+    ProcessUsage.residentBytes().ifPresent(bytes -> putBytes(fields, "used_memory_rss", bytes));
+    putBytes(fields, "used_memory_peak", peakBytes);
+    ProcessUsage.systemBytes().ifPresent(bytes -> putBytes(fields, "total_system_memory", bytes));
+    putBytes(fields, "maxmemory", service.config().number(Setting.MAXMEMORY));
+    return fields
+        .put("maxmemory_policy", service.accesses.policy().label())
         .put("mem_clients_normal", service.bufferBytes())
-        .put("heap_max", runtime.maxMemory())
+        .put("lazyfree_pending_objects", total(Databases::cleanupBacklog))
+        .put("heap_used", heapBytes())
+        .put("heap_max", Runtime.getRuntime().maxMemory())
         .put("store_memory", store.memoryBytes())
         .put("store_memory_max", store.memoryBytesMax());
+  }
+
+  /// Returns the reply of `MEMORY STATS`.
+  Reply memoryStatistics() {
+    long used = usedBytes();
+    Fields fields =
+        new Fields()
+            .put("peak.allocated", peakBytes)
+            .put("total.allocated", used)
+            .put("clients.normal", service.bufferBytes())
+            .put(
+                "keys.count",
+                total(
+                    each ->
+                        IntStream.range(0, Databases.COUNT)
+                            .mapToLong(index -> each.get(index).size())
+                            .sum()));
+    if (service.config().number(Setting.MAXMEMORY) > 0) {
+      fields.put("dataset.bytes", total(each -> each.evictor().storedBytes()));
+    }
+    return fields
+        .put("heap.used", heapBytes())
+        .put("heap.max", Runtime.getRuntime().maxMemory())
+        .put("store.memory", service.store().stats().memoryBytes())
+        .put(
+            "read.cache",
+            service.shard.view().cacheBytes()
+                + (service.partitions == null ? 0 : service.partitions.cacheBytes()))
+        .put("tracking.table", service.tracking.heapBytes())
+        .put("access.table", service.accesses.heapBytes())
+        .toMap();
+  }
+
+  private long total(ToLongFunction<Databases> counter) {
+    return service.ownDatabases().stream().mapToLong(counter).sum();
+  }
+
+  /// Returns the Unix time up to which all writes are synced.
+  long syncedUntil() {
+    return Instant.now()
+        .minusNanos(service.store().stats().log().unsyncedAgeNanos())
+        .getEpochSecond();
   }
 
   private Fields persistence() {
@@ -107,8 +214,14 @@ final class Info {
     Maintenance.Status verify = service.maintenance().verifyStatus();
     return new Fields()
         .put("loading", 0)
+        .put("rdb_changes_since_last_save", unsyncedCommits(store))
         .put("rdb_bgsave_in_progress", 0)
+        .put("rdb_last_save_time", syncedUntil())
+        .put("rdb_last_bgsave_status", status(!store.failed()))
         .put("aof_enabled", 1)
+        .put("aof_rewrite_in_progress", 0)
+        .put("aof_rewrite_scheduled", 0)
+        .put("aof_current_size", store.log().segmentBytes())
         .put(
             "aof_last_write_status",
             status(!store.failed() && service.shard.lastRejection() == null))
@@ -122,31 +235,74 @@ final class Info {
         .put("last_verify_status", status(verify.problem() == null));
   }
 
+  /// Returns an upper bound, since the store reports only the age of its oldest unsynced byte.
+  private long unsyncedCommits(StoreStats store) {
+    long now = System.nanoTime();
+    if (store.log().unsyncedBytes() == 0) {
+      syncedCommits = store.commits();
+    } else if (store.log().unsyncedAgeNanos() < now - seenAt) {
+      syncedCommits = seenCommits;
+    }
+    seenCommits = store.commits();
+    seenAt = now;
+    return seenCommits - syncedCommits;
+  }
+
   private static String status(boolean ok) {
     return ok ? "ok" : "err";
   }
 
   private Fields stats() {
     ServerStats stats = service.stats();
-    return new Fields()
-        .put("total_connections_received", stats.acceptedConnections)
-        .put("total_commands_processed", stats.calls())
-        .put("instantaneous_ops_per_sec", stats.callsPerSecond())
-        .put("total_net_input_bytes", stats.inputBytes)
-        .put("total_net_output_bytes", stats.outputBytes)
-        .put("rejected_connections", stats.rejectedConnections)
-        .put(
-            "expired_keys", service.ownDatabases().stream().mapToLong(Databases::expiredKeys).sum())
-        .put("evicted_keys", 0)
-        .put("evicted_clients", stats.evictedClients)
-        .put(
-            "cleanup_backlog",
-            service.ownDatabases().stream().mapToLong(Databases::cleanupBacklog).sum())
-        .put("pubsub_channels", service.pubSub.index(PubSub.Kind.CHANNEL).keys().size())
-        .put("pubsub_patterns", service.pubSub.index(PubSub.Kind.PATTERN).keys().size())
-        .put("total_error_replies", stats.errorReplies)
-        .put("acl_access_denied_auth", stats.failedLogins)
-        .put("acl_access_denied", stats.deniedCommands);
+    Fields fields =
+        new Fields()
+            .put("total_connections_received", stats.acceptedConnections)
+            .put("total_commands_processed", stats.calls())
+            .put("instantaneous_ops_per_sec", stats.callsPerSecond())
+            .put("total_net_input_bytes", stats.inputBytes)
+            .put("total_net_output_bytes", stats.outputBytes)
+            .put("rejected_connections", stats.rejectedConnections)
+            .put("expired_keys", total(Databases::expiredKeys))
+            .put("expired_fields", total(Databases::expiredFields))
+            .put("evicted_keys", total(each -> each.evictor().evictedKeys()))
+            .put("evicted_clients", stats.evictedClients)
+            .put("keyspace_hits", service.lookups.hits)
+            .put("keyspace_misses", service.lookups.misses)
+            .put("cleanup_backlog", total(Databases::cleanupBacklog))
+            .put("pubsub_channels", service.pubSub.index(PubSub.Kind.CHANNEL).keys().size())
+            .put("pubsub_patterns", service.pubSub.index(PubSub.Kind.PATTERN).keys().size())
+            .put("pubsubshard_channels", service.pubSub.index(PubSub.Kind.SHARD).keys().size())
+            .put("total_error_replies", stats.errorReplies)
+            .put("acl_access_denied_auth", stats.failedLogins)
+            .put("acl_access_denied", stats.deniedCommands);
+    return service.tracking.describe(fields);
+  }
+
+  private Fields errors() {
+    Fields fields = new Fields();
+    service
+        .stats()
+        .errors()
+        .forEach((code, count) -> fields.put("errorstat_" + code, "count=" + count));
+    return fields;
+  }
+
+  private Fields percentiles() {
+    Fields fields = new Fields();
+    for (CommandStats each : service.stats().commands()) {
+      Durations times = each.durations();
+      if (times != null) {
+        fields.put(
+            "latency_percentiles_usec_" + each.name(),
+            String.format(
+                Locale.ROOT,
+                "p50=%.3f,p99=%.3f,p99.9=%.3f",
+                times.percentile(50),
+                times.percentile(99),
+                times.percentile(99.9)));
+      }
+    }
+    return fields;
   }
 
   private Fields commands() {

@@ -1,8 +1,10 @@
 package dev.varve.server.session;
 
+import dev.varve.server.command.Listing;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CommitFailure;
 import dev.varve.server.shard.Shard;
+import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +27,13 @@ public final class Output {
   long bytes;
   boolean last;
   volatile boolean ready;
+
+  /// Set if this is a page of a streamed reply.
+  @Nullable Streaming streaming;
+
+  /// Set if this is the first such page.
+  @Nullable Listing opens;
+
   private final boolean resp3;
   private final List<Reply> replies = new ArrayList<>();
 
@@ -44,8 +53,20 @@ public final class Output {
     return replies;
   }
 
-  public boolean resp3() {
+  boolean resp3() {
     return resp3;
+  }
+
+  /// Encodes the replies and drops them.
+  public void moveTo(ReplyEncoder encoder) {
+    if (opens != null) {
+      encoder.open(opens, resp3);
+    }
+    for (Reply reply : replies) {
+      encoder.encode(reply, resp3);
+    }
+    encoder.flush();
+    replies.clear();
   }
 
   /// Returns whether the connection closes after these replies.

@@ -6,7 +6,10 @@ import dev.varve.kv.Store;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Command;
 import dev.varve.server.command.Handler;
+import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.partition.Host;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.partition.Request;
@@ -17,6 +20,7 @@ import dev.varve.server.shard.Shard;
 import dev.varve.server.transaction.Coordinator;
 import dev.varve.server.transaction.WholeShards;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +39,7 @@ public final class Partitions implements Host {
   private final Sharding sharding;
   private final Map<Integer, Partition> byId = new ConcurrentHashMap<>();
   private final long commandBytes;
+  private final Map<Partition, Capacity> capacities = new HashMap<>();
   private boolean waking;
 
   Partitions(Service service, Cluster cluster, Committer committer, long commandBytes) {
@@ -47,6 +52,7 @@ public final class Partitions implements Host {
 
   private Partition open(int id, Store store, Shard shard, Committer committer) {
     Partition partition = new Partition(id, store, shard, committer, this, commandBytes / 4 * 3);
+    capacities.put(partition, new Capacity(service, shard, partition.databases()));
     byId.put(id, partition);
     return partition;
   }
@@ -69,6 +75,7 @@ public final class Partitions implements Host {
         () -> {
           Partition partition = byId.remove(id);
           if (partition != null) {
+            capacities.remove(partition);
             partition.close();
             partition.shard().detach();
           }
@@ -109,6 +116,10 @@ public final class Partitions implements Host {
 
   @Nullable Partition get(int id) {
     return byId.get(id);
+  }
+
+  Capacity capacity(Partition partition) {
+    return requireNonNull(capacities.get(partition));
   }
 
   Collection<Partition> all() {
@@ -171,12 +182,28 @@ public final class Partitions implements Host {
   }
 
   @Override
-  public void changed(int database, byte[] key) {
-    service.changes.changed(database, key);
+  public KeyListener listener(Shard shard) {
+    return new KeyChanges(service, shard);
   }
 
   @Override
-  public void replaced(int database) {
-    service.changes.replaced(database);
+  public void makeRoom(Partition partition) {
+    if (service.config().number(Setting.MAXMEMORY) > 0
+        && partition.leads()
+        && sharding.writeRefusal() == null) {
+      var _ = capacity(partition).makeRoom();
+    }
+  }
+
+  @Override
+  public void admit(Partition partition, Args args) {
+    Command<?> command = requireNonNull(service.commands.find(args)).command();
+    capacity(partition).check(command);
+    service.lookups.observe(partition.databases(), command, true);
+  }
+
+  @Override
+  public void slotsMoved() {
+    service.tracking.invalidateAll(null);
   }
 }

@@ -6,12 +6,14 @@ import dev.varve.server.command.Keys;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.Shard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// Subscriptions and their commands. A message is released with its batch, so it never overtakes a
 /// write that preceded it.
@@ -161,22 +163,46 @@ final class PubSub {
   }
 
   Reply publish(Kind kind, String channel, byte[] message) {
-    Reply payload = Reply.bulk(message);
     int before = published.size();
-    address(index(kind).sessionsOf(channel), kind.prefix + "message", channel, payload);
-    if (kind == Kind.CHANNEL) {
-      for (String pattern : index(Kind.PATTERN).keys()) {
-        if (Texts.matches(pattern, channel)) {
-          address(index(Kind.PATTERN).sessionsOf(pattern), "pmessage", pattern, channel, payload);
-        }
-      }
-    }
+    address(kind, channel, message, (to, push) -> published.add(new Delivery(to, push)));
     return Reply.of(published.size() - before);
   }
 
-  private void address(Set<Session> receivers, Object... parts) {
-    Reply message = new Reply.Push(Texts.items(parts));
-    receivers.forEach(receiver -> published.add(new Delivery(receiver, message)));
+  boolean hasSubscribers() {
+    return !index(Kind.CHANNEL).keys().isEmpty() || !index(Kind.PATTERN).keys().isEmpty();
+  }
+
+  /// Sends a message of the server's own with the open batch of `shard`.
+  void send(Shard shard, String channel, byte[] message) {
+    address(
+        Kind.CHANNEL, channel, message, (to, push) -> to.send(push, Output.OnFailure.DROP, shard));
+  }
+
+  private void address(
+      Kind kind, String channel, byte[] message, BiConsumer<Session, Reply> sender) {
+    Reply payload = Reply.bulk(message);
+    address(index(kind).sessionsOf(channel), sender, kind.prefix + "message", channel, payload);
+    if (kind == Kind.CHANNEL) {
+      for (String pattern : index(Kind.PATTERN).keys()) {
+        if (Texts.matches(pattern, channel)) {
+          address(
+              index(Kind.PATTERN).sessionsOf(pattern),
+              sender,
+              "pmessage",
+              pattern,
+              channel,
+              payload);
+        }
+      }
+    }
+  }
+
+  private static void address(
+      Set<Session> receivers, BiConsumer<Session, Reply> sender, Object... parts) {
+    if (!receivers.isEmpty()) {
+      Reply message = new Reply.Push(Texts.items(parts));
+      receivers.forEach(receiver -> sender.accept(receiver, message));
+    }
   }
 
   /// Sends what the last command or transaction published.

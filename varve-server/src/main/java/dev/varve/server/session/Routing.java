@@ -49,6 +49,10 @@ final class Routing {
   private final Table messages;
   private final Set<Session> held = new LinkedHashSet<>();
   private final Map<Integer, Long> leaderSeenAt = new HashMap<>();
+
+  /// The discards of each shard that this node led at the last tick.
+  private Map<Partition, Long> led = Map.of();
+
   private long messageNumber;
   private long checkedTerm;
 
@@ -308,11 +312,25 @@ final class Routing {
       }
     }
     resumeHeld();
+    checkLeadership();
     if (checkedTerm != service.shard.term()) {
+      if (!partitions.isSharded() && !partitions.first.leads()) {
+        service.tracking.invalidateBroadcasts();
+      }
       checkedTerm = service.shard.term();
       service.sessions.values().forEach(this::recheck);
     }
     service.blocking.retryRerouted();
+  }
+
+  /// Another leader may have changed the keys that clients have cached from this node.
+  private void checkLeadership() {
+    Map<Partition, Long> now = new HashMap<>();
+    partitions.led().forEach(each -> now.put(each, each.shard().view().discards()));
+    if (!now.entrySet().containsAll(led.entrySet())) {
+      service.tracking.invalidateAll(null);
+    }
+    led = now;
   }
 
   private void recheck(Session session) {

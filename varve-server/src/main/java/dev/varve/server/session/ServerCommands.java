@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.kv.Durability;
 import dev.varve.kv.UsageException;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
@@ -57,7 +58,7 @@ final class ServerCommands {
         2,
         "admin audit:2",
         "Resets the counters of INFO.",
-        (call, _) -> ok(call.service.stats()::reset));
+        (call, _) -> ok(call.service.info::resetStatistics));
     table.add(
         "slowlog|get [count]",
         -2,
@@ -83,17 +84,34 @@ final class ServerCommands {
         "fast @admin @dangerous",
         "Returns the replication role.",
         (call, _) -> call.service.topology().role());
-    table.addStored(
+    table.add(
         "wait replicas timeout",
         3,
         "@connection",
-        Keys.NONE,
         "Returns at once how many other nodes sync every write; 0 if standalone.",
         (call, args) -> {
           var _ = args.integer(1);
           var _ = timeoutMillis(args, 2);
           return Reply.of(call.service.topology().voters() / 2);
         });
+    table.add(
+        "waitaof local replicas timeout",
+        4,
+        "@connection",
+        "Syncs the log if necessary, and returns 1 and the result of WAIT.",
+        ServerCommands::waitForSync);
+    table.add(
+        "module|list",
+        2,
+        "admin noscript",
+        "Returns an empty list: Varve loads no Redis modules.",
+        (_, _) -> Reply.EMPTY);
+    table.add(
+        "memory|stats",
+        2,
+        "",
+        "Returns what the server's memory is used for.",
+        (call, _) -> call.service.info.memoryStatistics());
     table.add(
         "save",
         1,
@@ -111,11 +129,7 @@ final class ServerCommands {
         1,
         "fast @admin @dangerous",
         "Returns the time up to which all writes are synced.",
-        (call, _) ->
-            Reply.of(
-                Instant.now()
-                    .minusNanos(call.service.store().stats().log().unsyncedAgeNanos())
-                    .getEpochSecond()));
+        (call, _) -> Reply.of(call.service.info.syncedUntil()));
     table.add(
         "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
         -1,
@@ -150,11 +164,6 @@ final class ServerCommands {
         "eval eval_ro evalsha evalsha_ro fcall fcall_ro script|load script|exists script|kill"
             + " function|load function|list function|delete function|dump function|restore"
             + " function|stats function|kill");
-    reject(
-        table,
-        "@connection",
-        "Varve does not support client-side caching",
-        "client|tracking client|caching");
   }
 
   private static void reject(CommandTable table, String traits, String reason, String names) {
@@ -189,6 +198,21 @@ final class ServerCommands {
 
   private static Reply save(Call call, Reply reply) {
     return call.offload(call.service.readWorkers, () -> ok(call.service.store()::sync), _ -> reply);
+  }
+
+  private static Reply waitForSync(Call call, Args args) {
+    boolean wanted = args.between(1, 0, 1) == 1;
+    var _ = args.atLeast(2, 0, "value is out of range, must be positive");
+    var _ = timeoutMillis(args, 3);
+    Durability durability = call.service.store().options().durability();
+    boolean synced =
+        call.service.routing != null
+            || durability == Durability.SYNC
+            || durability == Durability.GROUP;
+    boolean syncs = !synced && wanted && !call.inTransaction;
+    Reply reply =
+        Reply.array(Reply.of(synced || syncs), Reply.of(call.service.topology().voters() / 2));
+    return syncs ? save(call, reply) : reply;
   }
 
   private static Reply backgroundSave(Call call, Args args) {
@@ -233,15 +257,13 @@ final class ServerCommands {
     ServerConfig config = service.config();
     Map<String, String> values = new TreeMap<>();
     for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD))) {
-      values.put(setting.key(), config.text(setting));
+      values.put(setting.key(), setting.normalize(config.text(setting)));
     }
     values.put("maxclients", config.text(Setting.MAX_CLIENTS));
     values.put("timeout", Long.toString(config.number(Setting.IDLE_TIMEOUT) / 1000));
     values.put("proto-max-bulk-len", Long.toString(config.number(Setting.MAX_REQUEST)));
     values.put("databases", Integer.toString(Databases.COUNT));
-    values.put("maxmemory", "0");
-    values.put("maxmemory-policy", "noeviction");
-    values.put("notify-keyspace-events", "");
+    service.hints.addTo(values);
     values.put("save", "");
     values.put("appendonly", "yes");
     values.put(
@@ -261,6 +283,7 @@ final class ServerCommands {
           User.DEFAULT,
           List.of("resetpass", args.get(3).length == 0 ? "nopass" : ">" + args.text(3)));
     }
+    Map<String, String> hints = new TreeMap<>();
     ServerConfig config = call.service.config();
     for (int i = 2; i < args.size(); i += 2) {
       String key = ALIASES.getOrDefault(args.word(i), args.word(i));
@@ -275,11 +298,17 @@ final class ServerCommands {
         } catch (UsageException e) {
           throw CommandException.error(failed + e.getMessage());
         }
+      } else if (call.service.hints.contains(key)) {
+        if (!call.service.hints.accepts(key, args.text(i + 1))) {
+          throw CommandException.error(failed + "invalid value");
+        }
+        hints.put(key, args.text(i + 1));
       } else if (!present.equals(args.text(i + 1))) {
         throw CommandException.error(failed + "can't set immutable config");
       }
     }
     call.service.reconfigure(config);
+    hints.forEach(call.service.hints::set);
     return Reply.OK;
   }
 }

@@ -1,6 +1,8 @@
 package dev.varve.server.session;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -8,6 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// @threads safe
 public final class ServerStats {
+  private static final int ERROR_CODES_MAX = 128;
+
   public final AtomicInteger connectedClients = new AtomicInteger();
   public final AtomicInteger blockedClients = new AtomicInteger();
   public final LongAdder acceptedConnections = new LongAdder();
@@ -19,6 +23,7 @@ public final class ServerStats {
   public final LongAdder failedLogins = new LongAdder();
   public final LongAdder deniedCommands = new LongAdder();
 
+  private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
   private final LatencyHistogram latency = new LatencyHistogram();
   private final List<CommandStats> commands;
   private long sampledCalls;
@@ -46,6 +51,21 @@ public final class ServerStats {
     return callsPerSecond;
   }
 
+  /// Counts an error reply. Scripts can invent codes, so only the first ones are told apart.
+  void recordError(String text) {
+    errorReplies.increment();
+    int end = text.indexOf(' ');
+    String code = end < 0 || end > 32 ? "ERR" : text.substring(0, end).replaceAll("[^\\w-]", "_");
+    if (errors.containsKey(code) || errors.size() < ERROR_CODES_MAX) {
+      errors.merge(code, 1L, Long::sum);
+    }
+  }
+
+  /// Returns the number of error replies by code.
+  Map<String, Long> errors() {
+    return errors;
+  }
+
   void sample() {
     long calls = calls();
     long now = System.nanoTime();
@@ -56,6 +76,7 @@ public final class ServerStats {
 
   void reset() {
     commands.forEach(CommandStats::reset);
+    errors.clear();
     List.of(
             acceptedConnections,
             rejectedConnections,

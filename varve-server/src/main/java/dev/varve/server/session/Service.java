@@ -10,10 +10,11 @@ import dev.varve.server.auth.Users;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
+import dev.varve.server.config.EvictionPolicy;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.CommandException;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads the public methods are safe
 public final class Service implements AutoCloseable {
   private static final long CACHE_BYTES_MAX = 256 << 20;
+  private static final long ACCESSES_BYTES_MAX = 128 << 20;
 
   final Shard shard;
   final Databases databases;
@@ -48,7 +50,19 @@ public final class Service implements AutoCloseable {
   final @Nullable Partitions partitions;
   final @Nullable Routing routing;
   final @Nullable Spreading spreading;
-  final KeyListener changes = new Changes();
+  final Accesses accesses =
+      new Accesses(Math.min(ACCESSES_BYTES_MAX, Runtime.getRuntime().maxMemory() / 64));
+  final Lookups lookups = new Lookups(accesses);
+
+  /// The capacity of the only shard, or of shard 0.
+  final Capacity capacity;
+
+  final Notifications notifications = new Notifications(this);
+  final Tracking tracking = new Tracking(this);
+  final Hints hints = new Hints();
+  final Monitors monitors = new Monitors();
+  final LatencyMonitor latency = new LatencyMonitor(this);
+  final Disconnections disconnections = new Disconnections();
   final CommandTable commands = new CommandTable();
   final Dispatcher dispatcher = new Dispatcher(this);
   final Transactions transactions = new Transactions();
@@ -108,17 +122,20 @@ public final class Service implements AutoCloseable {
       partitions = null;
       routing = null;
       spreading = null;
-      databases = new Databases(shard.view(), changes, clientBytes / 4 * 3);
+      databases = new Databases(shard.view(), new KeyChanges(this, shard), clientBytes / 4 * 3);
+      capacity = new Capacity(this, shard, databases);
     } else {
       Partitions local = new Partitions(this, cluster, committer, clientBytes);
       partitions = local;
       routing = new Routing(this, cluster, local);
       spreading = new Spreading(this, local);
       databases = local.first.databases();
+      capacity = local.capacity(local.first);
       maintenance.backUpThrough(
           backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store));
     }
     housekeeping = new Housekeeping(this, store.memoryReservation());
+    reconfigure(config);
   }
 
   private static BackupReport backUpAllShards(
@@ -130,21 +147,6 @@ public final class Service implements AutoCloseable {
               local.whole().copyTo(copy);
               return backup.apply(copy);
             });
-  }
-
-  /// Passes changes of keys on to watching and blocked sessions.
-  private final class Changes implements KeyListener {
-    @Override
-    public void changed(int database, byte[] key) {
-      transactions.changed(database, key);
-      blocking.changed(database, key);
-    }
-
-    @Override
-    public void replaced(int database) {
-      transactions.replaced(database);
-      blocking.replaced(database);
-    }
   }
 
   public void start() {
@@ -165,6 +167,7 @@ public final class Service implements AutoCloseable {
     if (stats.connectedClients.incrementAndGet() > config.number(Setting.MAX_CLIENTS)) {
       stats.connectedClients.decrementAndGet();
       stats.rejectedConnections.increment();
+      disconnections.report(remote, "max-clients is reached");
       throw CommandException.error("max number of clients reached");
     }
     stats.acceptedConnections.increment();
@@ -226,6 +229,9 @@ public final class Service implements AutoCloseable {
 
   void reconfigure(ServerConfig changed) {
     config = changed;
+    notifications.configure(changed.text(Setting.NOTIFY_KEYSPACE_EVENTS));
+    accesses.use(EvictionPolicy.of(changed), System.currentTimeMillis());
+    tracking.trim();
   }
 
   public ServerStats stats() {

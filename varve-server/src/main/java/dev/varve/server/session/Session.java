@@ -12,9 +12,11 @@ import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,14 @@ public final class Session {
   Blocking.@Nullable Wait blocked;
   @Nullable Pager pager;
   @Nullable ScriptSession sql;
+  @Nullable Tracker tracker;
+
+  /// Keys of the current request that a tracking client must not cache.
+  final Set<String> uncached = new LinkedHashSet<>(0);
+
+  /// False after `CLIENT NO-TOUCH`.
+  boolean touches = true;
+
   int subscriptions;
 
   /// Whether the current command continues on a worker thread.
@@ -97,6 +107,7 @@ public final class Session {
 
   private final Runnable turn = this::runTurn;
   private volatile @Nullable List<Reply> farewell;
+  private volatile @Nullable Streaming streaming;
   private @Nullable Pipeline current;
   private long waitingSince;
   private long uncountedBytes;
@@ -121,6 +132,8 @@ public final class Session {
               service.stats().evictedClients.increment();
               service.audit.record(
                   "limit", user, Texts.address(remote), limit.key(), "disconnected");
+              logDisconnection(
+                  limit.key() + " is exceeded by its requests, unread replies or subscriptions");
               transport.abort();
             });
     this.flow = new Flow(account);
@@ -134,6 +147,22 @@ public final class Session {
   /// Returns whether to parse another request. If not, wait for [Transport#resumeInput].
   public boolean acceptsInput() {
     return !account.isClosed() && flow.acceptsInput(this::isLoggedIn);
+  }
+
+  /// Returns whether to keep reading although [#acceptsInput] is false, because the client may not
+  /// read its replies before it has sent everything. If not, wait for [Transport#resumeInput].
+  public boolean readsAhead() {
+    return loggedIn && !account.isClosed() && flow.readsAhead();
+  }
+
+  /// Reports the memory of the input that was read ahead.
+  public void readAhead(long bytes) {
+    flow.setBacklog(bytes);
+  }
+
+  /// Logs that the connection is closed for a limit. The reason must not quote the client.
+  public void logDisconnection(String reason) {
+    service.disconnections.report(remote, reason);
   }
 
   /// Takes over one or more requests, which wait for [#schedule].
@@ -167,10 +196,24 @@ public final class Session {
     schedule();
   }
 
+  /// Reports the memory that an output takes now that it is encoded.
+  public void encoded(Output sent, long bytes) {
+    if (bytes < sent.bytes) {
+      flow.addOutput(bytes - sent.bytes);
+      sent.bytes = bytes;
+      if (flow.isStalled()) {
+        schedule();
+      }
+    }
+  }
+
   /// Reports that an output has left the process.
   public void written(Output sent) {
     flow.addOutput(-sent.bytes);
-    if (flow.isStalled()) {
+    if (sent.streaming != null) {
+      sent.streaming.pageWritten();
+    }
+    if (flow.isStalled() || streaming != null) {
       schedule();
     }
   }
@@ -218,6 +261,7 @@ public final class Session {
 
   private void evaluateRequests() {
     List<Reply> lastReplies = farewell;
+    continueStream();
     long began = System.nanoTime();
     for (int count = 0; canEvaluate(); count++) {
       if (count == TURN_COMMANDS || activeAt - began > TURN_NANOS) {
@@ -273,22 +317,89 @@ public final class Session {
 
   /// Completes the current request. The reply waits for the open batch of `shard`, if given.
   void reply(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
-    if (reply instanceof Reply.Failure) {
-      service.stats().errorReplies.increment();
+    if (reply instanceof Reply.Failure failure) {
+      service.stats().recordError(failure.text());
     }
+    releaseRequest();
+    boolean skipped = repliesToSkip > 0;
+    repliesToSkip -= skipped ? 1 : 0;
+    // The confirmations of subscriptions are messages, which `CLIENT REPLY` does not silence.
+    if (!skipped || reply instanceof Reply.Push || reply instanceof Reply.Sequence) {
+      append(reply, onFailure, shard);
+    }
+    endRequest();
+  }
+
+  private void releaseRequest() {
     if (current != null && current.requests.isEmpty()) {
       pipelines.poll();
       flow.addInput(-current.bytes);
     }
-    if (repliesToSkip > 0) {
-      repliesToSkip--;
-    } else {
-      append(reply, onFailure, shard);
-    }
+  }
+
+  private void endRequest() {
     current = null;
+    if (!uncached.isEmpty()) {
+      service.tracking.revokeUncached(this);
+    }
     if (quitting) {
       end();
     }
+  }
+
+  boolean canStream() {
+    return repliesToSkip == 0 && transport.takesPages();
+  }
+
+  boolean isStreaming() {
+    return streaming != null;
+  }
+
+  /// Answers the current request in pages, once the open batch of `shard` has committed.
+  void stream(ReplyStream reply, Shard shard) {
+    Streaming started = new Streaming(reply, new Output(null, Output.OnFailure.KEEP, resp3));
+    unsent.add(started.place);
+    output = null;
+    streaming = started;
+    flow.setStreaming(true);
+    shard.afterCommit(
+        failure -> {
+          started.settled(failure);
+          schedule();
+        });
+  }
+
+  private void continueStream() {
+    Streaming running = streaming;
+    if (running != null && isNext(running.place) && running.advance(this::sendPage)) {
+      closeStream();
+      releaseRequest();
+      deliver(running.place, waitingSince, null);
+      endRequest();
+    }
+  }
+
+  private boolean isNext(Output waiting) {
+    synchronized (unsent) {
+      return unsent.peek() == waiting;
+    }
+  }
+
+  private void sendPage(Output page) {
+    activeAt = System.nanoTime();
+    flow.addOutput(page.bytes);
+    transport.send(page);
+  }
+
+  /// Returns whether there was a stream.
+  private boolean closeStream() {
+    Streaming running = streaming;
+    if (running != null) {
+      streaming = null;
+      flow.setStreaming(false);
+      running.close();
+    }
+    return running != null;
   }
 
   /// Returns whether the current request may have a reply of this size without a disconnect.
@@ -315,7 +426,12 @@ public final class Session {
 
   /// Sends a reply or message once the open batch is durable.
   void send(Reply reply, Output.OnFailure onFailure) {
-    append(reply, onFailure, service.shard);
+    send(reply, onFailure, service.shard);
+  }
+
+  /// Sends a message once the open batch of `shard`, if given, is durable.
+  void send(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
+    append(reply, onFailure, shard);
     countOutput();
   }
 
@@ -398,6 +514,11 @@ public final class Session {
     service.transactions.discard(this);
     service.blocking.cancel(this);
     service.pubSub.unsubscribeAll(this);
+    service.tracking.disable(this);
+    service.monitors.remove(this);
+    if (closeStream()) {
+      transport.abort(); // Part of a reply is missing.
+    }
     SqlCommands.close(this);
     closePager();
   }

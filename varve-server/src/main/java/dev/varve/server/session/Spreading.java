@@ -94,8 +94,8 @@ final class Spreading {
     return call.await(
         partitions.first.dryRun(
             List.of(new Operation(Operation.Kind.COMMAND, 0, call.args, false)), false),
-        results ->
-            results.getFirst().reply() instanceof Reply.Failure error
+        rehearsal ->
+            rehearsal.results().getFirst().reply() instanceof Reply.Failure error
                 ? error
                 : CommandException.syntax().reply());
   }
@@ -111,6 +111,12 @@ final class Spreading {
       service.dispatcher.authorize(call);
       if (Routing.isData(call.entry) && !Routing.keys(call.entry, call.args).isEmpty()) {
         lines.add(new Script.Line(call.entry.command(), database, call.args));
+        if (session.tracker != null && call.entry.command().has(Flag.READONLY)) {
+          service.tracking.read(call, session.tracker);
+        }
+        if (!service.monitors.isEmpty()) {
+          service.monitors.show(call, Texts.address(session.remote));
+        }
       } else if (Routing.isReplicated(call.entry) && !isPublish(call)) {
         return Transactions.aborted(
             Reply.error(

@@ -3,6 +3,7 @@ package dev.varve.server.session;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,6 +71,35 @@ final class Topology {
 
   Reply myId() {
     return Reply.bulk(id(self()));
+  }
+
+  /// The nodes of a cluster with one shard form one group; with several, each node is its own.
+  Reply myShardId(String clusterId) {
+    return Reply.bulk(
+        sharded ? id(self()) : (clusterId.replace("-", "") + "0".repeat(40)).substring(0, 40));
+  }
+
+  Reply links() {
+    return Reply.array(
+        replicas.stream()
+            .filter(each -> !each.self() && each.isReachable())
+            .map(each -> new Fields().put("direction", "to").put("node", id(each)).toMap())
+            .toList());
+  }
+
+  Reply replicasOf(String master) {
+    ReplicaStatus node =
+        replicas.stream()
+            .filter(each -> id(each).equals(master))
+            .findFirst()
+            .orElseThrow(
+                () -> CommandException.error("Unknown node " + Texts.truncate(master, 128)));
+    if (!sharded && !node.equals(primary())) {
+      throw CommandException.error("The specified node is not a master");
+    }
+    return sharded
+        ? Reply.EMPTY
+        : Texts.bulks(replicas.stream().skip(1).map(each -> line(each).strip()));
   }
 
   Reply slots() {

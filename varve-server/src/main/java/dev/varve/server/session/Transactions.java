@@ -227,6 +227,14 @@ final class Transactions {
     invalidated.remove(session);
   }
 
+  int watchers() {
+    return watches.size();
+  }
+
+  int watchedKeys() {
+    return watchers.keys().size();
+  }
+
   void changed(int database, byte[] key) {
     if (!watches.isEmpty()) {
       invalidated.addAll(watchers.sessionsOf(new DatabaseKey(database, key)));

@@ -12,4 +12,9 @@ public interface Transport {
 
   /// Closes the connection, dropping unsent output.
   void abort();
+
+  /// Returns whether an output may hold part of a reply.
+  default boolean takesPages() {
+    return false;
+  }
 }

@@ -99,6 +99,10 @@ final class PendingTable implements Table {
     return new MergedScan(keyspace, range.isEmpty() ? List.of() : overlays, range, reverse);
   }
 
+  List<Overlay> submitted() {
+    return List.copyOf(submitted);
+  }
+
   private Overlay writable() {
     if (open == null) {
       open = new Overlay();

@@ -26,9 +26,15 @@ public final class PendingView implements View {
   /// Every read checks each pending range deletion, so they count as large to keep them few.
   private static final int RANGE_DELETION_BYTES = 4096;
 
+  /// A step of the undo log.
+  private sealed interface Undo {}
+
   /// Reverses a write, or the overlay's last range deletion if `key` is null.
-  private record Undo(
-      Overlay overlay, byte @Nullable [] key, byte @Nullable [] previous, long bytesBefore) {}
+  private record UndoWrite(
+      Overlay overlay, byte @Nullable [] key, byte @Nullable [] previous, long bytesBefore)
+      implements Undo {}
+
+  private record UndoAction(Runnable action) implements Undo {}
 
   private final Store store;
   private final ReadCache cache;
@@ -36,6 +42,8 @@ public final class PendingView implements View {
   private final Map<Integer, PendingTable> tables = new HashMap<>();
   private final List<PendingTable> written = new ArrayList<>();
   private final List<Undo> undoLog = new ArrayList<>();
+  private final List<Runnable> deferred = new ArrayList<>();
+  private final Undo dropDeferred = new UndoAction(deferred::removeLast);
   private long bytes;
   private long epoch;
   private long discards;
@@ -112,20 +120,53 @@ public final class PendingView implements View {
   public void rollback(int savepoint) {
     epoch++;
     while (undoLog.size() > savepoint) {
-      Undo undo = undoLog.removeLast();
-      bytes = undo.bytesBefore;
-      if (undo.key == null) {
-        undo.overlay.deletedRanges.removeLast();
-      } else if (undo.previous == null) {
-        undo.overlay.entries.remove(undo.key);
-      } else {
-        undo.overlay.entries.put(undo.key, undo.previous);
+      switch (undoLog.removeLast()) {
+        case UndoWrite write -> undo(write);
+        case UndoAction(Runnable action) -> action.run();
       }
     }
   }
 
-  void releaseSavepoints() {
-    undoLog.clear();
+  private void undo(UndoWrite undo) {
+    bytes = undo.bytesBefore;
+    if (undo.key == null) {
+      undo.overlay.deletedRanges.removeLast();
+    } else if (undo.previous == null) {
+      undo.overlay.entries.remove(undo.key);
+    } else {
+      undo.overlay.entries.put(undo.key, undo.previous);
+    }
+  }
+
+  @Override
+  public void onRollback(Runnable action) {
+    undoLog.add(new UndoAction(action));
+  }
+
+  /// Runs `action` when the current command, transaction or script ends, unless it is undone to an
+  /// earlier savepoint. The action must not write, but may defer another.
+  public void defer(Runnable action) {
+    deferred.add(action);
+    undoLog.add(dropDeferred);
+  }
+
+  /// Makes the writes so far part of the open batch, and runs the deferred actions.
+  public void releaseSavepoints() {
+    try {
+      for (int i = 0; i < deferred.size(); i++) {
+        deferred.get(i).run();
+      }
+    } finally {
+      deferred.clear();
+      undoLog.clear();
+    }
+  }
+
+  /// Returns the data as of the last submitted batch.
+  public FrozenView freeze() {
+    Map<Integer, List<Overlay>> overlays = new HashMap<>();
+    tables.forEach((id, table) -> overlays.put(id, table.submitted()));
+    return new FrozenView(store, overlays);
   }
 
   void recordTable(PendingTable table) {
@@ -134,7 +175,7 @@ public final class PendingView implements View {
 
   void recordWrite(
       Overlay overlay, byte[] key, byte @Nullable [] previous, byte @Nullable [] value) {
-    undoLog.add(new Undo(overlay, key, previous, bytes));
+    undoLog.add(new UndoWrite(overlay, key, previous, bytes));
     if (value == null || value == Overlay.ABSENT) {
       deletes++;
     } else {
@@ -144,7 +185,7 @@ public final class PendingView implements View {
   }
 
   void recordRangeDeletion(Overlay overlay) {
-    undoLog.add(new Undo(overlay, null, null, bytes));
+    undoLog.add(new UndoWrite(overlay, null, null, bytes));
     deletes++;
     grow(RANGE_DELETION_BYTES);
   }
@@ -201,6 +242,7 @@ public final class PendingView implements View {
   private void startBatch() {
     written.clear();
     undoLog.clear();
+    deferred.clear();
     bytes = 0;
     usedPlainKeyspace = false;
     puts = 0;

@@ -185,6 +185,7 @@ public final class Shard implements Executor, AutoCloseable {
 
   /// Submits the open batch now. Call it only between commands.
   public void submit() {
+    view.releaseSavepoints();
     commands = 0;
     if (isBatchEmpty()) {
       return;

@@ -15,4 +15,7 @@ public interface View {
   /// Returns a number that changes whenever writes are discarded or the store may have changed
   /// through another leader. Anything cached from the tables must then be read again.
   long epoch();
+
+  /// Runs `action` if the writes made at this point of the current command are undone.
+  default void onRollback(Runnable action) {}
 }

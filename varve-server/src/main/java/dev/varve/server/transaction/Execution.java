@@ -8,6 +8,7 @@ import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyEvent;
 import dev.varve.server.partition.Operation;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.partition.Request;
@@ -100,6 +101,11 @@ final class Execution {
 
   private Supplier<Operation.Result> add(byte[] key, Operation operation) {
     return transaction.add(transaction.shardOf(key), operation);
+  }
+
+  private static Operation quiet(Operation command) {
+    return new Operation(
+        Operation.Kind.QUIET_COMMAND, command.database(), command.args(), command.vital());
   }
 
   private static Operation unchanged(Script.Line line) {
@@ -241,14 +247,28 @@ final class Execution {
           operations.add(operation);
           return () -> results.get(index);
         };
-    before.values().forEach(copy -> operations.add(copy.restore()));
+    before.values().forEach(copy -> operations.add(quiet(copy.restore())));
     Supplier<Operation.Result> result = local.apply(unchanged(line));
     List<Copy> after = written.stream().map(key -> Copy.of(key, local)).toList();
-    results.addAll(
-        Request.await(scratch.dryRun(operations, script.resp3()).orTimeout(1, TimeUnit.MINUTES)));
+    Partition.Rehearsal rehearsal =
+        Request.await(scratch.dryRun(operations, script.resp3()).orTimeout(1, TimeUnit.MINUTES));
+    results.addAll(rehearsal.results());
+    // The shards report the command's own events, not those of copying its result.
+    boolean upgraded = scratch.isUpgraded();
     after.stream()
         .filter(copy -> !copy.sameAs(requireNonNull(before.get(copy.key))))
-        .forEach(copy -> add(copy.key.key(), copy.restore()));
+        .forEach(copy -> add(copy.key.key(), upgraded ? quiet(copy.restore()) : copy.restore()));
+    for (KeyEvent event : upgraded ? rehearsal.events() : List.<KeyEvent>of()) {
+      DatabaseKey key = event.key();
+      add(
+          key.key(),
+          Operation.of(
+              Operation.Kind.EVENT,
+              key.database(),
+              key.key(),
+              event.type().letter(),
+              event.name()));
+    }
     return result.get();
   }
 

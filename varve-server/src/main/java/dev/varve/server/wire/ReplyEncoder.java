@@ -2,6 +2,7 @@ package dev.varve.server.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.varve.server.command.Listing;
 import dev.varve.server.reply.Reply;
 import java.util.Arrays;
 import java.util.List;
@@ -72,6 +73,15 @@ public final class ReplyEncoder {
       case Reply.SetOf set -> aggregate(resp3 ? '~' : '*', set.items(), resp3);
       case Reply.Push push -> aggregate(resp3 ? '>' : '*', push.items(), resp3);
       case Reply.Sequence sequence -> sequence.items().forEach(item -> encode(item, resp3));
+    }
+  }
+
+  /// Encodes the start of a reply whose items follow.
+  public void open(Listing listing, boolean resp3) {
+    switch (resp3 ? listing.shape() : Listing.Shape.ARRAY) {
+      case ARRAY -> header('*', listing.count());
+      case SET -> header('~', listing.count());
+      case MAP -> header('%', listing.count() / 2);
     }
   }
 

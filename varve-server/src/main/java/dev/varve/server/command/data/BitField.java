@@ -43,7 +43,11 @@ record BitField(boolean signed, int width, long offset) {
       throw error("BITFIELD_RO only supports the GET subcommand");
     }
     StringValue string = StringCommands.open(context, args);
-    return Replies.array(operations, each -> each.field.apply(string, each));
+    Reply replies = Replies.array(operations, each -> each.field.apply(string, each));
+    if (string.wasWritten()) {
+      string.announce("setbit");
+    }
+    return replies;
   }
 
   private static BitField parse(Args args, int at) {

@@ -41,7 +41,7 @@ final class BitmapCommands {
         "Sets one bit and returns its old value.",
         BitmapCommands::set);
     table.add(
-        "bitcount key [start end [BYTE|BIT]]",
+        "bitcount key [start [end [BYTE|BIT]]]",
         -2,
         "readonly",
         READS,
@@ -99,6 +99,9 @@ final class BitmapCommands {
     StringValue string = StringCommands.open(context, args);
     long old = bit.read(string);
     bit.write(string, args.integer(3));
+    if (string.wasWritten()) {
+      string.announce("setbit");
+    }
     return Reply.of(old);
   }
 
@@ -129,11 +132,11 @@ final class BitmapCommands {
     if (!string.exists()) {
       return Reply.ZERO;
     }
-    if (args.size() == 3 || args.size() > 5) {
+    if (args.size() > 5) {
       throw syntax();
     }
     long start = args.size() > 2 ? args.integer(2) : 0;
-    long end = args.size() > 2 ? args.integer(3) : -1;
+    long end = args.size() > 3 ? args.integer(3) : -1;
     if (start < 0 && end < start) {
       return Reply.ZERO;
     }
@@ -200,9 +203,11 @@ final class BitmapCommands {
       }
     }
     if (length == 0) {
-      db.entry(args.get(2)).delete();
+      KeyCommands.delete(db.entry(args.get(2)));
     } else {
-      new StringValue(db.entry(args.get(2)).reset()).write(0, result);
+      StringValue target = new StringValue(db.entry(args.get(2)).reset());
+      target.write(0, result);
+      target.announce("set");
     }
     return Reply.of(length);
   }

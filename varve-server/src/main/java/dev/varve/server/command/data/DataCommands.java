@@ -15,6 +15,7 @@ public final class DataCommands {
     ExpiryCommands.register(new Family(all, "@keyspace"));
     StringCommands.register(new Family(all, "@string"));
     HashCommands.register(new Family(all, "@hash"));
+    HashExpiryCommands.register(new Family(all, "@hash"));
     ListCommands.register(new Family(all, "@list"));
     SetCommands.register(new Family(all, "@set"));
     SortedSetCommands.register(new Family(all, "@sortedset"));

@@ -7,6 +7,7 @@ import static dev.varve.server.reply.CommandException.error;
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.reply.Reply;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class ExpiryCommands {
         "write fast",
         WRITES,
         "Removes a key's expiry.",
-        (c, a) -> Reply.of(c.db().entry(a.get(1)).persist()));
+        (c, a) -> Reply.of(persist(c.db().entry(a.get(1)))));
   }
 
   private static void register(
@@ -43,30 +44,51 @@ final class ExpiryCommands {
     table.add(
         getter + " key",
         2,
-        "readonly fast",
+        "readonly fast inspects",
         READS,
         "Returns a key's " + what + ".",
         (c, a) -> read(c.db(), a, form));
   }
 
   private static Reply expire(Database db, Args args, Expiry form) {
-    Set<String> conditions = conditions(args);
+    Set<String> conditions = conditions(args, args.size());
     long time = form.parse(args, 2, Long.MIN_VALUE, db.now());
     Entry entry = db.entry(args.get(1));
-    long old = entry.expiresAt();
-    if (!entry.exists()
-        || conditions.contains(old == 0 ? "xx" : "nx")
-        || (conditions.contains("gt") && (old == 0 || time <= old))
-        || (conditions.contains("lt") && old != 0 && time >= old)) {
+    if (!entry.exists() || !allows(conditions, entry.expiresAt(), time)) {
       return Reply.ZERO;
     }
-    entry.expireAt(time);
+    expireAt(entry, time);
     return Reply.ONE;
   }
 
-  private static Set<String> conditions(Args args) {
+  static void expireAt(Entry entry, long time) {
+    entry.expireAt(time);
+    if (entry.exists()) {
+      entry.announce(EventClass.GENERIC, "expire");
+    } else {
+      entry.announce(EventClass.EXPIRED, "expired");
+    }
+  }
+
+  static boolean persist(Entry entry) {
+    boolean changed = entry.persist();
+    if (changed) {
+      entry.announce(EventClass.GENERIC, "persist");
+    }
+    return changed;
+  }
+
+  /// Returns whether `time` may replace `old`, which is 0 for no expiry.
+  static boolean allows(Set<String> conditions, long old, long time) {
+    return !conditions.contains(old == 0 ? "xx" : "nx")
+        && !(conditions.contains("gt") && (old == 0 || time <= old))
+        && !(conditions.contains("lt") && old != 0 && time >= old);
+  }
+
+  /// Parses the conditions that follow the time, up to position `end`.
+  static Set<String> conditions(Args args, int end) {
     Set<String> conditions = new HashSet<>();
-    for (int i = 3; i < args.size(); i++) {
+    for (int i = 3; i < end; i++) {
       if (!CONDITIONS.contains(args.word(i))) {
         throw error("Unsupported option " + args.text(i));
       }

@@ -27,8 +27,8 @@ final class GeoCommands {
 
   static void register(Family table) {
     String area =
-        " key FROMMEMBER member|FROMLONLAT longitude latitude BYRADIUS radius unit|BYBOX width"
-            + " height unit"
+        " key (FROMMEMBER member|FROMLONLAT longitude latitude BYRADIUS radius unit|BYBOX width"
+            + " height unit)|BYPOLYGON count longitude latitude ..."
             + ORDER;
     table.add(
         "geoadd key [NX|XX] [CH] longitude latitude member [longitude latitude member ...]",

@@ -9,6 +9,7 @@ import dev.varve.server.datatype.Scored;
 import dev.varve.server.datatype.SortedSetValue;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ final class GeoSearch {
   private final Set<String> details = new HashSet<>();
   private GeoPoint center = new GeoPoint(0, 0);
   private GeoShape shape = new GeoShape(false, 0, 0, 1);
+  private @Nullable GeoPolygon polygon;
   private String order = "";
   private long count;
   private boolean any;
@@ -63,6 +65,14 @@ final class GeoSearch {
       i = parseSearchOption(i, seen);
     }
     checkDetails("GEOSEARCHSTORE");
+    if (polygon != null) {
+      if (!Collections.disjoint(seen, Set.of("frommember", "fromlonlat", "byradius", "bybox"))) {
+        throw syntax();
+      }
+      center = polygon.center();
+      shape = polygon.circle();
+      return run();
+    }
     if (!seen.contains("frommember") && !seen.contains("fromlonlat")) {
       throw error("exactly one of FROMMEMBER or FROMLONLAT can be specified for " + args.text(0));
     }
@@ -87,6 +97,9 @@ final class GeoSearch {
     } else if (args.is(at, "bybox") && left >= 3 && !seen.contains("byradius")) {
       shape = GeoShape.parseBox(args, at + 1);
       return at + 3;
+    } else if (args.is(at, "bypolygon")) {
+      polygon = GeoPolygon.parse(args, at + 1);
+      return at + 1 + 2 * polygon.vertices().size();
     } else if (args.is(at, "storedist") && destination != null) {
       storeDistance = true;
       return at;
@@ -145,7 +158,8 @@ final class GeoSearch {
         destination,
         hits.stream()
             .map(hit -> new Scored(hit.member, storeDistance ? hit.distance : hit.score))
-            .toList());
+            .toList(),
+        args.is(0, "geosearchstore") ? "geosearchstore" : "georadiusstore");
   }
 
   /// Adds a member if it is inside the shape, and returns whether to continue.
@@ -154,7 +168,7 @@ final class GeoSearch {
       return false;
     }
     GeoPoint point = GeoPoint.ofScore(candidate.score());
-    if (shape.contains(center, point)) {
+    if (polygon == null ? shape.contains(center, point) : polygon.contains(point)) {
       if (count == 0 || hits.size() < count) {
         context.db().allowance().charge(candidate.member().length + 128L * details.size());
       } else if (hits.size() >= 2 * count) {

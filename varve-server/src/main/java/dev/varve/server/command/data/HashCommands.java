@@ -9,7 +9,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
+import dev.varve.server.command.Handler;
+import dev.varve.server.command.Listing;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Streamable;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -63,7 +66,7 @@ final class HashCommands {
         "write fast",
         WRITES,
         "Removes fields.",
-        (c, a) -> remove(open(c, a), a));
+        (c, a) -> remove(open(c, a), a, "hdel"));
     table.add(
         "hlen key", 2, read, INSPECTS, "Counts the fields.", (c, a) -> Reply.of(open(c, a).size()));
     table.add(
@@ -75,27 +78,9 @@ final class HashCommands {
         (c, a) -> Reply.of(open(c, a).contains(a.get(2))));
     table.add(
         "hstrlen key field", 3, read, INSPECTS, "Returns a value's length.", HashCommands::length);
-    table.add(
-        "hkeys key",
-        2,
-        "readonly",
-        READS,
-        "Returns all field names.",
-        (c, a) -> Reply.bulks(open(c, a).all(true, false)));
-    table.add(
-        "hvals key",
-        2,
-        "readonly",
-        READS,
-        "Returns all values.",
-        (c, a) -> Reply.bulks(open(c, a).all(false, true)));
-    table.add(
-        "hgetall key",
-        2,
-        "readonly",
-        READS,
-        "Returns the whole hash.",
-        (c, a) -> new Reply.MapOf(Replies.each(open(c, a).all(true, true), Reply::bulk)));
+    table.add("hkeys key", 2, "readonly", READS, "Returns all field names.", whole(true, false));
+    table.add("hvals key", 2, "readonly", READS, "Returns all values.", whole(false, true));
+    table.add("hgetall key", 2, "readonly", READS, "Returns the whole hash.", whole(true, true));
     table.add(
         "hincrby key field increment",
         4,
@@ -118,7 +103,7 @@ final class HashCommands {
         "Returns random fields.",
         HashCommands::random);
     table.add(
-        "hscan key cursor [MATCH pattern] [COUNT count]",
+        "hscan key cursor [MATCH pattern] [COUNT count] [NOVALUES]",
         -3,
         "readonly",
         READS,
@@ -126,7 +111,19 @@ final class HashCommands {
         HashCommands::scan);
   }
 
-  private static Members open(Context context, Args args) {
+  private static Handler whole(boolean withNames, boolean withValues) {
+    boolean map = withNames && withValues;
+    return new Streamable(
+        (c, a) -> {
+          List<Reply> items = Replies.each(open(c, a).all(withNames, withValues), Reply::bulk);
+          return map ? new Reply.MapOf(items) : Reply.array(items);
+        },
+        (c, a) ->
+            Listings.of(
+                map ? Listing.Shape.MAP : Listing.Shape.ARRAY, open(c, a), withNames, withValues));
+  }
+
+  static Members open(Context context, Args args) {
     return Members.hash(context.db().entry(args.get(1)));
   }
 
@@ -139,7 +136,7 @@ final class HashCommands {
     for (int i = 2; i < args.size(); i += 2) {
       hash.put(args.get(i), args.get(i + 1));
     }
-    hash.save();
+    hash.save("hset");
     return returnCount ? Reply.of(hash.size() - before) : Reply.OK;
   }
 
@@ -149,10 +146,10 @@ final class HashCommands {
   }
 
   /// Implements `HDEL` and `SREM`.
-  static Reply remove(Members members, Args args) {
+  static Reply remove(Members members, Args args, String event) {
     long removed = Replies.count(args.from(2), members::remove);
     if (removed > 0) {
-      members.save();
+      members.save(event);
     }
     return Reply.of(removed);
   }
@@ -169,8 +166,8 @@ final class HashCommands {
     long sum =
         Increments.add(
             old == null ? 0 : Numbers.parseLong(old, "hash value is not an integer"), increment);
-    hash.put(args.get(2), Numbers.bytes(sum));
-    hash.save();
+    hash.update(args.get(2), Numbers.bytes(sum));
+    hash.save("hincrby");
     return Reply.of(sum);
   }
 
@@ -183,8 +180,8 @@ final class HashCommands {
     byte[] sum =
         Increments.addFloats(
             old == null ? Numbers.bytes(0) : old, args.get(3), "hash value is not a float");
-    hash.put(args.get(2), sum);
-    hash.save();
+    hash.update(args.get(2), sum);
+    hash.save("hincrbyfloat");
     return Reply.bulk(sum);
   }
 
@@ -192,9 +189,9 @@ final class HashCommands {
     long count = args.size() == 2 ? 1 : RandomPicks.count(args, "withvalues");
     Members hash = open(context, args);
     if (args.size() == 2) {
-      return RandomPicks.one(hash.size(), hash::nameAt);
+      return RandomPicks.one(hash.size(), hash.indexed());
     }
-    List<byte[]> fields = RandomPicks.many(context, hash.size(), count, hash::nameAt);
+    List<byte[]> fields = RandomPicks.many(context, hash.size(), count, hash.indexed());
     return args.size() == 3
         ? Reply.bulks(fields)
         : Replies.pairs(

@@ -46,12 +46,15 @@ final class HyperLogLogCommands {
     boolean changed = Replies.count(args.from(2), counter::add) > 0 || !string.exists();
     if (changed) {
       string.set(counter.encode());
+      string.announce("pfadd");
     }
     return Reply.of(changed);
   }
 
   private static Reply merge(Context context, Args args) {
-    StringCommands.open(context, args).set(union(context, args).encode());
+    StringValue string = StringCommands.open(context, args);
+    string.set(union(context, args).encode());
+    string.announce("pfadd");
     return Reply.OK;
   }
 

@@ -12,8 +12,10 @@ import static dev.varve.server.reply.CommandException.syntax;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Streamable;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,18 +39,18 @@ final class KeyCommands {
         "write",
         deleted,
         "Deletes keys.",
-        (c, a) -> count(c, a, Entry::delete));
+        (c, a) -> count(c, a, KeyCommands::delete));
     table.add(
         "unlink key [key ...]",
         -2,
         "write fast",
         deleted,
         "Same as DEL.",
-        (c, a) -> count(c, a, Entry::delete));
+        (c, a) -> count(c, a, KeyCommands::delete));
     table.add(
         "exists key [key ...]",
         -2,
-        "readonly fast",
+        "readonly fast inspects",
         inspected,
         "Counts the given keys that exist.",
         (c, a) -> count(c, a, Entry::exists));
@@ -57,12 +59,12 @@ final class KeyCommands {
         -2,
         "readonly fast",
         inspected,
-        "Same as EXISTS.",
+        "Like EXISTS, and counts as a use of the keys.",
         (c, a) -> count(c, a, Entry::exists));
     table.add(
         "type key",
         2,
-        "readonly fast",
+        "readonly fast inspects",
         INSPECTS,
         "Returns a key's type.",
         (c, a) -> new Reply.Simple(c.db().entry(a.get(1)).type().label()));
@@ -100,7 +102,7 @@ final class KeyCommands {
         "readonly @dangerous",
         Keys.NONE,
         "Returns all matching keys.",
-        KeyCommands::keys);
+        new Streamable(KeyCommands::keys, (c, a) -> Listings.ofKeys(c.db(), a.get(1))));
     table.add(
         "scan cursor [MATCH pattern] [COUNT count] [TYPE type]",
         -2,
@@ -145,6 +147,20 @@ final class KeyCommands {
         KeyCommands::swap);
   }
 
+  static boolean delete(Entry entry) {
+    boolean existed = entry.delete();
+    if (existed) {
+      entry.announce(EventClass.GENERIC, "del");
+    }
+    return existed;
+  }
+
+  private static void transfer(Entry source, Entry target, String verb) {
+    source.moveTo(target);
+    source.announce(EventClass.GENERIC, verb + "_from");
+    target.announce(EventClass.GENERIC, verb + "_to");
+  }
+
   private static Reply count(Context context, Args args, Predicate<Entry> action) {
     return Reply.of(Replies.count(args.from(1), key -> action.test(context.db().entry(key))));
   }
@@ -157,7 +173,7 @@ final class KeyCommands {
     Entry target = context.db().entry(args.get(2));
     boolean moves = !Arrays.equals(args.get(1), args.get(2)) && (replace || !target.exists());
     if (moves) {
-      source.moveTo(target);
+      transfer(source, target, "rename");
     }
     return replace ? Reply.OK : Reply.of(moves);
   }
@@ -172,7 +188,7 @@ final class KeyCommands {
     if (!source.exists() || target.exists()) {
       return Reply.ZERO;
     }
-    source.moveTo(target);
+    transfer(source, target, "move");
     return Reply.ONE;
   }
 
@@ -195,6 +211,7 @@ final class KeyCommands {
       return Reply.ZERO;
     }
     source.copyTo(target);
+    target.announce(EventClass.GENERIC, "copy_to");
     return Reply.ONE;
   }
 

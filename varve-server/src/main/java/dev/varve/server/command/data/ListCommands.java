@@ -12,6 +12,8 @@ import static dev.varve.server.reply.CommandException.syntax;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Listing;
+import dev.varve.server.command.Streamable;
 import dev.varve.server.datatype.ListValue;
 import dev.varve.server.datatype.Type;
 import dev.varve.server.reply.CommandException;
@@ -49,7 +51,7 @@ final class ListCommands {
         "readonly",
         READS,
         "Returns a range of elements.",
-        ListCommands::range);
+        new Streamable(ListCommands::range, ListCommands::listRange));
     table.add(
         "ltrim key start stop",
         4,
@@ -167,7 +169,7 @@ final class ListCommands {
       for (int i = 2; i < args.size(); i++) {
         list.push(left, args.get(i));
       }
-      list.save();
+      list.save(left ? "lpush" : "rpush");
     }
     return Reply.of(list.size());
   }
@@ -175,7 +177,7 @@ final class ListCommands {
   private static List<byte[]> take(ListValue list, boolean left, long count) {
     List<byte[]> taken = list.pop(left, count);
     if (!taken.isEmpty()) {
-      list.save();
+      list.save(left ? "lpop" : "rpop");
     }
     return taken;
   }
@@ -236,10 +238,11 @@ final class ListCommands {
                       : new ListValue(context.db().entry(args.get(2)));
               byte[] element = source.pop(fromLeft, 1).getFirst();
               target.push(toLeft, element);
-              target.save();
+              target.save(toLeft ? "lpush" : "rpush");
               if (source != target) {
                 source.save();
               }
+              source.announce(fromLeft ? "lpop" : "rpop");
               return Reply.bulk(element);
             });
     return reply instanceof Reply.Null ? Reply.NULL : reply;
@@ -267,7 +270,7 @@ final class ListCommands {
       throw error("index out of range");
     }
     list.set(index, args.get(3));
-    list.save();
+    list.save("lset");
     return Reply.OK;
   }
 
@@ -279,14 +282,23 @@ final class ListCommands {
     return Reply.bulks(list.range(span.from(), span.to(), false));
   }
 
+  private static Listing listRange(Context context, Args args) {
+    ListValue list = open(context, args);
+    return Listings.<byte[]>of(
+        list::visit, Span.of(args.integer(2), args.integer(3), list.size()), false, 1, Reply::bulk);
+  }
+
   private static Reply trim(Context context, Args args) {
     long start = args.integer(2);
     long stop = args.integer(3);
     ListValue list = open(context, args);
+    if (list.size() == 0) {
+      return Reply.OK;
+    }
     Span kept = Span.of(start, stop, list.size());
     list.remove(kept.to(), list.size());
     list.remove(0, kept.from());
-    list.save();
+    list.save("ltrim");
     return Reply.OK;
   }
 
@@ -298,7 +310,7 @@ final class ListCommands {
       return Reply.of(list.size() == 0 ? 0 : -1);
     }
     list.insert(pivot.getFirst() + (after ? 1 : 0), args.get(4));
-    list.save();
+    list.save("linsert");
     return Reply.of(list.size());
   }
 
@@ -311,7 +323,7 @@ final class ListCommands {
       list.remove(index, index + 1);
     }
     if (!found.isEmpty()) {
-      list.save();
+      list.save("lrem");
     }
     return Reply.of(found.size());
   }

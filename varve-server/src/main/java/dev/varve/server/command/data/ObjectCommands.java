@@ -11,13 +11,15 @@ import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.command.dump.Dump;
+import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Commands that serialize a value or describe how it is stored.
@@ -27,12 +29,12 @@ final class ObjectCommands {
   private ObjectCommands() {}
 
   static void register(Family table) {
-    String read = "readonly @keyspace";
+    String read = "readonly inspects @keyspace";
     Keys key = Keys.at(2, ANY);
     table.add(
         "dump key",
         2,
-        read,
+        "readonly @keyspace",
         READS,
         "Serializes a value in Redis's format.",
         (c, a) -> describe(c, a.get(1), entry -> Reply.bulk(Dump.serialize(entry))));
@@ -41,7 +43,7 @@ final class ObjectCommands {
         -4,
         "write denyoom @keyspace @dangerous",
         WRITES,
-        "Creates a key from the result of DUMP. IDLETIME and FREQ are ignored.",
+        "Creates a key from the result of DUMP.",
         ObjectCommands::restore);
     table.add(
         "object|encoding key",
@@ -57,25 +59,24 @@ final class ObjectCommands {
         key,
         "Returns 1: values are never shared.",
         (c, a) -> describe(c, a.get(2), entry -> Reply.ONE));
-    for (String name : List.of("idletime", "freq")) {
-      table.add(
-          "object|" + name + " key",
-          3,
-          read,
-          key,
-          "Fails: reads are not tracked.",
-          (c, a) ->
-              describe(
-                  c,
-                  a.get(2),
-                  entry ->
-                      Reply.error(
-                          "ERR Varve does not evict keys and does not track access to them")));
-    }
+    table.add(
+        "object|idletime key",
+        3,
+        read,
+        key,
+        "Returns the seconds since a key was used. Needs an LRU policy.",
+        (c, a) -> describe(c, a.get(2), _ -> idleTime(c, a.get(2))));
+    table.add(
+        "object|freq key",
+        3,
+        read,
+        key,
+        "Returns a key's logarithmic count of uses. Needs an LFU policy.",
+        (c, a) -> describe(c, a.get(2), _ -> frequency(c, a.get(2))));
     table.add(
         "memory|usage key [SAMPLES count]",
         -3,
-        "readonly",
+        "readonly inspects",
         key,
         "Returns the stored bytes before compression. Reads the whole value.",
         ObjectCommands::usage);
@@ -84,6 +85,22 @@ final class ObjectCommands {
   private static Reply describe(Context context, byte[] key, Function<Entry, Reply> description) {
     Entry entry = context.db().entry(key);
     return entry.exists() ? description.apply(entry) : Reply.NULL;
+  }
+
+  private static Reply idleTime(Context context, byte[] key) {
+    Accesses accesses = context.databases().evictor().accesses();
+    if (!accesses.policy().usesRecency()) {
+      throw error("An LRU maxmemory policy is not selected, idle time not tracked.");
+    }
+    return Reply.of(accesses.idleMillis(key, context.db().now()) / 1000);
+  }
+
+  private static Reply frequency(Context context, byte[] key) {
+    Accesses accesses = context.databases().evictor().accesses();
+    if (!accesses.policy().usesFrequency()) {
+      throw error("An LFU maxmemory policy is not selected, access frequency not tracked.");
+    }
+    return Reply.of(accesses.frequency(key, context.db().now()));
   }
 
   private static String encoding(Entry entry) {
@@ -111,38 +128,52 @@ final class ObjectCommands {
   }
 
   private static Reply restore(Context context, Args args) {
-    Set<String> options = restoreOptions(args);
+    Map<String, Long> options = restoreOptions(args);
     Entry entry = context.db().entry(args.get(1));
-    if (entry.exists() && !options.contains("replace")) {
+    if (entry.exists() && !options.containsKey("replace")) {
       throw new CommandException("BUSYKEY Target key name already exists.");
     }
     long ttl = args.integer(2);
     if (ttl < 0) {
       throw error("Invalid TTL value, must be >= 0");
     }
-    Dump.restore(args.get(3), entry.reset(), context.db().allowance());
-    if (ttl > 0) {
+    boolean existed = entry.delete();
+    Dump.restore(args.get(3), entry, context.db().allowance());
+    if (ttl > 0 && entry.exists()) {
       entry.expireAt(
-          options.contains("absttl") ? ttl : Expiry.PX.parse(args, 2, 1, context.db().now()));
+          options.containsKey("absttl") ? ttl : Expiry.PX.parse(args, 2, 1, context.db().now()));
+    }
+    Accesses accesses = context.databases().evictor().accesses();
+    if (accesses.isOn()) {
+      accesses.restore(
+          args.get(1),
+          TimeUnit.SECONDS.toMillis(options.getOrDefault("idletime", 0L)),
+          options.getOrDefault("freq", -1L).intValue(),
+          context.db().now());
+    }
+    if (entry.exists() || existed) {
+      entry.announce(EventClass.GENERIC, entry.exists() ? "restore" : "del");
     }
     return Reply.OK;
   }
 
-  private static Set<String> restoreOptions(Args args) {
-    Set<String> options = new HashSet<>();
+  /// Returns the options by name, with their numbers.
+  private static Map<String, Long> restoreOptions(Args args) {
+    Map<String, Long> options = new HashMap<>();
     for (int i = 4; i < args.size(); i++) {
-      options.add(args.word(i));
-      if (args.is(i, "idletime") && !options.contains("freq")) {
+      String name = args.word(i);
+      if (args.is(i, "idletime") && !options.containsKey("freq")) {
         if (args.integer(++i) < 0) {
           throw error("Invalid IDLETIME value, must be >= 0");
         }
-      } else if (args.is(i, "freq") && !options.contains("idletime")) {
+      } else if (args.is(i, "freq") && !options.containsKey("idletime")) {
         if (args.integer(++i) < 0 || args.integer(i) > 255) {
           throw error("Invalid FREQ value, must be >= 0 and <= 255");
         }
       } else if (!args.is(i, "replace") && !args.is(i, "absttl")) {
         throw syntax();
       }
+      options.put(name, args.is(i, name) ? 0 : args.integer(i));
     }
     return options;
   }

@@ -11,6 +11,7 @@ import dev.varve.server.datatype.Allowance;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class ScanPage {
   private byte[] pattern = {'*'};
   private long count = 10;
   private @Nullable String type;
+  private boolean namesOnly;
 
   /// Visits member names and returns the next cursor.
   interface Source {
@@ -90,7 +92,7 @@ final class ScanPage {
             name -> {
               if (matches(page.pattern, name)) {
                 page.add(name);
-                if (values != null) {
+                if (values != null && !page.namesOnly) {
                   page.add(values.apply(name));
                 }
               }
@@ -105,6 +107,14 @@ final class ScanPage {
         count = args.integer(i + 1);
       } else if (keys && args.is(i, "type")) {
         type = args.word(i + 1);
+      } else if (args.is(i, "novalues") || args.is(i, "noscores")) {
+        String command = args.is(i, "novalues") ? "HSCAN" : "ZSCAN";
+        if (!args.text(0).equalsIgnoreCase(command)) {
+          throw error(
+              args.word(i).toUpperCase(Locale.ROOT) + " option can only be used in " + command);
+        }
+        namesOnly = true;
+        i--; // It has no argument.
       } else {
         throw syntax();
       }

@@ -14,7 +14,11 @@ import static dev.varve.server.reply.CommandException.syntax;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Listing;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Streamable;
+import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
@@ -43,7 +47,7 @@ final class SetCommands {
         "write fast",
         WRITES,
         "Removes members.",
-        (c, a) -> HashCommands.remove(open(c, a), a));
+        (c, a) -> HashCommands.remove(open(c, a), a, "srem"));
     table.add(
         "scard key",
         2,
@@ -71,7 +75,9 @@ final class SetCommands {
         "readonly",
         READS,
         "Returns all members.",
-        (c, a) -> reply(open(c, a).all(true, false)));
+        new Streamable(
+            (c, a) -> reply(open(c, a).all(true, false)),
+            (c, a) -> Listings.of(Listing.Shape.SET, open(c, a), true, false)));
     table.add(
         "smove source destination member",
         4,
@@ -135,7 +141,7 @@ final class SetCommands {
   private static Reply add(Members set, List<byte[]> members) {
     long added = Replies.count(members, set::add);
     if (added > 0) {
-      set.save();
+      set.save("sadd");
     }
     return Reply.of(added);
   }
@@ -154,7 +160,7 @@ final class SetCommands {
     if (!source.remove(args.get(3))) {
       return Reply.ZERO;
     }
-    source.save();
+    source.save("srem");
     add(target, args.from(3));
     return Reply.ONE;
   }
@@ -169,9 +175,9 @@ final class SetCommands {
   private static Reply pop(Context context, Args args) {
     long count = hasCount(args) ? args.atLeast(2, 0, Pops.NOT_POSITIVE) : 1;
     Members set = open(context, args);
-    List<byte[]> picked = RandomPicks.many(context, set.size(), count, set::nameAt);
+    List<byte[]> picked = RandomPicks.many(context, set.size(), count, set.indexed());
     if (Replies.count(picked.reversed(), set::remove) > 0) {
-      set.save();
+      set.save("spop");
     }
     return hasCount(args) ? reply(picked) : Reply.bulk(picked.isEmpty() ? null : picked.getFirst());
   }
@@ -180,8 +186,8 @@ final class SetCommands {
     long count = hasCount(args) ? args.between(2, -Long.MAX_VALUE, Long.MAX_VALUE) : 1;
     Members set = open(context, args);
     return hasCount(args)
-        ? Reply.bulks(RandomPicks.many(context, set.size(), count, set::nameAt))
-        : RandomPicks.one(set.size(), set::nameAt);
+        ? Reply.bulks(RandomPicks.many(context, set.size(), count, set.indexed()))
+        : RandomPicks.one(set.size(), set.indexed());
   }
 
   private static Reply scan(Context context, Args args) {
@@ -200,9 +206,11 @@ final class SetCommands {
 
   private static Reply store(Context context, Args args, SetOperation operation) {
     List<byte[]> members = combine(context, operation, args.from(2));
-    Members target = Members.set(context.db().entry(args.get(1)).reset());
+    Entry entry = context.db().entry(args.get(1)).reset();
+    Members target = Members.set(entry);
     members.forEach(target::add);
     target.save();
+    entry.announceStored(EventClass.SET, args.word(0));
     return Reply.of(members.size());
   }
 

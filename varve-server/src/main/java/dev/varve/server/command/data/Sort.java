@@ -10,6 +10,7 @@ import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.ListValue;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.datatype.Scored;
@@ -61,12 +62,16 @@ final class Sort {
   }
 
   private static void findDestination(Args args, List<Keys.Use> found) {
+    int destination = 0;
     for (int i = 2; i + 1 < args.size(); i++) {
       if (args.is(i, "store")) {
-        found.add(new Keys.Use(++i, WRITE));
+        destination = ++i;
       } else if (args.is(i, "by") || args.is(i, "get")) {
         i++;
       }
+    }
+    if (destination > 0) {
+      found.add(new Keys.Use(destination, WRITE));
     }
   }
 
@@ -79,13 +84,15 @@ final class Sort {
           element -> outputs.forEach(pattern -> items.add(Reply.bulk(lookUp(pattern, element)))));
       return Reply.array(items);
     }
-    ListValue list = new ListValue(context.db().entry(destination).reset());
+    Entry target = context.db().entry(destination).reset();
+    ListValue list = new ListValue(target);
     for (byte[] element : elements) {
       outputs.forEach(
           pattern ->
               list.push(false, Objects.requireNonNullElse(lookUp(pattern, element), new byte[0])));
     }
     list.save();
+    target.announceStored(EventClass.LIST, "sortstore");
     return Reply.of(list.size());
   }
 

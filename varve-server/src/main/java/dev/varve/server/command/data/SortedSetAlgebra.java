@@ -88,7 +88,7 @@ final class SortedSetAlgebra {
     List<Scored> result = operation.collect(context, operands, aggregate);
     result.sort(Scored.ORDER);
     return store
-        ? SortedSetCommands.store(context, args.get(1), result)
+        ? SortedSetCommands.store(context, args.get(1), result, args.word(0))
         : SortedSetCommands.reply(result, withScores, context.resp3());
   }
 

@@ -14,6 +14,7 @@ import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.Scored;
 import dev.varve.server.datatype.SortedSetValue;
 import dev.varve.server.datatype.Type;
@@ -98,7 +99,7 @@ final class SortedSetCommands {
         "Returns random members.",
         SortedSetCommands::random);
     table.add(
-        "zscan key cursor [MATCH pattern] [COUNT count]",
+        "zscan key cursor [MATCH pattern] [COUNT count] [NOSCORES]",
         -3,
         "readonly",
         READS,
@@ -151,10 +152,12 @@ final class SortedSetCommands {
   }
 
   /// Replaces a key with a sorted set of distinct members and returns their number.
-  static Reply store(Context context, byte[] key, List<Scored> members) {
-    SortedSetValue target = new SortedSetValue(context.db().entry(key).reset());
+  static Reply store(Context context, byte[] key, List<Scored> members, String event) {
+    Entry entry = context.db().entry(key).reset();
+    SortedSetValue target = new SortedSetValue(entry);
     members.forEach(each -> target.put(each.member(), Double.NaN, each.score()));
     target.save();
+    entry.announceStored(EventClass.ZSET, event);
     return Reply.of(members.size());
   }
 
@@ -206,6 +209,7 @@ final class SortedSetCommands {
     }
     if (changed > 0) {
       set.save();
+      set.announce(options.contains("incr") ? "zincr" : "zadd");
     }
     return options.contains("incr")
         ? score(score)
@@ -232,6 +236,7 @@ final class SortedSetCommands {
     long removed = Replies.count(args.from(2), set::remove);
     if (removed > 0) {
       set.save();
+      set.announce("zrem");
     }
     return Reply.of(removed);
   }
@@ -289,6 +294,9 @@ final class SortedSetCommands {
     Span span = new Span(0, set.size()).limit(0, count, !lowest);
     List<Scored> taken = set.range(span.from(), span.to(), !lowest);
     set.removeAndSave(span.from(), span.to());
+    if (!taken.isEmpty()) {
+      set.announce(lowest ? "zpopmin" : "zpopmax");
+    }
     return taken;
   }
 

@@ -8,7 +8,10 @@ import static dev.varve.server.reply.CommandException.syntax;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
+import dev.varve.server.command.Handler;
+import dev.varve.server.command.Listing;
 import dev.varve.server.command.Numbers;
+import dev.varve.server.command.Streamable;
 import dev.varve.server.datatype.Scored;
 import dev.varve.server.datatype.SortedSetValue;
 import dev.varve.server.reply.Reply;
@@ -39,7 +42,7 @@ final class SortedSetRanges {
         "readonly",
         READS,
         "Returns a range by rank, score or name.",
-        (c, a) -> new Query(By.RANK, false).run(c, a, false));
+        reading(By.RANK, false));
     table.add(
         "zrangestore destination key" + general,
         -5,
@@ -92,8 +95,13 @@ final class SortedSetRanges {
   private static void registerFixed(Family table, String usage, By by, boolean reverse) {
     String summary =
         "Same as ZRANGE with" + (by == By.RANK ? "" : " BY" + by) + (reverse ? " REV." : ".");
-    table.add(
-        usage, -4, "readonly", READS, summary, (c, a) -> new Query(by, reverse).run(c, a, false));
+    table.add(usage, -4, "readonly", READS, summary, reading(by, reverse));
+  }
+
+  private static Handler reading(By by, boolean reverse) {
+    return new Streamable(
+        (c, a) -> new Query(by, reverse).run(c, a, false),
+        (c, a) -> new Query(by, reverse).list(c, a));
   }
 
   /// One call of `ZRANGE` or a variant.
@@ -109,7 +117,10 @@ final class SortedSetRanges {
       this.reverse = reverse;
     }
 
-    Reply run(Context context, Args args, boolean store) {
+    /// A set and the ranks that the arguments select.
+    private record Selection(SortedSetValue set, Span span) {}
+
+    private Selection select(Context context, Args args, boolean store) {
       int keyAt = store ? 2 : 1;
       parseOptions(args, keyAt + 3, store);
       int swap = reverse && by != By.RANK ? 1 : 0;
@@ -122,9 +133,32 @@ final class SortedSetRanges {
       } else if (reverse) {
         span = new Span(set.size() - span.to(), set.size() - span.from());
       }
-      List<Scored> members = set.range(span.from(), span.to(), reverse);
+      return new Selection(set, span);
+    }
+
+    Listing list(Context context, Args args) {
+      Selection selected = select(context, args, false);
+      boolean flat = withScores && !context.resp3();
+      return Listings.<Scored>of(
+          selected.set::visit,
+          selected.span,
+          reverse,
+          flat ? 2 : 1,
+          each -> {
+            Reply name = Reply.bulk(each.member());
+            if (!withScores) {
+              return name;
+            }
+            List<Reply> pair = List.of(name, Numbers.reply(each.score()));
+            return flat ? new Reply.Sequence(pair) : Reply.array(pair);
+          });
+    }
+
+    Reply run(Context context, Args args, boolean store) {
+      Selection selected = select(context, args, store);
+      List<Scored> members = selected.set.range(selected.span.from(), selected.span.to(), reverse);
       return store
-          ? SortedSetCommands.store(context, args.get(1), members)
+          ? SortedSetCommands.store(context, args.get(1), members, "zrangestore")
           : SortedSetCommands.reply(members, withScores, context.resp3());
     }
 
@@ -163,6 +197,9 @@ final class SortedSetRanges {
     SortedSetValue set = SortedSetCommands.open(context, args);
     Span span = range.apply(set);
     set.removeAndSave(span.from(), span.to());
+    if (span.size() > 0) {
+      set.announce(args.word(0));
+    }
     return Reply.of(span.size());
   }
 

@@ -9,6 +9,8 @@ import static dev.varve.server.reply.CommandException.syntax;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.command.Keys;
+import dev.varve.server.command.Listing;
+import dev.varve.server.command.Streamable;
 import dev.varve.server.datatype.StreamId;
 import dev.varve.server.datatype.StreamValue;
 import dev.varve.server.reply.CommandException;
@@ -57,14 +59,14 @@ final class StreamCommands {
         "readonly",
         READS,
         "Returns entries, oldest first.",
-        (c, a) -> range(c, a, false));
+        new Streamable((c, a) -> range(c, a, false), (c, a) -> list(c, a, false)));
     table.add(
         "xrevrange key end start [COUNT count]",
         -4,
         "readonly",
         READS,
         "Returns entries, newest first.",
-        (c, a) -> range(c, a, true));
+        new Streamable((c, a) -> range(c, a, true), (c, a) -> list(c, a, true)));
     table.add(
         "xsetid key id [ENTRIESADDED count] [MAXDELETEDID id]",
         -3,
@@ -132,8 +134,12 @@ final class StreamCommands {
       return Reply.NULL;
     }
     stream.append(nextId(stream.lastId(), wanted, text), args.from(idAt + 1));
-    trim.apply(stream);
+    long trimmed = trim.apply(stream);
     stream.save();
+    stream.announce("xadd");
+    if (trimmed > 0) {
+      stream.announce("xtrim");
+    }
     return stream.lastId().reply();
   }
 
@@ -157,19 +163,20 @@ final class StreamCommands {
     }
     trim.check(true);
     StreamValue stream = open(context, args, 1);
-    return saveRemoval(stream, trim.apply(stream));
+    return saveRemoval(stream, trim.apply(stream), "xtrim");
   }
 
   private static Reply remove(Context context, Args args) {
     StreamValue stream = open(context, args, 1);
     return stream.exists()
-        ? saveRemoval(stream, Replies.count(StreamIds.from(args, 2), stream::remove))
+        ? saveRemoval(stream, Replies.count(StreamIds.from(args, 2), stream::remove), "xdel")
         : Reply.ZERO;
   }
 
-  private static Reply saveRemoval(StreamValue stream, long removed) {
+  private static Reply saveRemoval(StreamValue stream, long removed, String event) {
     if (removed > 0) {
       stream.save();
+      stream.announce(event);
     }
     return Reply.of(removed);
   }
@@ -189,6 +196,17 @@ final class StreamCommands {
       return stream.exists() ? Reply.NULL_ARRAY : Reply.EMPTY;
     }
     return Replies.array(stream.range(start, end, count, reverse), StreamValue.Message::reply);
+  }
+
+  private static Listing list(Context context, Args args, boolean reverse) {
+    StreamValue stream = open(context, args, 1);
+    Span span =
+        new Span(
+            stream.countBefore(StreamIds.bound(args, reverse ? 3 : 2, false)),
+            stream.countThrough(StreamIds.bound(args, reverse ? 2 : 3, true)));
+    long count = args.size() > 4 ? args.integer(args.size() - 1) : -1;
+    return Listings.of(
+        stream::visit, span.limit(0, count, reverse), reverse, 1, StreamValue.Message::reply);
   }
 
   private static Reply setId(Context context, Args args) {
@@ -214,6 +232,7 @@ final class StreamCommands {
         added < 0 ? stream.added() : added,
         maxDeleted.equals(StreamId.MIN) ? stream.maxDeletedId() : maxDeleted);
     stream.save();
+    stream.announce("xsetid");
     return Reply.OK;
   }
 

@@ -168,6 +168,7 @@ final class StreamGroupCommands {
       stream.save();
     }
     group.save();
+    stream.announce(create ? "xgroup-create" : "xgroup-setid");
     return Reply.OK;
   }
 
@@ -177,6 +178,7 @@ final class StreamGroupCommands {
     if (group != null) {
       stream.removeGroup(group);
       stream.save();
+      stream.announce("xgroup-destroy");
     }
     return Reply.of(group != null);
   }
@@ -200,6 +202,7 @@ final class StreamGroupCommands {
     long pending = reader.pendingCount();
     group.removeConsumer(reader);
     group.save();
+    group.stream().announce("xgroup-delconsumer");
     return Reply.of(pending);
   }
 

@@ -103,9 +103,12 @@ final class StreamRead {
             "The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
                 + " <consumer> option.");
       }
-      StreamId after = args.is(idAt, "$") ? stream.lastId() : StreamIds.exact(args, idAt);
+      boolean newest = args.is(idAt, "+");
+      StreamId after = newest || args.is(idAt, "$") ? stream.lastId() : StreamIds.exact(args, idAt);
       retry[idAt] = after.toString().getBytes(ISO_8859_1);
-      addResult(keyAt, stream.after(after, count));
+      addResult(
+          keyAt,
+          newest ? stream.range(StreamId.MIN, StreamId.MAX, 1, true) : stream.after(after, count));
     }
     return finish(new Args(retry));
   }
@@ -119,6 +122,7 @@ final class StreamRead {
       ConsumerGroup group =
           StreamGroupCommands.open(
               context, args, keyAt, groupAt, " in XREADGROUP with GROUP option");
+      boolean known = group.consumer(args.get(groupAt + 1)) != null;
       ConsumerGroup.Reader reader = group.touchConsumer(args.get(groupAt + 1), context.db().now());
       if (args.is(keyAt + streams, ">")) {
         addResult(keyAt, deliver(group, reader));
@@ -126,7 +130,7 @@ final class StreamRead {
         results.add(
             new Result(Reply.bulk(args.get(keyAt)), redeliver(group, reader, keyAt + streams)));
       }
-      if (!context.isRetry() || !results.isEmpty()) {
+      if (!context.isRetry() || !known || !results.isEmpty()) {
         group.save();
       }
     }
@@ -146,11 +150,15 @@ final class StreamRead {
   }
 
   private Reply redeliver(ConsumerGroup group, ConsumerGroup.Reader reader, int idAt) {
-    if (args.is(idAt, "$")) {
+    if (args.is(idAt, "$") || args.is(idAt, "+")) {
       throw error(
-          "The $ ID is meaningless in the context of XREADGROUP: you want to read the history of"
+          "The "
+              + args.text(idAt)
+              + " ID is meaningless in the context of XREADGROUP: you want to read the history of"
               + " this consumer by specifying a proper ID, or use the > ID to get new messages. The"
-              + " $ ID would just return an empty result set.");
+              + " "
+              + args.text(idAt)
+              + " ID would just return an empty result set.");
     }
     StreamId after = StreamIds.exact(args, idAt);
     return Replies.array(

@@ -17,18 +17,17 @@ import dev.varve.server.command.Keys;
 import dev.varve.server.command.Numbers;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.datatype.Type;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 
 /// String commands.
 final class StringCommands {
-  private static final String EXPIRY = "[EX seconds|PX millis|EXAT time|PXAT time-millis|";
-
   private StringCommands() {}
 
   static void register(Family table) {
@@ -37,7 +36,7 @@ final class StringCommands {
     table.add(
         "get key", 2, "readonly fast", READS, "Returns a string.", (c, a) -> open(c, a).reply());
     table.add(
-        "set key value [NX|XX] [GET] " + EXPIRY + "KEEPTTL]",
+        "set key value [NX|XX|IFEQ value] [GET] " + WriteOptions.EXPIRY + "KEEPTTL]",
         -3,
         "write denyoom",
         new Keys(1, 1, 1, false, StringCommands::findSetKey),
@@ -70,16 +69,23 @@ final class StringCommands {
         fast,
         UPDATES,
         "Stores a string and returns the old one.",
-        (c, a) -> getThen(c, a, entry -> entry.setString(a.get(2), 0)));
+        (c, a) -> getThen(c, a, entry -> store(entry, a.get(2), 0, false)));
     table.add(
         "getdel key",
         2,
         "write fast",
         UPDATES,
         "Returns a string and deletes it.",
-        (c, a) -> getThen(c, a, Entry::delete));
+        (c, a) -> getThen(c, a, KeyCommands::delete));
     table.add(
-        "getex key " + EXPIRY + "PERSIST]",
+        "delifeq key value",
+        3,
+        "write fast",
+        UPDATES,
+        "Deletes a string if it has the given value.",
+        StringCommands::deleteIfEqual);
+    table.add(
+        "getex key " + WriteOptions.EXPIRY + "PERSIST]",
         -2,
         "write fast",
         UPDATES,
@@ -106,6 +112,13 @@ final class StringCommands {
         pairs,
         "Stores several strings unless one of the keys exists.",
         (c, a) -> setAll(c, a, false));
+    table.add(
+        "msetex numkeys key value [key value ...] [NX|XX] " + WriteOptions.EXPIRY + "KEEPTTL]",
+        -4,
+        "write denyoom",
+        Keys.foundBy(StringCommands::findCountedKeys),
+        "Stores several strings with one expiry.",
+        StringCommands::setAllExpiring);
     table.add("incr key", 2, fast, UPDATES, "Adds 1.", (c, a) -> increment(c, a, 1));
     table.add("decr key", 2, fast, UPDATES, "Subtracts 1.", (c, a) -> increment(c, a, -1));
     table.add(
@@ -167,44 +180,6 @@ final class StringCommands {
         CommonSubsequence::run);
   }
 
-  /// The options of `SET` and `GETEX`. An option may repeat, but excludes its alternatives.
-  private static final class Options {
-    private String condition = "";
-    private String expiry = "";
-    private int timeAt;
-    private boolean get;
-
-    Options(Args args, boolean set) {
-      for (int i = set ? 3 : 2; i < args.size(); i++) {
-        String word = args.word(i);
-        switch (word) {
-          case "nx", "xx" -> condition = choose(condition, word, set);
-          case "get" -> get = !choose("", word, set).isEmpty();
-          case "keepttl" -> expiry = choose(expiry, word, set);
-          case "persist" -> expiry = choose(expiry, word, !set);
-          case "ex", "px", "exat", "pxat" -> {
-            timeAt = ++i;
-            expiry = choose(expiry, word, timeAt < args.size());
-          }
-          default -> throw syntax();
-        }
-      }
-    }
-
-    private static String choose(String previous, String word, boolean allowed) {
-      if (!allowed || !(previous.isEmpty() || previous.equals(word))) {
-        throw syntax();
-      }
-      return word;
-    }
-
-    long time(Args args, long now) {
-      return timeAt == 0
-          ? 0
-          : Expiry.valueOf(expiry.toUpperCase(Locale.ROOT)).parse(args, timeAt, 1, now);
-    }
-  }
-
   static StringValue open(Context context, Args args) {
     return new StringValue(context.db().entry(args.get(1)));
   }
@@ -212,26 +187,75 @@ final class StringCommands {
   private static void findSetKey(Args args, List<Keys.Use> found) {
     boolean reads = false;
     for (int i = 3; i < args.size(); i++) {
-      reads |= args.is(i, "get");
+      reads |= args.is(i, "get") || args.is(i, "ifeq");
     }
     found.add(new Keys.Use(1, reads ? READ_WRITE : WRITE));
   }
 
   private static Reply set(Context context, Args args) {
     Database db = context.db();
-    Options options = new Options(args, true);
-    long time = options.time(args, db.now());
+    WriteOptions options = new WriteOptions(args, 3, args.size(), WriteOptions.SET);
+    long time = options.time(1, db.now());
     Entry entry = db.entry(args.get(1));
-    Reply old = options.get ? new StringValue(entry).reply() : Reply.NULL;
-    if (options.condition.equals(entry.exists() ? "nx" : "xx")) {
+    Reply old = options.returnsOld() ? new StringValue(entry).reply() : Reply.NULL;
+    byte[] expected = options.expected();
+    if (!options.allowsKey(entry.exists()) || (expected != null && !holds(entry, expected))) {
       return old;
     }
-    entry.setString(args.get(2), options.expiry.equals("keepttl") ? entry.expiresAt() : time);
-    return options.get ? old : Reply.OK;
+    store(entry, args.get(2), time, options.keepsTime());
+    return options.returnsOld() ? old : Reply.OK;
+  }
+
+  private static void store(Entry entry, byte[] value, long time, boolean keepTime) {
+    entry.setString(value, keepTime ? entry.expiresAt() : time);
+    entry.announce(EventClass.STRING, "set");
+    if (time != 0) {
+      entry.announce(EventClass.GENERIC, "expire");
+    }
+  }
+
+  private static boolean holds(Entry entry, byte[] value) {
+    StringValue string = new StringValue(entry);
+    return string.exists()
+        && string.length() == value.length
+        && Arrays.equals(string.read(0, value.length), value);
+  }
+
+  private static Reply deleteIfEqual(Context context, Args args) {
+    Entry entry = context.db().entry(args.get(1));
+    return Reply.of(holds(entry, args.get(2)) && KeyCommands.delete(entry));
+  }
+
+  private static void findCountedKeys(Args args, List<Keys.Use> found) {
+    long count = Numbers.isLong(args.get(1)) ? args.integer(1) : 0;
+    for (int i = 1; i <= count && 2 * i + 1 < args.size(); i++) {
+      found.add(new Keys.Use(2 * i, WRITE));
+    }
+  }
+
+  private static Reply setAllExpiring(Context context, Args args) {
+    String invalid = "invalid numkeys value or out of range";
+    long count = args.atLeast(1, 1, invalid);
+    if (count > (args.size() - 2) / 2) {
+      throw count > Integer.MAX_VALUE ? error(invalid) : syntax();
+    }
+    int end = 2 + 2 * (int) count;
+    Database db = context.db();
+    WriteOptions options = new WriteOptions(args, end, args.size(), WriteOptions.MSETEX);
+    long time = options.time(1, db.now());
+    for (int i = 2; i < end; i += 2) {
+      if (!options.allowsKey(db.exists(args.get(i)))) {
+        return Reply.ZERO;
+      }
+    }
+    for (int i = 2; i < end; i += 2) {
+      store(db.entry(args.get(i)), args.get(i + 1), time, options.keepsTime());
+    }
+    return Reply.ONE;
   }
 
   private static Reply setExpiring(Database db, Args args, Expiry form) {
-    db.entry(args.get(1)).setString(args.get(3), form.parse(args, 2, 1, db.now()));
+    store(db.entry(args.get(1)), args.get(3), form.parse(args, 2, 1, db.now()), false);
     return Reply.OK;
   }
 
@@ -243,15 +267,15 @@ final class StringCommands {
   }
 
   private static Reply getAndExpire(Context context, Args args) {
-    Options options = new Options(args, false);
+    WriteOptions options = new WriteOptions(args, 2, args.size(), WriteOptions.GETEX);
     return getThen(
         context,
         args,
         entry -> {
-          if (options.expiry.equals("persist")) {
-            entry.persist();
-          } else if (entry.exists() && options.timeAt != 0) {
-            entry.expireAt(options.time(args, context.db().now()));
+          if (options.persists()) {
+            ExpiryCommands.persist(entry);
+          } else if (entry.exists() && options.hasTime()) {
+            ExpiryCommands.expireAt(entry, options.time(1, context.db().now()));
           }
         });
   }
@@ -275,7 +299,7 @@ final class StringCommands {
       }
     }
     for (int i = 1; i < args.size(); i += 2) {
-      context.db().entry(args.get(i)).setString(args.get(i + 1), 0);
+      store(context.db().entry(args.get(i)), args.get(i + 1), 0, false);
     }
     return replace ? Reply.OK : Reply.ONE;
   }
@@ -292,6 +316,7 @@ final class StringCommands {
     long old = string.exists() ? Numbers.parseLong(string.bytes(), Numbers.NOT_INTEGER) : 0;
     long sum = Increments.add(old, increment);
     string.set(Numbers.bytes(sum));
+    string.announce("incrby");
     return Reply.of(sum);
   }
 
@@ -301,12 +326,14 @@ final class StringCommands {
         Increments.addFloats(
             string.exists() ? string.bytes() : Numbers.bytes(0), args.get(2), Numbers.NOT_FLOAT);
     string.set(sum);
+    string.announce("incrbyfloat");
     return Reply.bulk(sum);
   }
 
   private static Reply append(Context context, Args args) {
     StringValue string = open(context, args);
     string.write(string.length(), args.get(2));
+    string.announce("append");
     return Reply.of(string.length());
   }
 
@@ -318,6 +345,7 @@ final class StringCommands {
     StringValue string = open(context, args);
     if (args.get(3).length > 0) {
       string.write(offset, args.get(3));
+      string.announce("setrange");
     }
     return Reply.of(string.length());
   }

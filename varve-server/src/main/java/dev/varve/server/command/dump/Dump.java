@@ -31,11 +31,15 @@ public final class Dump {
   private static final int STREAM_7_0 = 19;
   private static final int PACKED_SET = 20;
   private static final int STREAM = 21;
+  private static final int VALKEY_EXPIRING_HASH = 22;
+  private static final int REDIS_EXPIRING_HASH = 24;
+  private static final int REDIS_PACKED_EXPIRING_HASH = 25;
 
   /// Payloads state the oldest version that has their type, so that older servers accept them.
   private static final short BASIC_VERSION = 8;
 
   private static final short STREAM_VERSION = 11;
+  private static final short EXPIRING_HASH_VERSION = 80;
   private static final int TRAILER_BYTES = 10;
   private static final long[] CRC64 = new long[256];
 
@@ -54,12 +58,21 @@ public final class Dump {
   /// Returns the payload for an existing key.
   public static byte[] serialize(Entry entry) {
     DumpWriter out = new DumpWriter();
+    short version = entry.type() == Type.STREAM ? STREAM_VERSION : BASIC_VERSION;
     switch (entry.type()) {
       case STRING, NONE -> out.little(STRING, 1).string(new StringValue(entry).bytes());
       case LIST ->
           out.little(LIST, 1).strings(new ListValue(entry).range(0, Long.MAX_VALUE, false), 1);
       case SET -> out.little(SET, 1).strings(Members.set(entry).all(true, false), 1);
-      case HASH -> out.little(HASH, 1).strings(Members.hash(entry).all(true, true), 2);
+      case HASH -> {
+        Members hash = Members.hash(entry);
+        if (hash.hasExpiringFields()) {
+          version = EXPIRING_HASH_VERSION;
+          ExpiringHashDump.write(hash, out.little(VALKEY_EXPIRING_HASH, 1));
+        } else {
+          out.little(HASH, 1).strings(hash.all(true, true), 2);
+        }
+      }
       case STREAM -> StreamDump.write(new StreamValue(entry), out.little(STREAM, 1));
       case ZSET -> {
         SortedSetValue set = new SortedSetValue(entry);
@@ -69,8 +82,7 @@ public final class Dump {
                 each -> out.string(each.member()).little(Double.doubleToLongBits(each.score()), 8));
       }
     }
-    byte[] body =
-        out.little(entry.type() == Type.STREAM ? STREAM_VERSION : BASIC_VERSION, 2).bytes();
+    byte[] body = out.little(version, 2).bytes();
     return out.little(checksum(body, body.length), 8).bytes();
   }
 
@@ -86,7 +98,8 @@ public final class Dump {
     } catch (BufferUnderflowException | NoSuchElementException e) {
       throw CommandException.error(DumpReader.MALFORMED);
     }
-    DumpReader.check(entry.exists());
+    // All fields of a hash may have expired since it was dumped.
+    DumpReader.check(entry.exists() || payload[0] >= VALKEY_EXPIRING_HASH);
   }
 
   private static void read(DumpReader in, Entry entry) {
@@ -100,6 +113,9 @@ public final class Dump {
       case PACKED_SET -> saveSet(entry, in.listpack());
       case HASH -> saveHash(entry, in.strings(2).iterator());
       case PACKED_HASH -> saveHash(entry, in.listpack().iterator());
+      case VALKEY_EXPIRING_HASH -> ExpiringHashDump.readValkey(in, Members.hash(entry));
+      case REDIS_EXPIRING_HASH -> ExpiringHashDump.readRedis(in, Members.hash(entry));
+      case REDIS_PACKED_EXPIRING_HASH -> ExpiringHashDump.readRedisPacked(in, Members.hash(entry));
       case ZSET, PACKED_ZSET -> readSortedSet(in, new SortedSetValue(entry), type == PACKED_ZSET);
       case STREAM_7_0, STREAM -> StreamDump.read(in, new StreamValue(entry), type == STREAM);
       default ->

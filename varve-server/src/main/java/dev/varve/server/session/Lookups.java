@@ -1,0 +1,58 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Command;
+import dev.varve.server.command.Flag;
+import dev.varve.server.datatype.AccessListener;
+import dev.varve.server.datatype.Accesses;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.Entry;
+import dev.varve.server.datatype.EventClass;
+
+/// Counts the hits and misses of reads, and records the use of keys for eviction.
+final class Lookups {
+  private final Accesses accesses;
+  private final AccessListener reading =
+      (key, entry, now) -> {
+        count(entry);
+        touch(key, entry, now);
+      };
+  private final AccessListener inspecting = (_, entry, _) -> count(entry);
+  private final AccessListener writing;
+  long hits;
+  long misses;
+
+  Lookups(Accesses accesses) {
+    this.accesses = accesses;
+    writing = (key, entry, now) -> accesses.touch(key, entry.exists(), now);
+  }
+
+  /// Observes a command that has just begun.
+  ///
+  /// @param touches false after `CLIENT NO-TOUCH`
+  void observe(Databases databases, Command<?> command, boolean touches) {
+    boolean records =
+        accesses.isOn()
+            && !command.rules().inspects()
+            && (touches || command.name().equals("touch"));
+    if (command.has(Flag.READONLY)) {
+      databases.reportAccess(records ? reading : inspecting);
+    } else if (records && command.has(Flag.WRITE)) {
+      databases.reportAccess(writing);
+    }
+  }
+
+  private void count(Entry entry) {
+    if (entry.exists()) {
+      hits++;
+    } else {
+      misses++;
+      entry.announce(EventClass.KEY_MISS, "keymiss");
+    }
+  }
+
+  private void touch(byte[] key, Entry entry, long now) {
+    if (entry.exists()) {
+      accesses.touch(key, true, now);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.command.Listing;
+import dev.varve.server.command.Streamable;
+import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Database;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.reply.CommandException;
+import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.FrozenView;
+import dev.varve.server.wire.ReplyEncoder;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A large reply that is read from a snapshot, page by page, as the client receives it.
+///
+/// @threads the shard's thread only
+final class ReplyStream implements AutoCloseable {
+  /// A reply streams if holding it would take more memory than this.
+  private static final long WHOLE_BYTES_MAX = 1 << 20;
+
+  private static final long PAGE_BYTES_MAX = 128 << 10;
+
+  private static final KeyListener NOBODY =
+      new KeyListener() {
+        @Override
+        public void changed(int database, byte[] key) {}
+
+        @Override
+        public void replaced(int database) {}
+      };
+
+  private final FrozenView view;
+  private final Listing listing;
+  private final long pageBytes;
+  private long sent;
+  private long pageSize;
+
+  /// The client's settings with the snapshot's data.
+  private record Frozen(Databases databases, int selected, boolean resp3) implements Context {
+    @Override
+    public boolean mayReadAllKeys() {
+      return false;
+    }
+
+    @Override
+    public void block(List<byte[]> keys, long timeoutMillis, Args retry) {}
+
+    @Override
+    public boolean isRetry() {
+      return false;
+    }
+  }
+
+  private ReplyStream(FrozenView view, Listing listing, long pageBytes) {
+    this.view = view;
+    this.listing = listing;
+    this.pageBytes = pageBytes;
+  }
+
+  /// Runs a command. If its reply is large, sets [Call#stream] and returns a placeholder.
+  static Reply run(Call call, Streamable handler) {
+    Database db = call.db();
+    db.allowance().lowerTo(WHOLE_BYTES_MAX);
+    try {
+      return handler.run(call, call.args);
+    } catch (CommandException e) {
+      if (!db.allowance().isExceeded()) {
+        throw e;
+      }
+    }
+    call.shard().submit();
+    if (call.service.routing != null) {
+      call.service.routing.checkCurrent(call);
+    }
+    FrozenView view = call.shard().view().freeze();
+    try {
+      Databases databases = new Databases(view, NOBODY, Long.MAX_VALUE);
+      databases.begin(db.now());
+      Listing listing =
+          handler.listing().apply(new Frozen(databases, call.selected(), call.resp3()), call.args);
+      long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
+      call.stream = new ReplyStream(view, listing, Math.min(PAGE_BYTES_MAX, clientBytes / 8));
+    } catch (RuntimeException | Error e) {
+      view.close();
+      throw e;
+    }
+    return Reply.OK;
+  }
+
+  Listing listing() {
+    return listing;
+  }
+
+  boolean hasEnded() {
+    return sent >= listing.count();
+  }
+
+  /// Returns the next items.
+  List<Reply> nextPage() {
+    List<Reply> page = new ArrayList<>();
+    pageSize = 0;
+    listing
+        .source()
+        .drainTo(
+            item -> {
+              page.add(item);
+              sent += item instanceof Reply.Sequence several ? several.items().size() : 1;
+              pageSize += ReplyEncoder.size(item);
+              return pageSize < pageBytes;
+            });
+    if (sent > listing.count() || (page.isEmpty() && !hasEnded())) {
+      throw new IllegalStateException("a reply of " + listing.count() + " items had " + sent);
+    }
+    return page;
+  }
+
+  @Override
+  public void close() {
+    view.close();
+  }
+}

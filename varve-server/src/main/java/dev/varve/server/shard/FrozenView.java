@@ -1,0 +1,81 @@
+package dev.varve.server.shard;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.Store;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A read-only [View] that later writes do not change: a snapshot of the store, under the batches
+/// that had been submitted to it.
+///
+/// @lifetime must be closed
+public final class FrozenView implements View, AutoCloseable {
+  private final Store store;
+  private final Snapshot snapshot;
+  private final Map<Integer, List<Overlay>> overlays;
+
+  /// @param overlays by keyspace id, newest first
+  FrozenView(Store store, Map<Integer, List<Overlay>> overlays) {
+    this.store = store;
+    this.overlays = overlays;
+    snapshot = store.snapshot();
+  }
+
+  @Override
+  public Table table(String name, KeyspaceOptions options) {
+    Keyspace keyspace = store.layerKeyspace(PendingView.LAYER, name, options);
+    return new FrozenTable(keyspace.at(snapshot), overlays.getOrDefault(keyspace.id(), List.of()));
+  }
+
+  private record FrozenTable(KeyspaceView stored, List<Overlay> overlays) implements Table {
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      for (Overlay overlay : overlays) {
+        byte[] value = overlay.get(key);
+        if (value != null) {
+          return value == Overlay.ABSENT ? null : value;
+        }
+      }
+      return stored.get(key);
+    }
+
+    @Override
+    public Scan scan(KeyRange range, boolean reverse) {
+      return new MergedScan(stored, range.isEmpty() ? List.of() : overlays, range, reverse);
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+      throw readOnly();
+    }
+
+    @Override
+    public void delete(byte[] key) {
+      throw readOnly();
+    }
+
+    @Override
+    public void deleteRange(KeyRange range) {
+      throw readOnly();
+    }
+
+    private static IllegalStateException readOnly() {
+      return new IllegalStateException("a snapshot cannot be written");
+    }
+  }
+
+  @Override
+  public long epoch() {
+    return 0;
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}
