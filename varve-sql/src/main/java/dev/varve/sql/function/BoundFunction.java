@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A function resolved for the argument types of one call site.
@@ -44,6 +45,18 @@ public final class BoundFunction {
   /// Returns the overload that was chosen.
   public ScalarFunction overload() {
     return function;
+  }
+
+  /// Returns the call of a variadic function with its last argument repeated or left out.
+  public BoundFunction withArgumentCount(int count) {
+    return new BoundFunction(
+        function, type, resized(parameterTypes, count), resized(argumentTypes, count));
+  }
+
+  private static List<SqlType> resized(List<SqlType> types, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> types.get(Math.min(i, types.size() - 1)))
+        .toList();
   }
 
   /// Returns the result type.

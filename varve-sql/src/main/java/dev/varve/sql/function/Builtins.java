@@ -3,7 +3,6 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
-import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.type.PseudoType;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +35,8 @@ final class Builtins {
     CatalogFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);
+    ArrayFunctions.addTo(this);
+    ValueFunctions.addTo(this);
     SeriesFunctions.addTo(this);
     Sampling.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
@@ -51,7 +51,7 @@ final class Builtins {
         VARIADIC,
         ACCEPTS_NULL);
     add("last_insert_id lastval() bigint", a -> a.context().lastInsertId(), STABLE);
-    add("gen_random_uuid() uuid", _ -> UUID.randomUUID(), VOLATILE);
+
     add("current_schema() text", _ -> InformationSchema.SCHEMA);
     add("current_database current_catalog() text", _ -> InformationSchema.CATALOG);
     return table;

@@ -66,7 +66,7 @@ final class CatalogFunctions {
     table.add("obj_description col_description shobj_description(bigint, any?) text", _ -> null);
     table.add("pg_table_size(bigint) bigint", _ -> null);
     table.add("pg_size_pretty(bigint) text", a -> a.integer(0) + " bytes");
-    table.add("array_to_string(text, text) text", a -> String.join(a.text(1), elements(a)));
+
     table.add(
         "pg_array_position(text, bigint) integer",
         a -> {

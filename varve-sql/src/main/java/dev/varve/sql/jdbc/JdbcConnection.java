@@ -402,7 +402,8 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
-    throw Errors.unsupported("createArrayOf");
+    open();
+    return JdbcArray.create(this, typeName, elements);
   }
 
   @Override

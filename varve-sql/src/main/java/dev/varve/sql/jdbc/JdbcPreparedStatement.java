@@ -431,7 +431,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setArray(int index, Array x) throws SQLException {
-    throw Errors.unsupported("setArray");
+    setObject(index, x);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.sql.jdbc;
 
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.io.InputStream;
@@ -85,6 +86,12 @@ final class JdbcResultSet extends LabelledResultSet {
   private <T> @Nullable T read(int index, Class<T> type, @Nullable Calendar zone)
       throws SQLException {
     Object value = value(index);
+    if (value instanceof ArrayValue array && (type == Array.class || type == Object.class)) {
+      return type.cast(new JdbcArray(statement.connection, array));
+    }
+    if (value instanceof ArrayValue array && Object[].class.isAssignableFrom(type)) {
+      return type.cast(JdbcArray.toJava(array, type));
+    }
     return value == null
         ? null
         : type.cast(JdbcValues.out(value, result.columns().get(index - 1).type(), type, zone));
@@ -308,8 +315,8 @@ final class JdbcResultSet extends LabelledResultSet {
   }
 
   @Override
-  public Array getArray(int index) throws SQLException {
-    throw Errors.unsupported("this form of getArray");
+  public @Nullable Array getArray(int index) throws SQLException {
+    return read(index, Array.class, null);
   }
 
   @Override

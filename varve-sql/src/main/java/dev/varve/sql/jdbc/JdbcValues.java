@@ -74,6 +74,8 @@ final class JdbcValues {
         case Date date -> Values.of(local(date, calendar).toLocalDate());
         case Time time -> local(time, calendar).toLocalTime();
         case java.util.Date stamp -> Values.of(local(stamp, calendar));
+        case java.sql.Array array -> JdbcArray.valueOf(array);
+        case Object[] elements -> JdbcArray.convert(elements, null);
         case InputStream stream -> bytes(stream, Long.MAX_VALUE, admit);
         case Reader reader -> text(reader, Long.MAX_VALUE, admit);
         case Blob blob -> bytes(blob.getBinaryStream(), Long.MAX_VALUE, admit);

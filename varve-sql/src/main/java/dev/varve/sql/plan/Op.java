@@ -15,6 +15,12 @@ public enum Op {
   IS_NULL("IS NULL"),
   /// The tested value, then the list.
   IN("IN"),
+  /// A value, an array, and a test of the value and one element that holds for any element.
+  ANY("ANY"),
+  /// In the test of [#ANY], the value (operand 0) or the element (operand 1).
+  PLACEHOLDER("PLACEHOLDER"),
+  /// Among the values for which an index is searched, all elements of an array.
+  ELEMENTS("ELEMENTS"),
   /// Text, pattern and escape character.
   LIKE("LIKE"),
   ILIKE("ILIKE"),

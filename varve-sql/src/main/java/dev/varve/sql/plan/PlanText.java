@@ -190,6 +190,7 @@ public final class PlanText {
       case Subquery s ->
           switch (s.kind()) {
             case VALUE, ROW -> "(subquery)";
+            case ARRAY -> "ARRAY(subquery)";
             case EXISTS -> "EXISTS (subquery)";
             case ANY -> list(s.args(), ", ") + " " + s.op().symbol() + " ANY (subquery)";
           };
@@ -197,6 +198,12 @@ public final class PlanText {
           switch (s.op()) {
             case CAST -> of(s.arg(0)) + "::" + s.type();
             case IS_NULL -> of(s.arg(0)) + " IS NULL";
+            case ANY ->
+                of(s.arg(2))
+                    .replace("<value>", of(s.arg(0)))
+                    .replace("<element>", "ANY (" + of(s.arg(1)) + ")");
+            case PLACEHOLDER -> s.arg(0).equals(Scalars.ZERO) ? "<value>" : "<element>";
+            case ELEMENTS -> "ANY (" + of(s.arg(0)) + ")";
             case NEGATE -> "-" + of(s.arg(0));
             case IN ->
                 of(s.arg(0)) + " IN (" + list(s.args().subList(1, s.args().size()), ", ") + ")";

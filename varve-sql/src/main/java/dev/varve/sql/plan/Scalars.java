@@ -33,6 +33,18 @@ public final class Scalars {
     return new Scalar.Apply(Op.CASE, List.of(TRUE, condition, result, otherwise), result.type());
   }
 
+  /// Returns an [Op#PLACEHOLDER].
+  public static Scalar placeholder(int index, SqlType type) {
+    return new Scalar.Apply(Op.PLACEHOLDER, List.of(index == 0 ? ZERO : ONE), type);
+  }
+
+  /// Returns whether this is `value = ANY (array)` without a conversion of either side.
+  public static boolean isMembership(Scalar scalar) {
+    return scalar.is(Op.ANY)
+        && scalar.arg(2).is(Op.EQ)
+        && scalar.arg(2).args().stream().allMatch(side -> side.is(Op.PLACEHOLDER));
+  }
+
   /// Joins conditions with `AND` or `OR`, flattening nested uses of the same operator.
   public static Scalar join(Op op, List<Scalar> conditions) {
     List<Scalar> flat = new ArrayList<>();

@@ -15,6 +15,8 @@ public final class Subquery implements Scalar {
     VALUE,
     /// The only row as an array, or null.
     ROW,
+    /// An array of the values of all rows.
+    ARRAY,
     EXISTS,
     /// Whether the operands compare as the operator demands with the columns of any row.
     ANY
@@ -64,6 +66,9 @@ public final class Subquery implements Scalar {
 
   @Override
   public SqlType type() {
+    if (kind == Kind.ARRAY) {
+      return columns.getFirst().type().unconstrained().array();
+    }
     return kind == Kind.VALUE
         ? columns.getFirst().type()
         : kind == Kind.ROW ? SqlType.NULL : SqlType.BOOLEAN;

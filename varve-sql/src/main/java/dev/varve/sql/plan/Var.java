@@ -13,6 +13,7 @@ public final class Var implements Scalar {
   private final @Nullable Table table;
   private final int ordinal;
   private boolean nullable;
+  private boolean padded;
   private boolean used;
 
   /// Creates a computed column.
@@ -57,6 +58,12 @@ public final class Var implements Scalar {
   /// Records that an outer join can produce nulls in this column.
   public void markNullable() {
     nullable = true;
+    padded = true;
+  }
+
+  /// Returns whether an outer join can produce nulls in this column.
+  public boolean isPadded() {
+    return padded;
   }
 
   /// Returns whether the statement mentions the column.

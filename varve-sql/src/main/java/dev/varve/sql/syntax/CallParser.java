@@ -31,7 +31,9 @@ final class CallParser {
       case "substring" -> closed(substring(at));
       case "trim" -> closed(trim(at));
       case "match" -> closed(match(at));
-      case "row" -> closed(new Expr.Operation("row", in.list(exprs::expression), at));
+      case "row" ->
+          closed(
+              new Expr.Operation("row", in.at(")") ? List.of() : in.list(exprs::expression), at));
       default -> ordinary(name, at);
     };
   }
@@ -98,6 +100,20 @@ final class CallParser {
     return new Expr.Call("match", arguments, at);
   }
 
+  /// Parses an argument, which may be `name => value` or `VARIADIC array`.
+  private Expr argument() {
+    int at = in.position();
+    if (in.peek(1).is("=>") || in.peek(1).is(":=")) {
+      Expr name = new Expr.Literal(in.label().text(), at);
+      in.next();
+      return new Expr.Operation("=>", List.of(name, exprs.expression()), at);
+    }
+    boolean variadic = !in.peek(1).is(",") && !in.peek(1).is(")") && in.accept("variadic");
+    return variadic
+        ? new Expr.Operation("variadic", List.of(exprs.expression()), at)
+        : exprs.expression();
+  }
+
   private Expr ordinary(String name, int at) {
     boolean distinct = in.at("distinct");
     in.acceptAny("distinct", "all");
@@ -105,7 +121,7 @@ final class CallParser {
     if (in.accept("*")) {
       arguments.add(new Expr.Star(null, at));
     } else if (!in.at(")")) {
-      arguments.addAll(in.list(exprs::expression));
+      arguments.addAll(in.list(this::argument));
     }
     List<Query.Order> order = queries.orderBy();
     if (in.accept("separator")) {

@@ -4,6 +4,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -135,14 +136,21 @@ record DmlParser(Tokens in, QueryParser queries) {
     List<Statement.Assignment> assignments = new ArrayList<>();
     do {
       boolean row = in.at("(");
-      List<Name> columns = row ? in.optionalNames() : List.of(in.name());
+      List<List<Expr>> paths = new ArrayList<>();
+      Supplier<Name> target =
+          () -> {
+            Name name = in.name();
+            paths.add(queries.exprs.composites.steps());
+            return name;
+          };
+      List<Name> columns = row ? in.parenthesized(target) : List.of(target.get());
       in.expect("=");
       List<Expr> values = row ? rowOf(columns.size()) : List.of(queries.exprs.expression());
       if (values.size() != columns.size()) {
         throw in.expected("as many values as columns");
       }
       for (int i = 0; i < values.size(); i++) {
-        assignments.add(new Statement.Assignment(columns.get(i), values.get(i)));
+        assignments.add(new Statement.Assignment(columns.get(i), paths.get(i), values.get(i)));
       }
     } while (in.accept(","));
     return assignments;

@@ -49,11 +49,13 @@ final class ExprParser {
   private final Tokens in;
   private final QueryParser queries;
   final CallParser calls;
+  final CompositeParser composites;
 
   ExprParser(Tokens in, QueryParser queries) {
     this.in = in;
     this.queries = queries;
     calls = new CallParser(in, this, queries);
+    composites = new CompositeParser(in, this, queries);
   }
 
   /// Parses an expression that stops before comparisons, `IN` and `NOT`.
@@ -130,22 +132,27 @@ final class ExprParser {
       case IS ->
           operator.equals("is")
               ? is(left, at)
-              : not(operator.equals("notnull"), operation("is null", at, left));
+              : operation(operator.equals("notnull") ? "is not null" : "is null", at, left);
       case COMPARISON -> comparison(left, operator, at);
-      case PREDICATE -> not(negated, predicate(left, operator, at));
+      case PREDICATE ->
+          operator.endsWith("like") && composites.atQuantifier()
+              ? quantified(
+                  left, (negated ? "!~~" : "~~") + (operator.equals("ilike") ? "*" : ""), at)
+              : not(negated, predicate(left, operator, at));
       case ZONE -> {
         in.expect("time", "zone");
         yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
       }
       case CAST -> operator.equals("collate") ? collate(left) : cast(left, type(), at);
       default ->
-          operator.contains("~~")
-              ? not(
-                  operator.startsWith("!"),
-                  operation(
-                      operator.endsWith("*") ? "ilike" : "like", at, left, expression(level + 1)))
+          composites.atQuantifier()
+              ? quantified(left, operator, at)
               : operation(operator, at, left, expression(level + 1));
     };
+  }
+
+  private Expr quantified(Expr left, String operator, int at) {
+    return composites.quantified(left, operator, in.next().is("all"), at);
   }
 
   /// Accepts the names of the only collation, which orders by code point.
@@ -168,7 +175,7 @@ final class ExprParser {
   private Expr is(Expr left, int at) {
     boolean negated = in.accept("not");
     if (in.acceptAny("null", "unknown")) {
-      return not(negated, operation("is null", at, left));
+      return operation(negated ? "is not null" : "is null", at, left);
     }
     if (in.at("true") || in.at("false")) {
       return not(negated, operation("is", at, left, primary()));
@@ -183,6 +190,9 @@ final class ExprParser {
     boolean all = in.at("all");
     if (!in.acceptAny("all", "any", "some")) {
       return operation(operator, at, left, expression(PREDICATE));
+    }
+    if (!queries.atSubquery()) {
+      return composites.quantified(left, operator, all, at);
     }
     return not(
         all,
@@ -204,7 +214,17 @@ final class ExprParser {
         operands = in.longList(operands, SHORT_LIST, queries, parser -> parser.exprs.expression());
         in.expect(")");
       }
+    } else if (operator.equals("between") && in.accept("symmetric")) {
+      Expr first = operand();
+      in.expect("and");
+      Expr second = operand();
+      return operation(
+          "or",
+          at,
+          operation(operator, at, left, first, second),
+          operation(operator, at, left, second, first));
     } else {
+      in.accept("asymmetric");
       operands.add(operand());
       if (operator.equals("between")) {
         in.expect("and");
@@ -242,7 +262,7 @@ final class ExprParser {
       case NUMBER -> number("", at);
       case STRING -> new Expr.Literal(in.next().text(), at);
       case HEX -> hex(at);
-      case PARAMETER -> in.parameter();
+      case PARAMETER -> composites.path(in.parameter());
       case WORD -> word(at);
       case QUOTED_NAME -> TypeParser.atTypedLiteral(in) ? typedLiteral(at) : column(at);
       default -> bracketed(at);
@@ -287,10 +307,12 @@ final class ExprParser {
       throw in.expected("an expression");
     }
     if (queries.atSubquery()) {
-      return new Expr.Subquery(queries.parenthesized(), at);
+      return composites.path(new Expr.Subquery(queries.parenthesized(), at));
     }
     List<Expr> elements = in.parenthesized(this::expression);
-    return elements.size() == 1 ? elements.getFirst() : new Expr.Operation("row", elements, at);
+    return elements.size() == 1
+        ? composites.path(elements.getFirst())
+        : new Expr.Operation("row", elements, at);
   }
 
   private Expr word(int at) {
@@ -308,8 +330,8 @@ final class ExprParser {
     if (in.accept("case")) {
       return caseExpression(at);
     }
-    if (following.is("[") && in.accept("array")) {
-      return bracketed(at);
+    if (in.accept("array")) {
+      return composites.array(at);
     }
     if (word.equals("current_timestamp") && following.is("(") && in.peek(2).kind() == Kind.NUMBER) {
       in.next();
@@ -374,7 +396,7 @@ final class ExprParser {
       table = name;
       name = in.label().text();
     }
-    return new Expr.ColumnName(table, name, at);
+    return composites.path(new Expr.ColumnName(table, name, at));
   }
 
   private Expr caseExpression(int at) {

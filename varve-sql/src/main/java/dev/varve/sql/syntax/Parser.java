@@ -68,6 +68,12 @@ public final class Parser {
     return parser.finish(parser.queries.exprs.expression());
   }
 
+  /// Parses the name of a type.
+  public static TypeName parseType(String sql) {
+    Parser parser = new Parser(sql, _ -> {});
+    return parser.finish(TypeParser.parse(parser.in));
+  }
+
   /// Splits a script at its semicolons and omits empty statements.
   public static List<String> split(String script) {
     List<String> statements = new ArrayList<>();

@@ -55,7 +55,9 @@ public sealed interface Statement
 
   /// One entry of `SET`. The columns of `(a, b) = (query)` each have an operation `column of` with
   /// the same subquery, the column's index and the number of columns.
-  record Assignment(Name column, Expr value) {}
+  ///
+  /// @param path the subscripts and fields after the column
+  record Assignment(Name column, List<Expr> path, Expr value) {}
 
   /// `UPDATE`.
   record Update(

@@ -103,7 +103,8 @@ final class VectorType extends DataType {
 
   @Override
   public @Nullable Conversion from(SqlType source) {
-    return source.isArray() && source.element().isNumeric()
+    return source.isArray()
+            && (source.element().isNumeric() || source.element().kind() == Kind.TEXT)
         ? Conversion.implicit((value, _) -> of((ArrayValue) value))
         : null;
   }
@@ -115,8 +116,8 @@ final class VectorType extends DataType {
     return Casts.vector(
         array.size(),
         i -> {
-          if (array.get(i) instanceof Number number) {
-            return number.doubleValue();
+          if (Casts.assign(array.get(i), SqlType.DOUBLE) instanceof Double number) {
+            return number;
           }
           throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "a vector cannot contain NULL");
         });

@@ -54,6 +54,7 @@ final class ScriptValues {
   /// The interfaces that scripts can call, each before its supertypes.
   private static final List<Class<?>> INTERFACES =
       List.of(
+          java.sql.Array.class,
           Connection.class,
           PreparedStatement.class,
           Statement.class,

@@ -18,3 +18,7 @@ b: DELETE FROM t WHERE id = 2 => @blocks
 COMMIT => ok
 b: ... => ok 1
 SELECT * FROM t => 1|{a,"b c",NULL}
+## UUID functions
+SELECT uuid_extract_version(uuidv4()), uuid_extract_version(uuidv7()), uuidv7() < uuidv7(), uuid_extract_version('00000000-0000-0000-0000-000000000000') => 4|7|t|NULL
+SELECT uuid_extract_timestamp('017f22e2-79b0-7cc3-98c4-dc0c0c07398f'), uuid_extract_timestamp('c232ab00-9414-11ec-b3c8-9f6bdeced846'), uuid_extract_timestamp(uuidv4()) => 2022-02-22 19:22:22+00|2022-02-22 19:22:22+00|NULL
+SELECT uuid_extract_timestamp(uuidv7(interval '-1 day')) < now() - interval '23 hours' => t

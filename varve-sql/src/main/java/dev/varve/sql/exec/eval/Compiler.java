@@ -31,6 +31,9 @@ public final class Compiler {
   /// Counts the parts compiled so far that read an enclosing query.
   private int outerParts;
 
+  /// The values of the placeholders in the test that is being compiled.
+  private @Nullable Object[] placeholders = {};
+
   /// Whether the evaluators are used once, so that the environment must not keep them.
   private boolean disposable;
 
@@ -69,6 +72,8 @@ public final class Compiler {
                   return environment.parameters[s.index()];
                 }
               };
+          case Scalar.Apply s when s.op() == Op.ANY -> quantifier(s);
+          case Scalar.Apply s when s.op() == Op.PLACEHOLDER -> placeholder(s);
           case Scalar.Apply s when isAlwaysNull(s) -> new Once(s.type(), null);
           case Scalar.Apply s ->
               s.op() == Op.IN && !disposable
@@ -142,6 +147,31 @@ public final class Compiler {
     }
   }
 
+  private Evaluator quantifier(Scalar any) {
+    Evaluator operand = compile(any.arg(0));
+    Evaluator array = compile(any.arg(1));
+    int varyingBefore = varyingParts;
+    placeholders = new Object[2];
+    Evaluator test = compile(any.arg(2));
+    varyingParts = varyingBefore;
+    SqlType element = array.type.element();
+    boolean hashable =
+        Scalars.isMembership(any)
+            && (operand.type.isSame(element) || (operand.type.isInteger() && element.isInteger()));
+    ArrayQuantifier quantifier = new ArrayQuantifier(operand, array, test, placeholders, hashable);
+    if (!disposable) {
+      environment.onFinish(quantifier::reset);
+    }
+    return quantifier;
+  }
+
+  private Evaluator placeholder(Scalar placeholder) {
+    varyingParts++;
+    @Nullable Object[] values = placeholders;
+    int index = placeholder.arg(0).equals(Scalars.ZERO) ? 0 : 1;
+    return Evaluator.of(placeholder.type(), (_, _) -> values[index]);
+  }
+
   private Evaluator column(Var column) {
     int index = layout.indexOf(column);
     if (index < 0) {
@@ -206,6 +236,8 @@ public final class Compiler {
       case NOT -> strict(type, first, value -> !(Boolean) value);
       case NEGATE -> strict(type, first, value -> Arithmetic.negate(value, type));
       case CAST -> cast(type, first);
+      case ELEMENTS -> Evaluator.of(type, first::value);
+      case ANY, PLACEHOLDER -> throw new IllegalArgumentException(op.name());
       case IS_NULL -> Evaluator.of(type, (batch, row) -> first.value(batch, row) == null);
       case SAME ->
           Evaluator.of(

@@ -84,7 +84,7 @@ public abstract class Evaluator {
 
   /// Charges the most that this evaluator's results have taken at one time. An instance that has
   /// charged any is not run again.
-  final void hold(long bytes) {
+  protected final void hold(long bytes) {
     if (bytes >= held + LARGE_BYTES && owner != null) {
       owner.charge(bytes - held);
       held = bytes;

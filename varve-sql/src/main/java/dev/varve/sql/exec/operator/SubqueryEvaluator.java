@@ -8,11 +8,16 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.function.ArrayAccess;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates a subquery, and keeps its result until a column that it reads from outside changes.
@@ -92,6 +97,7 @@ final class SubqueryEvaluator extends Evaluator {
     plan.open(subquery.kind() == Subquery.Kind.EXISTS ? 1 : Operator.ALL_ROWS);
     switch (subquery.kind()) {
       case EXISTS -> value = plan.next() != null;
+      case ARRAY -> value = collect();
       case VALUE, ROW -> {
         Batch batch = plan.next();
         value =
@@ -116,6 +122,22 @@ final class SubqueryEvaluator extends Evaluator {
     }
     plan.close();
     loaded = true;
+  }
+
+  private ArrayValue collect() {
+    List<@Nullable Object> values = new ArrayList<>();
+    long bytes = 0;
+    for (Batch batch = plan.next(); batch != null; batch = plan.next()) {
+      ArrayValue.checkCount((long) values.size() + batch.size);
+      for (int row = 0; row < batch.size; row++) {
+        values.add(batch.columns[0].get(row));
+        bytes += Long.BYTES + Values.memoryBytes(values.getLast());
+      }
+      hold(bytes);
+    }
+    return subquery.columns().getFirst().type().isArray()
+        ? ArrayAccess.stack(type, values)
+        : ArrayValue.of(type.element(), values);
   }
 
   private Spool candidates(Source rows) {

@@ -7,17 +7,20 @@ import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.IndexRange;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -168,9 +171,11 @@ final class TableScan extends Operator {
         continue;
       }
       TreeSet<Object> choices = new TreeSet<>(Values::compare);
-      while (at < end) {
+      for (Scalar operand : range.prefix().get(column)) {
         Object choice = arguments[at++];
-        if (choice != null) {
+        if (operand.is(Op.ELEMENTS) && choice instanceof ArrayValue array) {
+          array.elements().stream().filter(Objects::nonNull).forEach(choices::add);
+        } else if (choice != null) {
           choices.add(choice);
         }
       }

@@ -26,6 +26,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -183,10 +184,22 @@ final class DmlBinder {
     named.require(Privilege.UPDATE);
     List<Scalar> row =
         new ArrayList<>(target.columns().subList(0, target.table().columns().size()));
-    List<Integer> ordinals =
-        ordinals(assignments.stream().map(Statement.Assignment::column).toList());
-    for (int i = 0; i < ordinals.size(); i++) {
-      row.set(ordinals.get(i), value(assignments.get(i).value(), ordinals.get(i), visible));
+    // Parts of one column can be assigned several times.
+    Set<String> inParts = new HashSet<>();
+    ordinals(
+        assignments.stream()
+            .filter(each -> each.path().isEmpty() || inParts.add(each.column().text()))
+            .map(Statement.Assignment::column)
+            .toList());
+    for (Statement.Assignment each : assignments) {
+      int ordinal = ordinals(List.of(each.column())).getFirst();
+      if (!each.path().isEmpty()) {
+        target.columns().get(ordinal).markUsed();
+        Scalar part = new ExprBinder(binder, visible).bind(each.value());
+        row.set(ordinal, new Paths(binder, visible).assign(row.get(ordinal), each.path(), part));
+      } else {
+        row.set(ordinal, value(each.value(), ordinal, visible));
+      }
     }
     return row;
   }

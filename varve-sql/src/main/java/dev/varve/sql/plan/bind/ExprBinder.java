@@ -2,16 +2,12 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Op;
-import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
-import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
-import dev.varve.sql.syntax.Reparsed;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -77,20 +73,26 @@ final class ExprBinder {
                 e.value() instanceof Long n && n == n.intValue()
                     ? SqlType.INTEGER
                     : Values.typeOf(e.value()));
-        case Expr.ColumnName e -> scope.resolve(e);
+        case Expr.ColumnName e -> column(e);
         case Expr.Operation e -> operation(e.operator(), e.operands());
         case Expr.Parameter e -> binder.parameter(e.index());
         case Expr.Call e -> call(e);
-        case Expr.Cast e -> cast(bind(e.operand()), e.type());
+        case Expr.Cast e -> cast(e);
         case Expr.Case e -> choice(e);
         case Expr.Exists e -> Subquery.exists(binder.queries().bind(e.query(), scope).plan());
         case Expr.Subquery e -> {
           Relation rows = subquery(e.query(), 1);
           yield new Subquery(Subquery.Kind.VALUE, rows.plan(), rows.columns(), Op.EQ, List.of());
         }
-        case Expr.Any e -> any(e);
-        case Expr.Star _ -> throw new SqlException(SqlState.SYNTAX_ERROR, "* is not allowed here");
         case Expr.CurrentOf _ -> throw new IllegalArgumentException("not an expression");
+        case Expr.Any e -> comparisons().any(e);
+        case Expr.Star e -> {
+          if (e.table() == null) {
+            throw new SqlException(SqlState.SYNTAX_ERROR, "* is not allowed here");
+          }
+          yield new Composites(binder, scope)
+              .wholeRow(scope.expand(e.table(), e.position()), e.position());
+        }
         case Expr.Default _ ->
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed here");
       };
@@ -99,7 +101,37 @@ final class ExprBinder {
     }
   }
 
+  /// A name that no column has can stand for a table's whole row.
+  private Scalar column(Expr.ColumnName name) {
+    try {
+      return scope.resolve(name);
+    } catch (SqlException e) {
+      boolean isTable =
+          name.table() == null
+              && e.state() == SqlState.UNDEFINED_COLUMN
+              && scope.chain().stream()
+                  .flatMap(each -> each.fields.stream())
+                  .anyMatch(field -> field.table().equals(name.name()));
+      if (!isTable) {
+        throw e;
+      }
+      return bind(new Expr.Star(name.name(), name.position()));
+    }
+  }
+
+  private Comparisons comparisons() {
+    return new Comparisons(binder, scope);
+  }
+
+  private Scalar compare(Op op, Expr left, Expr right) {
+    return comparisons().compare(op, left, right);
+  }
+
   private Scalar operation(String operator, List<Expr> operands) {
+    Scalar composite = new Composites(binder, scope).bind(operator, operands);
+    if (composite != null) {
+      return composite;
+    }
     Expr first = operands.getFirst();
     return switch (operator) {
       case "and", "or" -> {
@@ -112,13 +144,13 @@ final class ExprBinder {
       case "not" -> Scalars.not(condition(first));
       case "=", "<>", "<", "<=", ">", ">=" -> compare(Op.of(operator), first, operands.get(1));
       case "is" -> compare(Op.SAME, first, operands.get(1));
-      case "is null" -> Scalars.test(Op.IS_NULL, bind(first));
+      case "is null", "is not null" -> Composites.nullTest(bind(first), operator.contains("not"));
       case "between" ->
           Scalars.join(
               Op.AND,
               List.of(
                   compare(Op.GE, first, operands.get(1)), compare(Op.LE, first, operands.get(2))));
-      case "in" -> in(operands);
+      case "in" -> comparisons().in(operands);
       case "like", "ilike" ->
           Scalars.test(
               Op.of(operator),
@@ -133,16 +165,41 @@ final class ExprBinder {
         List<Scalar> parts = bindAll(operands);
         yield function(JsonCalls.merges(parts) ? "jsonb_concat" : operator, parts);
       }
-      case "!~", "!~*" -> Scalars.not(function(operator.substring(1), bindAll(operands)));
-      case "row" ->
+      case "fields" -> bind(first);
+      case "=>", "variadic" ->
           throw new SqlException(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              "a row value is allowed only in a comparison or with IN");
-      default -> function(operator, bindAll(operands));
+              SqlState.FEATURE_NOT_SUPPORTED, "this function takes only positional arguments");
+      default ->
+          operands.size() == 2
+              ? operator(operator, bind(first), bind(operands.get(1)))
+              : function(operator, bindAll(operands));
+    };
+  }
+
+  /// Applies a binary operator that is written as a symbol.
+  Scalar operator(String symbol, Scalar left, Scalar right) {
+    return switch (symbol) {
+      case "=", "<>", "<", "<=", ">", ">=" -> types.compare(Op.of(symbol), left, right);
+      case "+", "-", "*", "/", "%" -> arithmetic(symbol, new ArrayList<>(List.of(left, right)));
+      case "~<~", "~<=~", "~>~", "~>=~" -> operator(symbol.replace("~", ""), left, right);
+      case "!~", "!~*", "!~~", "!~~*" -> Scalars.not(operator(symbol.substring(1), left, right));
+      case "~~", "~~*" ->
+          Scalars.test(
+              symbol.endsWith("*") ? Op.ILIKE : Op.LIKE,
+              types.require(left, SqlType.TEXT, "an operand of LIKE"),
+              types.require(right, SqlType.TEXT, "an operand of LIKE"),
+              BACKSLASH);
+      default -> function(symbol, new ArrayList<>(List.of(left, right)));
     };
   }
 
   private Scalar arithmetic(String operator, List<Scalar> operands) {
+    // Arithmetic reads an array of numbers as a vector.
+    operands.replaceAll(
+        each ->
+            each.type().isArray() && each.type().element().isNumeric()
+                ? types.cast(each, SqlType.VECTOR)
+                : each);
     if (operands.stream().anyMatch(operand -> operand.type().kind() == SqlType.Kind.OTHER)) {
       return function(operator, operands);
     }
@@ -170,79 +227,14 @@ final class ExprBinder {
     return new Scalar.Apply(Op.NEGATE, List.of(value), value.type());
   }
 
-  private static List<Expr> elements(Expr expr) {
-    return expr instanceof Expr.Operation row && row.operator().equals("row")
-        ? row.operands()
-        : List.of(expr);
-  }
-
-  private Scalar compare(Op op, Expr left, Expr right) {
-    List<Expr> a = elements(left);
-    List<Expr> b = elements(right);
-    if (a.size() != b.size()) {
-      throw new SqlException(SqlState.SYNTAX_ERROR, "the compared rows have different lengths");
+  private Scalar cast(Expr.Cast cast) {
+    if (cast.operand() instanceof Expr.Operation array
+        && array.operator().equals("array")
+        && cast.type().array()) {
+      SqlType type = cast(Scalars.NULL, cast.type()).type();
+      return types.cast(new Composites(binder, scope).array(array.operands(), type), type);
     }
-    if (a.size() > Parser.MAX_NESTING) {
-      throw new SqlException(
-          SqlState.STATEMENT_TOO_COMPLEX,
-          "a row value may have at most " + Parser.MAX_NESTING + " elements");
-    }
-    Scalar rest = types.compare(op, bind(a.getLast()), bind(b.getLast()));
-    for (int i = a.size() - 2; i >= 0; i--) {
-      if (op == Op.EQ || op == Op.SAME || op == Op.NE) {
-        rest =
-            Scalars.join(
-                op == Op.NE ? Op.OR : Op.AND, List.of(compare(op, a.get(i), b.get(i)), rest));
-      } else {
-        rest = lexicographic(op.holds(-1), a.get(i), b.get(i), rest);
-      }
-    }
-    return rest;
-  }
-
-  /// Returns `a <= b AND (a <> b OR rest)`, whose first part is an index range.
-  private Scalar lexicographic(boolean less, Expr a, Expr b, Scalar rest) {
-    return Scalars.join(
-        Op.AND,
-        List.of(
-            compare(less ? Op.LE : Op.GE, a, b),
-            Scalars.join(Op.OR, List.of(compare(Op.NE, a, b), rest))));
-  }
-
-  private Scalar in(List<Expr> operands) {
-    if (elements(operands.getFirst()).size() > 1) {
-      return Scalars.join(
-          Op.OR,
-          operands.stream().skip(1).map(row -> compare(Op.EQ, operands.getFirst(), row)).toList());
-    }
-    Scalar lazy =
-        operands instanceof Reparsed && binder.allowsQueries() ? inLongList(operands) : null;
-    if (lazy != null) {
-      return lazy;
-    }
-    List<Scalar> values = types.comparable(bindAll(operands), "IN");
-    return values.size() == 1
-        ? Scalars.FALSE
-        : new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN);
-  }
-
-  /// Binds a long list as `IN (VALUES ...)`, which can spill. Returns null if that could compare
-  /// differently.
-  private @Nullable Scalar inLongList(List<Expr> operands) {
-    LongList list =
-        new LongList(binder, operands.size() - 1, index -> List.of(bind(operands.get(index + 1))));
-    List<Scalar> typed =
-        types.comparable(Rels.concat(List.of(bind(operands.getFirst())), list.examples(0)), "IN");
-    SqlType type = Coercion.common(typed.subList(1, typed.size()), "IN").unconstrained();
-    if (type.kind() == SqlType.Kind.NULL
-        || typed.stream().anyMatch(value -> value.type().kind() == SqlType.Kind.REAL)) {
-      return null;
-    }
-    List<Var> column = List.of(new Var("column1", type));
-    return any(
-        Op.EQ,
-        new ArrayList<>(typed.subList(0, 1)),
-        new Relation(new Rel.Rows(column, list.rows(List.of(type))), column, List.of("column1")));
+    return cast(bind(cast.operand()), cast.type());
   }
 
   private Scalar cast(Scalar value, TypeName name) {
@@ -267,7 +259,7 @@ final class ExprBinder {
     return new Scalar.Apply(Op.CASE, args, results.getLast().type());
   }
 
-  private Relation subquery(Query query, int width) {
+  Relation subquery(Query query, int width) {
     Relation rows = binder.queries().bind(query, scope);
     if (rows.columns().size() != width) {
       throw new SqlException(
@@ -275,28 +267,6 @@ final class ExprBinder {
           "the subquery returns " + rows.columns().size() + " columns instead of " + width);
     }
     return rows;
-  }
-
-  private Scalar any(Expr.Any expr) {
-    List<Scalar> operands = bindAll(elements(expr.operand()));
-    Op op = Op.of(expr.operator());
-    if (operands.size() > 1 && op != Op.EQ) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "a row value and a subquery can be compared only with IN");
-    }
-    return any(op, operands, subquery(expr.query(), operands.size()));
-  }
-
-  private Scalar any(Op op, List<Scalar> operands, Relation rows) {
-    List<SqlType> keyTypes = new ArrayList<>();
-    for (int i = 0; i < operands.size(); i++) {
-      Scalar pair = types.compare(op, operands.get(i), rows.columns().get(i));
-      operands.set(i, Scalars.hashable(pair.arg(0), pair.arg(1).type()));
-      keyTypes.add(Scalars.hashable(pair.arg(1), pair.arg(0).type()).type());
-    }
-    Relation keys = rows.cast(keyTypes);
-    return new Subquery(Subquery.Kind.ANY, keys.plan(), keys.columns(), op, operands);
   }
 
   private Scalar call(Expr.Call call) {
@@ -314,7 +284,10 @@ final class ExprBinder {
     if (JsonCalls.isAggregate(name)) {
       return bind(JsonCalls.aggregate(call));
     }
-    boolean star = arguments.size() == 1 && arguments.getFirst() instanceof Expr.Star;
+    boolean star =
+        arguments.size() == 1
+            && arguments.getFirst() instanceof Expr.Star all
+            && all.table() == null;
     if (star
         || call.over() != null
         || call.distinct()
@@ -339,7 +312,10 @@ final class ExprBinder {
               arguments.get(2),
               call.position()));
     }
-    List<Scalar> args = bindAll(arguments);
+    if (!arguments.isEmpty() && Composites.is(arguments.getLast(), "variadic")) {
+      return new CallNotations(binder, scope).variadic(name, arguments);
+    }
+    List<Scalar> args = bindAll(CallNotations.positional(name, arguments));
     if (NearestCalls.handles(name)) {
       return new NearestCalls(binder).bind(name, args);
     }
@@ -361,7 +337,7 @@ final class ExprBinder {
     return function(name, compares ? types.comparable(args, name) : args);
   }
 
-  private Scalar function(String name, List<Scalar> args) {
+  Scalar function(String name, List<Scalar> args) {
     if (!binder.functions.contains(name)) {
       List<String> known = Rels.concat(List.of("coalesce", "ifnull"), binder.functions.names());
       throw new SqlException(

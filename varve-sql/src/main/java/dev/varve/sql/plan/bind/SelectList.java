@@ -22,6 +22,10 @@ record SelectList(List<Scalar> values, List<String> names) {
           list.values.add(scope.mention(field, star.position()));
           list.names.add(field.name());
         }
+      } else if (item.expr() instanceof Expr.Operation all && all.operator().equals("fields")) {
+        Scalar row = new ExprBinder(binder, scope).bind(all.operands().getFirst());
+        list.values.addAll(Composites.fields(row));
+        Composites.rowType(row.type()).fields().forEach(field -> list.names.add(field.name()));
       } else {
         list.values.add(new ExprBinder(binder, scope).bind(item.expr()));
         list.names.add(nameOf(item));
@@ -44,6 +48,17 @@ record SelectList(List<Scalar> values, List<String> names) {
       case Expr.ColumnName e -> e.name();
       case Expr.Call e -> e.name();
       case Expr.Cast e -> nameOf(e.operand(), e.type().name());
+      case Expr.Operation e when e.operator().startsWith("array") -> "array";
+      case Expr.Operation e when e.operator().equals("row") -> "row";
+      case Expr.Operation e when e.operator().equals("path") ->
+          e.operands().reversed().stream()
+              .filter(step -> Composites.is(step, "field"))
+              .map(
+                  step ->
+                      String.valueOf(
+                          ((Expr.Literal) ((Expr.Operation) step).operands().getFirst()).value()))
+              .findFirst()
+              .orElse(nameOf(e.operands().getFirst(), otherwise));
       case Expr.Case _ -> "case";
       case Expr.Exists _ -> "exists";
       case Expr.Subquery e

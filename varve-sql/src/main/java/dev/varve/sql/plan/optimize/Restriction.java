@@ -34,10 +34,19 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
           List.of(
               new Restriction(
                   column, swap ? apply.op().mirrored() : apply.op(), values, condition));
+      case ANY ->
+          Scalars.isMembership(apply)
+              ? List.of(new Restriction(column, Op.EQ, elementsOf(values.getFirst()), condition))
+              : List.of();
       case IN -> List.of(new Restriction(column, Op.EQ, values, condition));
       case LIKE -> prefix(column, values);
       default -> List.of();
     };
+  }
+
+  /// The null matches nothing. It keeps the planner from taking the list for a single value.
+  private static List<Scalar> elementsOf(Scalar array) {
+    return List.of(new Scalar.Apply(Op.ELEMENTS, List.of(array), array.type()), Scalars.NULL);
   }
 
   static boolean isKnown(Scalar value, List<Var> columns) {

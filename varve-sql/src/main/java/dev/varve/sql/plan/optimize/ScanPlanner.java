@@ -288,8 +288,9 @@ final class ScanPlanner {
     for (Restriction next = find(index, 0, Op.EQ, Op.IS_NULL);
         next != null;
         next = find(index, used.size(), Op.EQ, Op.IS_NULL)) {
-      int count = Math.max(1, next.values().size());
-      if (ranges > 1 && ranges * count > MAX_COMBINED_RANGES) {
+      boolean unbounded = next.values().stream().anyMatch(value -> value.is(Op.ELEMENTS));
+      double count = unbounded ? MAX_COMBINED_RANGES : Math.max(1, next.values().size());
+      if (ranges > 1 && count > 1 && ranges * count > MAX_COMBINED_RANGES) {
         break;
       }
       ranges *= count;

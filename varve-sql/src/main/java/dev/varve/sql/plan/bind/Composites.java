@@ -1,0 +1,229 @@
+package dev.varve.sql.plan.bind;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.function.ArrayAccess;
+import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Binds the construction of arrays and rows, and access to their parts. Each becomes a call of a
+/// function that has no name in the registry.
+record Composites(Binder binder, Scope scope) {
+  /// Binds one of the operations that `CompositeParser` produces; returns null for any other.
+  @Nullable Scalar bind(String operator, List<Expr> operands) {
+    return switch (operator) {
+      case "array" -> array(operands, null);
+      case "array query" -> arrayOf(((Expr.Subquery) operands.getFirst()).query());
+      case "row" -> row(operands);
+      case "path" ->
+          new Paths(binder, scope)
+              .read(exprs().bind(operands.getFirst()), operands.subList(1, operands.size()));
+      case "any", "all" ->
+          quantified(
+              operator.equals("all"),
+              (String) requireNonNull(((Expr.Literal) operands.getFirst()).value()),
+              operands.get(1),
+              operands.get(2));
+      default -> null;
+    };
+  }
+
+  private ExprBinder exprs() {
+    return new ExprBinder(binder, scope);
+  }
+
+  static boolean is(Expr expr, String operator) {
+    return expr instanceof Expr.Operation operation && operation.operator().equals(operator);
+  }
+
+  static Scalar call(
+      String name,
+      SqlType type,
+      List<Scalar> args,
+      ScalarFunction.Body body,
+      ScalarFunction.Trait... traits) {
+    return new Scalar.Call(
+        name, BoundFunction.of(type, args.stream().map(Scalar::type).toList(), body, traits), args);
+  }
+
+  /// Binds `ARRAY[...]`.
+  ///
+  /// @param declared the array type to which it is cast, which then decides the elements' type
+  Scalar array(List<Expr> operands, @Nullable SqlType declared) {
+    List<Scalar> values = new ArrayList<>();
+    for (Expr operand : operands) {
+      values.add(
+          is(operand, "array")
+              ? array(((Expr.Operation) operand).operands(), declared)
+              : exprs().bind(operand));
+    }
+    if (values.isEmpty() && declared == null) {
+      throw new SqlException(
+          SqlState.INDETERMINATE_DATATYPE,
+          "cannot determine the type of an empty array; cast it, as in ARRAY[]::integer[]");
+    }
+    boolean nested = values.stream().anyMatch(value -> value.type().isArray());
+    SqlType common =
+        declared == null
+            ? Coercion.common(values, "ARRAY")
+            : nested ? declared : declared.element();
+    SqlType part = common.kind() == SqlType.Kind.NULL ? SqlType.TEXT : common.unconstrained();
+    values.replaceAll(
+        value ->
+            declared == null
+                ? binder.types.cast(value, part)
+                : binder.types.castExplicitly(value, part));
+    SqlType type = part.array();
+    return call(
+        "ARRAY",
+        type,
+        values,
+        a ->
+            part.isArray()
+                ? ArrayAccess.stack(type, Arrays.asList(a.values()))
+                : ArrayValue.of(part, a.values()),
+        ACCEPTS_NULL);
+  }
+
+  private Scalar arrayOf(Query query) {
+    Relation rows = exprs().subquery(query, 1);
+    Relation typed =
+        rows.columns().getFirst().type().kind() == SqlType.Kind.NULL
+            ? rows.cast(List.of(SqlType.TEXT))
+            : rows;
+    return new Subquery(Subquery.Kind.ARRAY, typed.plan(), typed.columns(), Op.EQ, List.of());
+  }
+
+  private Scalar row(List<Expr> operands) {
+    List<Scalar> values = values(operands);
+    return row(IntStream.rangeClosed(1, values.size()).mapToObj(i -> "f" + i).toList(), values);
+  }
+
+  /// Binds the operands of a row constructor, with `*` expanded.
+  List<Scalar> values(List<Expr> operands) {
+    List<Scalar> values = new ArrayList<>();
+    for (Expr operand : operands) {
+      if (operand instanceof Expr.Star star) {
+        scope
+            .expand(star.table(), star.position())
+            .forEach(field -> values.add(scope.mention(field, star.position())));
+      } else if (is(operand, "fields")) {
+        values.addAll(fields(exprs().bind(((Expr.Operation) operand).operands().getFirst())));
+      } else {
+        values.add(exprs().bind(operand));
+      }
+    }
+    return values;
+  }
+
+  static Scalar row(List<String> names, List<Scalar> values) {
+    Binder.checkWidth(values.size(), -1);
+    RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());
+    return call("ROW", type.type(), values, a -> new RowValue(type, a.values()), ACCEPTS_NULL);
+  }
+
+  /// Binds a table's name as a value. The row is null where an outer join found no match.
+  Scalar wholeRow(List<Scope.Field> fields, int position) {
+    List<Scalar> values =
+        fields.stream().<Scalar>map(field -> scope.mention(field, position)).toList();
+    RowType type =
+        RowType.anonymous(
+            fields.stream().map(Scope.Field::name).toList(),
+            values.stream().map(Scalar::type).toList());
+    boolean optional = fields.stream().allMatch(field -> field.column().isPadded());
+    return call(
+        fields.getFirst().table(),
+        type.type(),
+        values,
+        a ->
+            optional && Arrays.stream(a.values()).allMatch(Objects::isNull)
+                ? null
+                : new RowValue(type, a.values()),
+        ACCEPTS_NULL);
+  }
+
+  static RowType rowType(SqlType type) {
+    if (type.definition() instanceof RowType row) {
+      return row;
+    }
+    throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "type " + type + " is not composite");
+  }
+
+  /// Returns all fields of a row.
+  static List<Scalar> fields(Scalar row) {
+    return IntStream.range(0, rowType(row.type()).fields().size())
+        .mapToObj(i -> field(row, i))
+        .toList();
+  }
+
+  static Scalar field(Scalar row, int index) {
+    RowType.Field field = rowType(row.type()).fields().get(index);
+    return call(
+        "field " + (index + 1),
+        field.type(),
+        List.of(row),
+        a -> ((RowValue) a.get(0)).fields()[index]);
+  }
+
+  /// Binds `IS NULL` or `IS NOT NULL`. A row is null if all its fields are, and not null if none
+  /// is.
+  static Scalar nullTest(Scalar value, boolean negated) {
+    if (!(value.type().definition() instanceof RowType)) {
+      return negated
+          ? Scalars.not(Scalars.test(Op.IS_NULL, value))
+          : Scalars.test(Op.IS_NULL, value);
+    }
+    return call(
+        negated ? "IS NOT NULL" : "IS NULL",
+        SqlType.BOOLEAN,
+        List.of(value),
+        a ->
+            a.values()[0] instanceof RowValue row
+                ? Arrays.stream(row.fields()).allMatch(field -> (field == null) != negated)
+                : !negated,
+        ACCEPTS_NULL);
+  }
+
+  /// Binds `value operator ANY (array)`, or the same with `ALL`.
+  private Scalar quantified(boolean all, String operator, Expr left, Expr right) {
+    Scalar value = exprs().bind(left);
+    Scalar array = exprs().bind(right);
+    if (Coercion.isUntyped(array) || array.type().kind() == SqlType.Kind.TEXT) {
+      array = binder.types.cast(array, value.type().unconstrained().array());
+    }
+    if (!array.type().isArray()) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an array or a subquery");
+    }
+    SqlType element = array.type().element().unconstrained();
+    value = binder.types.adopt(value, element);
+    Scalar test =
+        exprs()
+            .operator(
+                operator, Scalars.placeholder(0, value.type()), Scalars.placeholder(1, element));
+    if (!test.type().isSame(SqlType.BOOLEAN)) {
+      throw new SqlException(
+          SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an operator that yields boolean");
+    }
+    Scalar any = Scalars.test(Op.ANY, value, array, all ? Scalars.not(test) : test);
+    return all ? Scalars.not(any) : any;
+  }
+}

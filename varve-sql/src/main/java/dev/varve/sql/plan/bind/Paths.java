@@ -1,0 +1,221 @@
+package dev.varve.sql.plan.bind;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.function.Arguments;
+import dev.varve.sql.function.ArrayAccess;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Binds subscripts, slices and field names after a value, for reading and for assignment.
+///
+/// A step is the operation `field` with a literal name, `subscript` with one operand, or `slice`
+/// with two, of which an omitted one is [Expr.Default]. Types other than arrays can have subscripts
+/// through the functions `[]` and `[]=`; the latter takes the value, a `text[]` path and the new
+/// part.
+record Paths(Binder binder, Scope scope) {
+  private static final Object OMITTED = "";
+
+  Scalar read(Scalar value, List<Expr> steps) {
+    if (steps.isEmpty()) {
+      return value;
+    }
+    int count = value.type().isArray() ? Math.max(1, subscriptCount(steps)) : 1;
+    return read(step(value, steps.subList(0, count)), steps.subList(count, steps.size()));
+  }
+
+  private Scalar step(Scalar value, List<Expr> steps) {
+    if (Composites.is(steps.getFirst(), "field")) {
+      return Composites.field(value, fieldIndex(value.type(), steps.getFirst()));
+    }
+    if (!value.type().isArray()) {
+      return registered("[]", value, subscript(value.type(), steps.getFirst()));
+    }
+    List<Scalar> args = Rels.concat(List.of(value), bounds(steps));
+    return isSlice(steps)
+        ? Composites.call(
+            "slice",
+            value.type().base(),
+            args,
+            a -> ArrayAccess.slice(a.array(0), side(a, 0, a.count()), side(a, 1, a.count())))
+        : Composites.call(
+            "element",
+            value.type().element(),
+            args,
+            a -> ArrayAccess.element(a.array(0), subscripts(a, a.count())));
+  }
+
+  /// Returns `container` with the part at the path replaced.
+  Scalar assign(Scalar container, List<Expr> steps, Scalar part) {
+    SqlType type = container.type();
+    if (steps.isEmpty()) {
+      return convert(part, type);
+    }
+    if (Composites.is(steps.getFirst(), "field")) {
+      int index = fieldIndex(type, steps.getFirst());
+      RowType row = Composites.rowType(type);
+      Scalar field =
+          assign(Composites.field(container, index), steps.subList(1, steps.size()), part);
+      return Composites.call(
+          "set field " + (index + 1),
+          type.unconstrained(),
+          List.of(container, field),
+          a -> {
+            @Nullable Object[] fields =
+                a.values()[0] instanceof RowValue old
+                    ? old.fields().clone()
+                    : new Object[row.fields().size()];
+            fields[index] = a.values()[1];
+            return new RowValue(row, fields);
+          },
+          ACCEPTS_NULL);
+    }
+    if (!type.isArray()) {
+      List<Scalar> path =
+          steps.stream()
+              .map(each -> binder.types.cast(subscript(type, each), SqlType.TEXT))
+              .toList();
+      Scalar keys =
+          Composites.call(
+              "ARRAY",
+              SqlType.TEXT.array(),
+              path,
+              a -> ArrayValue.of(SqlType.TEXT, a.values()),
+              ACCEPTS_NULL);
+      return registered("[]=", container, keys, convert(part, type));
+    }
+    List<Expr> own = steps.subList(0, subscriptCount(steps));
+    Scalar replacement =
+        assign(step(container, own), steps.subList(own.size(), steps.size()), part);
+    boolean slice = isSlice(own);
+    return Composites.call(
+        slice ? "set slice" : "set element",
+        type.unconstrained(),
+        Rels.concat(Rels.concat(List.of(container), bounds(own)), List.of(replacement)),
+        a -> replace(a, slice),
+        ACCEPTS_NULL);
+  }
+
+  private static @Nullable Object replace(Arguments a, boolean slice) {
+    int last = a.count() - 1;
+    if (Arrays.asList(a.values()).subList(1, last).contains(null)) {
+      throw new SqlException(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "a subscript in an assignment must not be null");
+    }
+    ArrayValue array = a.values()[0] == null ? ArrayAccess.empty(a.resultType()) : a.array(0);
+    if (!slice) {
+      return ArrayAccess.withElement(array, subscripts(a, last), a.values()[last], a.context());
+    }
+    return a.values()[last] == null
+        ? a.values()[0]
+        : ArrayAccess.withSlice(
+            array, side(a, 0, last), side(a, 1, last), a.array(last), a.context());
+  }
+
+  /// The modifiers apply when the whole value is assigned to its column.
+  private Scalar convert(Scalar part, SqlType type) {
+    if (!Casts.canCast(part.type(), type)) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH,
+          "the target has type " + type + ", but the value has type " + part.type());
+    }
+    return binder.types.cast(part, type.unconstrained());
+  }
+
+  private Scalar registered(String name, Scalar... args) {
+    try {
+      return new ExprBinder(binder, scope).function(name, new ArrayList<>(List.of(args)));
+    } catch (SqlException e) {
+      throw e.state() == SqlState.UNDEFINED_FUNCTION ? cannotSubscript(args[0].type()) : e;
+    }
+  }
+
+  private Scalar subscript(SqlType type, Expr step) {
+    if (!Composites.is(step, "subscript") || type.kind() == SqlType.Kind.TEXT) {
+      throw cannotSubscript(type);
+    }
+    return new ExprBinder(binder, scope).bind(operands(step).getFirst());
+  }
+
+  private static SqlException cannotSubscript(SqlType type) {
+    return new SqlException(
+        SqlState.DATATYPE_MISMATCH, "type " + type + " does not support this subscript");
+  }
+
+  private static List<Expr> operands(Expr step) {
+    return ((Expr.Operation) step).operands();
+  }
+
+  private static int fieldIndex(SqlType type, Expr step) {
+    String name = (String) requireNonNull(((Expr.Literal) operands(step).getFirst()).value());
+    RowType row = Composites.rowType(type);
+    int index = row.indexOf(name);
+    if (index < 0) {
+      throw new SqlException(
+              SqlState.UNDEFINED_COLUMN,
+              "type "
+                  + type
+                  + " has no column "
+                  + Names.quote(name)
+                  + Names.suggest(name, row.fields().stream().map(RowType.Field::name).toList()))
+          .at(step.position());
+    }
+    return index;
+  }
+
+  private static int subscriptCount(List<Expr> steps) {
+    return (int) steps.stream().takeWhile(step -> !Composites.is(step, "field")).count();
+  }
+
+  private static boolean isSlice(List<Expr> steps) {
+    return steps.stream().anyMatch(step -> Composites.is(step, "slice"));
+  }
+
+  /// Binds one value for each subscript, or two if any is a slice; `[n]` then means `[1:n]`.
+  private List<Scalar> bounds(List<Expr> steps) {
+    ArrayValue.checkDimensions(steps.size());
+    List<Scalar> bounds = new ArrayList<>();
+    for (Expr step : steps) {
+      if (isSlice(steps) && operands(step).size() == 1) {
+        bounds.add(Scalars.ONE);
+      }
+      for (Expr bound : operands(step)) {
+        bounds.add(
+            bound instanceof Expr.Default
+                ? new Scalar.Constant(OMITTED, SqlType.TEXT)
+                : new ExprBinder(binder, scope)
+                    .typed(bound, SqlType.INTEGER, "an array subscript"));
+      }
+    }
+    return bounds;
+  }
+
+  private static int[] subscripts(Arguments a, int end) {
+    return IntStream.range(1, end).map(i -> (int) a.integer(i)).toArray();
+  }
+
+  /// Returns the lower (0) or upper (1) bounds among the arguments before `end`.
+  private static @Nullable Integer[] side(Arguments a, int side, int end) {
+    @Nullable Integer[] bounds = new Integer[(end - 1) / 2];
+    for (int i = 0; i < bounds.length; i++) {
+      bounds[i] = a.get(1 + 2 * i + side) instanceof Long bound ? bound.intValue() : null;
+    }
+    return bounds;
+  }
+}
