@@ -13,6 +13,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
@@ -355,7 +356,8 @@ final class Backend {
 
   /// Returns the tag for a number of rows. It does not keep the syntax tree.
   private static LongFunction<String> tag(Statement statement) {
-    if (statement instanceof Ddl.CreateTable create && create.asQuery() != null) {
+    if (statement instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)
+        && create.withData()) {
       return count -> "SELECT " + count;
     }
     boolean counts =

@@ -209,6 +209,8 @@ public final class SqlClient implements Caller, AutoCloseable {
   private SqlResult run(Command command, @Nullable Object[] values) {
     if (command.statement() instanceof Ddl.Grant grant && !grant.revoke()) {
       grant.users().forEach(this::requireUser);
+    } else if (command.statement() instanceof Ddl.OfCatalog catalog) {
+      catalog.command().users().forEach(this::requireUser);
     }
     Session open = session();
     boolean earlier = unconfirmed;
@@ -283,6 +285,7 @@ public final class SqlClient implements Caller, AutoCloseable {
           case Ddl.CreateIndex create -> List.of(create.table());
           case Ddl.Alter alter -> List.of(alter.name());
           case Ddl.Drop drop -> drop.names();
+          case Ddl.OfCatalog catalog -> List.of(catalog.command().name());
           case Ddl.Truncate truncate -> truncate.tables();
           case Ddl.Grant _, Ddl.Analyze _ -> List.of();
         };

@@ -41,8 +41,9 @@ public final class Tags {
       case Ddl.CreateTable _ -> "CREATE TABLE";
       case Ddl.CreateView _ -> "CREATE VIEW";
       case Ddl.CreateIndex _ -> "CREATE INDEX";
-      case Ddl.Drop drop -> "DROP " + drop.kind();
-      case Ddl.Alter alter -> "ALTER " + alter.kind();
+      case Ddl.Drop drop -> "DROP " + drop.kind().sql();
+      case Ddl.Alter alter -> "ALTER " + alter.kind().sql();
+      case Ddl.OfCatalog catalog -> catalog.command().tag();
       case Ddl.Truncate _ -> "TRUNCATE TABLE";
       case Ddl.Analyze _ -> "ANALYZE";
       case Ddl.Grant grant -> grant.revoke() ? "REVOKE" : "GRANT";

@@ -82,6 +82,7 @@ public record Entry(
       all.add(Dependency.on(namespace));
     }
     all.addAll(definition.dependencies());
+    definition.columns().forEach(column -> all.addAll(UserTypes.dependencies(column.type())));
     references.forEach(id -> all.add(Dependency.on(id)));
     if (source != null) {
       all.addAll(source.dependencies());
@@ -104,6 +105,24 @@ public record Entry(
     }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));
+    }
+    return names;
+  }
+
+  /// Returns the names of the constraints.
+  public List<String> constraintNames() {
+    List<String> names = new ArrayList<>();
+    if (definition instanceof Table table) {
+      table.indexes().stream()
+          .filter(Index::isConstraint)
+          .forEach(index -> names.add(index.name()));
+      table.checks().forEach(check -> names.add(check.name()));
+      table.foreignKeys().forEach(key -> names.add(key.name()));
+    } else if (definition instanceof Domain domain) {
+      domain.checks().forEach(check -> names.add(check.name()));
+      if (domain.notNull() != null) {
+        names.add(domain.notNull());
+      }
     }
     return names;
   }

@@ -66,7 +66,8 @@ public final class EntryCodec {
               .text(2, view.name())
               .records(3, view.columns(), EntryCodec::writeColumn)
               .record(4, view.query(), EntryCodec::writeQuery)
-              .flag(5, view.securityBarrier());
+              .flag(5, view.securityBarrier())
+              .flag(6, view.securityInvoker());
       default -> throw new IllegalArgumentException("no encoding for " + definition.kind());
     }
   }
@@ -81,7 +82,8 @@ public final class EntryCodec {
               in.text(2),
               in.records(3, EntryCodec::readColumn),
               in.record(4, EntryCodec::readQuery),
-              in.flag(5));
+              in.flag(5),
+              in.flag(6));
       default -> throw unknown(kind.name());
     };
   }

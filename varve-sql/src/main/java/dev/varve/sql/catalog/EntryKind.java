@@ -23,6 +23,11 @@ public enum EntryKind {
     return this != SCHEMA && this != SEQUENCE;
   }
 
+  /// Returns whether the entry is a type and nothing else.
+  public boolean isDeclaredType() {
+    return this == ENUM || this == COMPOSITE || this == DOMAIN;
+  }
+
   /// Returns the word for messages.
   public String noun() {
     return this == ENUM || this == COMPOSITE

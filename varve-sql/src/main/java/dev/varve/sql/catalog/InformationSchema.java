@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -23,31 +24,31 @@ public final class InformationSchema {
   public static final String PREFIX = "information_schema.";
 
   /// The name of the only catalog.
-  public static final String CATALOG = "varve";
-
-  /// The name of the schema that holds all user tables.
-  public static final String SCHEMA = "public";
+  public static final String CATALOG = Parser.DATABASE;
 
   private static final String TABLE = "table_catalog table_schema table_name ";
   private static final String CONSTRAINT = "constraint_catalog constraint_schema constraint_name ";
 
-  private record Definition(Table table, Consumer<InformationSchema> fill) {}
+  private record Source(Table table, Consumer<InformationSchema> fill) {}
 
-  private static final Map<String, Definition> DEFINITIONS = new TreeMap<>();
+  private static final Map<String, Source> DEFINITIONS = new TreeMap<>();
 
   static {
-    define("schemata", "catalog_name schema_name", rows -> rows.add());
+    define("schemata", "catalog_name schema_name", InformationSchema::schemata);
     define("tables", TABLE + "table_type engine", InformationSchema::tables);
     define(
         "views",
         TABLE + "view_definition",
-        rows -> rows.schema.views().forEach(v -> rows.add(v.name(), v.query().sql())));
+        rows ->
+            rows.schema
+                .views()
+                .forEach(v -> rows.add(v, v.name(), QueryText.of(rows.schema, v.query()))));
     define(
         "columns",
         TABLE
             + "column_name #ordinal_position column_default is_nullable data_type"
             + " #character_maximum_length #numeric_precision #numeric_scale is_identity"
-            + " column_type",
+            + " column_type udt_schema udt_name domain_schema domain_name",
         InformationSchema::columns);
     define(
         "indexes",
@@ -70,7 +71,7 @@ public final class InformationSchema {
     define(
         "check_constraints",
         CONSTRAINT + "check_clause",
-        rows -> rows.tables.forEach(t -> t.checks().forEach(c -> rows.add(c.name(), c.sql()))));
+        rows -> rows.tables.forEach(t -> t.checks().forEach(c -> rows.add(t, c.name(), c.sql()))));
   }
 
   private final Schema schema;
@@ -79,7 +80,11 @@ public final class InformationSchema {
 
   private InformationSchema(Schema schema) {
     this.schema = schema;
-    tables = schema.tables().stream().sorted(Comparator.comparing(Table::name)).toList();
+    tables =
+        schema.tables().stream()
+            .filter(t -> schema.entry(t.id()).kind() == EntryKind.TABLE)
+            .sorted(Comparator.comparing(Table::name))
+            .toList();
   }
 
   /// Columns are text, or integers if marked with `#`.
@@ -102,7 +107,7 @@ public final class InformationSchema {
             List.of(),
             List.of(),
             List.of());
-    DEFINITIONS.put(table.name(), new Definition(table, fill));
+    DEFINITIONS.put(table.name(), new Source(table, fill));
   }
 
   static Set<String> names() {
@@ -110,7 +115,7 @@ public final class InformationSchema {
   }
 
   static @Nullable Table find(String name) {
-    Definition definition = DEFINITIONS.get(name);
+    Source definition = DEFINITIONS.get(name);
     return definition == null ? null : definition.table();
   }
 
@@ -121,9 +126,17 @@ public final class InformationSchema {
     return result.rows;
   }
 
-  private void add(@Nullable Object... values) {
+  private void schemata() {
+    Stream.concat(Namespace.SYSTEM.stream(), schema.all(Namespace.class).stream())
+        .forEach(each -> rows.add(new Object[] {CATALOG, each.name()}));
+  }
+
+  /// Adds a row that starts with the catalog and the schema of an object.
+  private void add(Definition member, @Nullable Object... values) {
     rows.add(
-        Stream.concat(Stream.of(CATALOG, SCHEMA), Arrays.stream(values)).map(Values::of).toArray());
+        Stream.concat(Stream.of(CATALOG, schema.schemaName(member)), Arrays.stream(values))
+            .map(Values::of)
+            .toArray());
   }
 
   private static String yes(boolean value) {
@@ -132,33 +145,47 @@ public final class InformationSchema {
 
   private void tables() {
     tables.forEach(
-        t -> add(t.name(), "BASE TABLE", t.space().engine().name().toLowerCase(Locale.ROOT)));
-    schema.views().forEach(v -> add(v.name(), "VIEW", null));
+        t ->
+            add(
+                t,
+                t.name(),
+                schema.isTemporary(schema.entry(t.id())) ? "LOCAL TEMPORARY" : "BASE TABLE",
+                t.space().engine().name().toLowerCase(Locale.ROOT)));
+    schema.views().forEach(v -> add(v, v.name(), "VIEW", null));
   }
 
   private void columns() {
-    tables.forEach(t -> columnsOf(t.name(), t.columns()));
-    schema.views().forEach(v -> columnsOf(v.name(), v.columns()));
+    tables.forEach(this::columnsOf);
+    schema.views().forEach(this::columnsOf);
   }
 
-  private void columnsOf(String table, List<Column> columns) {
+  private void columnsOf(Definition table) {
     int position = 0;
-    for (Column c : columns) {
-      SqlType type = c.type();
+    for (Column c : table.columns()) {
+      SqlType type = c.type().base();
+      Entry named = schema.catalog().find(UserTypes.id(type));
+      Entry domain = c.type().domain() == null ? null : schema.entry(UserTypes.id(c.type()));
       boolean text = type.precision() > 0 && type.kind() == SqlType.Kind.TEXT;
       boolean decimal = type.precision() > 0 && type.isNumeric();
       add(
           table,
+          table.name(),
           c.name(),
           ++position,
           c.defaultSql(),
           yes(!c.notNull()),
-          text ? "character varying" : type.name(),
+          type.isArray()
+              ? "ARRAY"
+              : named != null ? "USER-DEFINED" : text ? "character varying" : type.name(),
           text ? type.precision() : null,
           decimal ? type.precision() : null,
           decimal ? type.scale() : null,
           yes(c.autoIncrement()),
-          type.toString());
+          UserTypes.declaration(schema, c.type()),
+          named == null ? Namespace.PG_CATALOG.name() : schema.namespace(named).name(),
+          PgType.of(type).typeName(),
+          domain == null ? null : schema.namespace(domain).name(),
+          domain == null ? null : domain.name());
     }
   }
 
@@ -166,6 +193,7 @@ public final class InformationSchema {
     for (Table t : tables) {
       for (Index i : t.indexes()) {
         add(
+            t,
             t.name(),
             i.name(),
             i.kind(),
@@ -184,13 +212,15 @@ public final class InformationSchema {
           .forEach(
               i ->
                   add(
+                      t,
                       i.name(),
                       CATALOG,
-                      SCHEMA,
+                      schema.schemaName(t),
                       t.name(),
                       i.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE"));
-      t.foreignKeys().forEach(k -> add(k.name(), CATALOG, SCHEMA, t.name(), "FOREIGN KEY"));
-      t.checks().forEach(c -> add(c.name(), CATALOG, SCHEMA, t.name(), "CHECK"));
+      t.foreignKeys()
+          .forEach(k -> add(t, k.name(), CATALOG, schema.schemaName(t), t.name(), "FOREIGN KEY"));
+      t.checks().forEach(c -> add(t, c.name(), CATALOG, schema.schemaName(t), t.name(), "CHECK"));
     }
   }
 
@@ -207,7 +237,15 @@ public final class InformationSchema {
     int position = 0;
     for (String column : table.columnNames(columns)) {
       position++;
-      add(name, CATALOG, SCHEMA, table.name(), column, position, foreign ? position : null);
+      add(
+          table,
+          name,
+          CATALOG,
+          schema.schemaName(table),
+          table.name(),
+          column,
+          position,
+          foreign ? position : null);
     }
   }
 
@@ -215,9 +253,10 @@ public final class InformationSchema {
     for (Table t : tables) {
       for (ForeignKey k : t.foreignKeys()) {
         add(
+            t,
             k.name(),
             CATALOG,
-            SCHEMA,
+            schema.schemaName(schema.table(k.parentId())),
             schema.table(k.parentId()).index(k.parentIndexId()).name(),
             k.onUpdate().sql(),
             k.onDelete().sql());

@@ -26,8 +26,6 @@ public final class PgCatalog {
   /// The start of each table's name.
   public static final String PREFIX = "pg_catalog.";
 
-  private static final long SYSTEM = 11;
-  private static final long PUBLIC = 2200;
   private static final List<String> METHODS =
       List.of("btree", "lsm", "rbtree", "text", "vector", "spatial", "geographic", "other");
 
@@ -38,14 +36,7 @@ public final class PgCatalog {
   private static final Map<String, Definition> DEFINITIONS = new HashMap<>();
 
   static {
-    define(
-        "pg_namespace",
-        "#oid nspname #nspowner=10 nspacl=null",
-        rows -> {
-          rows.add(SYSTEM, "pg_catalog");
-          rows.add(SYSTEM + 1, "information_schema");
-          rows.add(PUBLIC, InformationSchema.SCHEMA);
-        });
+    define("pg_namespace", "#oid nspname #nspowner nspacl", PgCatalog::namespaces);
     define(
         "pg_database",
         "#oid datname #datdba=10 #encoding=6 datcollate=C datctype=C datlocprovider=c"
@@ -55,18 +46,18 @@ public final class PgCatalog {
     define("pg_am", "#oid amname", rows -> METHODS.forEach(name -> rows.add(method(name), name)));
     define(
         "pg_type",
-        "#oid typname #typlen #typnamespace=11 #typowner=10 typtype=b typinput=scalar_in typdelim=,"
-            + " #typrelid=0 #typelem=0 #typarray=0 #typbasetype=0 #typtypmod=-1 #typcollation=0"
-            + " ?typnotnull=false typdefault=null",
-        rows ->
-            PgType.values().stream()
-                .forEach(type -> rows.add(type.oid(), type.typeName(), type.length())));
+        PgTypeRows.TYPE_COLUMNS,
+        rows -> PgTypeRows.types(rows.objects).forEach(rows::add));
+    define(
+        "pg_enum",
+        "#oid #enumtypid enumlabel ~enumsortorder",
+        rows -> PgTypeRows.labels(rows.objects).forEach(rows::add));
     define(
         "pg_class",
         "#oid relname relkind #relowner #relam #relnatts #relchecks ?relhasindex ?relhastriggers"
-            + " relacl reloptions #relnamespace=2200 relpersistence=p relreplident=d"
-            + " #reltablespace=0 #reloftype=0 #reltoastrelid=0 #reltuples=-1 #relpages=0"
-            + " ?relhasrules=false ?relrowsecurity=false ?relforcerowsecurity=false"
+            + " relacl reloptions #relnamespace relpersistence #reltype ?relispopulated"
+            + " relreplident=d #reltablespace=0 #reloftype=0 #reltoastrelid=0 #reltuples=-1"
+            + " #relpages=0 ?relhasrules=false ?relrowsecurity=false ?relforcerowsecurity=false"
             + " ?relispartition=false relpartbound=null",
         rows -> rows.relations().forEach(rows::relation));
     define(
@@ -85,45 +76,75 @@ public final class PgCatalog {
     define(
         "pg_constraint",
         "#oid conname contype #conrelid #conindid conkey #confrelid confkey confupdtype confdeltype"
-            + " #connamespace=2200 #conparentid=0 ?condeferrable=false ?condeferred=false"
+            + " #connamespace #contypid #conparentid=0 ?condeferrable=false ?condeferred=false"
             + " ?convalidated=true",
         rows -> rows.objects.constraints.forEach(rows::constraint));
     define(
         "pg_tables",
-        "tablename tableowner schemaname=public",
+        "schemaname tablename tableowner",
         rows ->
             rows.relations().stream()
                 .filter(each -> kind(each).equals("r"))
                 .forEach(
-                    each -> rows.add(each.name(), rows.objects.role(rows.objects.owner(each)))));
+                    each -> rows.add(rows.schemaName(each), each.name(), rows.ownerName(each))));
     define(
         "pg_views",
-        "viewname definition schemaname=public",
+        "schemaname viewname viewowner definition",
         rows ->
-            rows.objects.schema.views().forEach(view -> rows.add(view.name(), view.query().sql())));
+            rows.relations().stream()
+                .filter(each -> kind(each).equals("v"))
+                .forEach(
+                    each ->
+                        rows.add(
+                            rows.schemaName(each),
+                            each.name(),
+                            rows.ownerName(each),
+                            rows.query(each))));
+    define(
+        "pg_matviews",
+        "schemaname matviewname matviewowner ?hasindexes ?ispopulated definition",
+        rows ->
+            rows.relations().stream()
+                .filter(each -> kind(each).equals("m"))
+                .forEach(
+                    each ->
+                        rows.add(
+                            rows.schemaName(each),
+                            each.name(),
+                            rows.ownerName(each),
+                            !requireNonNull(each.table()).indexes().isEmpty(),
+                            !each.entry().flags().contains(Entry.Flag.UNPOPULATED),
+                            rows.query(each))));
     define(
         "pg_indexes",
-        "tablename indexname indexdef schemaname=public",
+        "schemaname tablename indexname indexdef",
         rows ->
-            rows.objects
-                .schema
-                .tables()
+            rows.relations().stream()
+                .filter(each -> each.index() != null)
                 .forEach(
-                    table ->
-                        table
-                            .indexes()
-                            .forEach(
-                                index ->
-                                    rows.add(
-                                        table.name(),
-                                        index.name(),
-                                        rows.objects.indexDefinition(PgObjects.oid(index), 0)))));
+                    each ->
+                        rows.add(
+                            rows.schemaName(each),
+                            each.entry().name(),
+                            each.name(),
+                            rows.objects.indexDefinition(each.oid(), 0))));
+    define(
+        "pg_description",
+        "#objoid #classoid #objsubid description",
+        rows ->
+            rows.objects.descriptions.forEach(
+                each ->
+                    rows.add(
+                        each.oid(),
+                        Oids.SYSTEM_TABLES.get(each.catalog()),
+                        each.column(),
+                        each.text())));
     define(
         "pg_settings",
         "name setting",
         rows -> rows.settings.showAll().forEach((name, value) -> rows.add(name, value)));
     // Varve has no such objects, but tools join these tables.
-    define("pg_description", "#objoid #classoid #objsubid description", _ -> {});
+
     define("pg_collation", "#oid collname", _ -> {});
     define("pg_inherits", "#inhrelid #inhparent #inhseqno ?inhdetachpending", _ -> {});
     define("pg_rewrite", "#oid rulename #ev_class ev_enabled", _ -> {});
@@ -140,8 +161,8 @@ public final class PgCatalog {
     this.constants = constants;
   }
 
-  /// Columns are text, integers if marked with `#` or booleans if marked with `?`. Those with
-  /// `=value` are constant, and come last.
+  /// Columns are text, integers if marked with `#`, reals with `~` or booleans if marked with `?`.
+  /// Those with `=value` are constant, and come last.
   private static void define(String name, String header, Consumer<PgCatalog> fill) {
     List<Column> columns = new ArrayList<>();
     List<@Nullable Object> constants = new ArrayList<>();
@@ -149,8 +170,10 @@ public final class PgCatalog {
       SqlType type =
           column.startsWith("#")
               ? SqlType.INTEGER
-              : column.startsWith("?") ? SqlType.BOOLEAN : SqlType.TEXT;
-      String[] parts = column.replaceFirst("^[#?]", "").split("=", 2);
+              : column.startsWith("?")
+                  ? SqlType.BOOLEAN
+                  : column.startsWith("~") ? SqlType.REAL : SqlType.TEXT;
+      String[] parts = column.replaceFirst("^[#?~]", "").split("=", 2);
       columns.add(new Column(parts[0], type, columns.size()));
       if (parts.length == 2) {
         constants.add(parts[1].equals("null") ? null : Casts.convert(parts[1], type));
@@ -196,10 +219,52 @@ public final class PgCatalog {
   }
 
   private static String kind(PgObjects.Relation relation) {
-    return relation.index() != null ? "i" : relation.view() != null ? "v" : "r";
+    return relation.index() != null
+        ? "i"
+        : switch (relation.entry().kind()) {
+          case VIEW -> "v";
+          case MATERIALIZED_VIEW -> "m";
+          case SEQUENCE -> "S";
+          case COMPOSITE -> "c";
+          default -> "r";
+        };
+  }
+
+  private String schemaName(PgObjects.Relation relation) {
+    return objects.schema.namespace(relation.entry()).name();
+  }
+
+  private @Nullable String ownerName(PgObjects.Relation relation) {
+    return objects.role(objects.owner(relation));
+  }
+
+  private String query(PgObjects.Relation relation) {
+    return QueryText.of(objects.schema, requireNonNull(relation.entry().query()));
+  }
+
+  private void namespaces() {
+    Namespace.SYSTEM.forEach(
+        each -> add(Oids.of(each.id()), each.name(), PgObjects.DEFAULT_ROLE, null));
+    for (Entry entry : objects.entries) {
+      if (entry.kind() == EntryKind.SCHEMA) {
+        add(Oids.of(entry.id()), entry.name(), objects.owner(entry), privileges(entry));
+      }
+    }
+  }
+
+  private static @Nullable String options(@Nullable View view) {
+    StringJoiner options = new StringJoiner(",", "{", "}").setEmptyValue("");
+    if (view != null && view.securityBarrier()) {
+      options.add("security_barrier=true");
+    }
+    if (view != null && view.securityInvoker()) {
+      options.add("security_invoker=true");
+    }
+    return options.length() == 0 ? null : options.toString();
   }
 
   private void relation(PgObjects.Relation relation) {
+    Entry entry = relation.entry();
     Index index = relation.index();
     Table table = index == null ? relation.table() : null;
     add(
@@ -217,26 +282,31 @@ public final class PgCatalog {
         // set.
         table != null
             && !(table.foreignKeys().isEmpty() && objects.schema.referencesTo(table).isEmpty()),
-        index == null ? privileges(relation) : null,
-        relation.view() != null && relation.view().securityBarrier()
-            ? "{security_barrier=true}"
-            : null);
+        index == null ? privileges(entry) : null,
+        options(relation.view()),
+        Oids.of(entry.namespace()),
+        objects.schema.isTemporary(entry)
+            ? "t"
+            : entry.flags().contains(Entry.Flag.UNLOGGED) ? "u" : "p",
+        index == null && entry.kind().isType() ? Oids.ofType(entry.id()) : 0,
+        !entry.flags().contains(Entry.Flag.UNPOPULATED));
   }
 
-  private @Nullable String privileges(PgObjects.Relation relation) {
+  private @Nullable String privileges(Entry entry) {
     StringJoiner items = new StringJoiner(",", "{", "}").setEmptyValue("");
-    relation
-        .entry()
+    entry
         .grants()
         .byUser()
         .forEach(
             (user, held) -> {
               StringBuilder item = new StringBuilder(user).append('=');
               (held.contains(Privilege.OWNER)
-                      ? EnumSet.range(Privilege.INSERT, Privilege.REFERENCES)
+                      ? (entry.kind() == EntryKind.SCHEMA
+                          ? EnumSet.of(Privilege.USAGE, Privilege.CREATE)
+                          : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES))
                       : held)
                   .forEach(each -> item.append(each.letter));
-              items.add(item + "/" + objects.role(objects.owner(relation)));
+              items.add(item + "/" + objects.role(objects.owner(entry)));
             });
     return items.length() == 0 ? null : items.toString();
   }
@@ -291,7 +361,7 @@ public final class PgCatalog {
         constraint.oid(),
         constraint.name(),
         constraint.type(),
-        PgObjects.oid(constraint.table()),
+        constraint.entry().kind().isRelation() ? Oids.of(constraint.entry().id()) : 0,
         constraint.index(),
         "{" + numbers(constraint.columns(), ",") + "}",
         parent == null ? 0 : PgObjects.oid(parent),
@@ -299,7 +369,9 @@ public final class PgCatalog {
             ? null
             : "{" + numbers(parent.index(key.parentIndexId()).columns(), ",") + "}",
         key == null ? " " : letter(key.onUpdate()),
-        key == null ? " " : letter(key.onDelete()));
+        key == null ? " " : letter(key.onDelete()),
+        Oids.of(constraint.entry().namespace()),
+        constraint.entry().kind().isRelation() ? 0 : Oids.ofType(constraint.entry().id()));
   }
 
   private static String numbers(List<Integer> positions, String separator) {

@@ -14,7 +14,6 @@ public final class PgObjects {
   /// The role of objects without an owner.
   static final long DEFAULT_ROLE = 10;
 
-  private static final long FIRST_RELATION = 16_384;
   private static final long FIRST_CONSTRAINT = 1L << 29;
 
   /// A row of `pg_class`. `table` is set for tables and indexes.
@@ -32,56 +31,99 @@ public final class PgObjects {
       long oid,
       String name,
       String type,
-      Table table,
+      Entry entry,
       List<Integer> columns,
       long index,
       @Nullable ForeignKey key,
       String definition) {}
 
+  /// A row of `pg_description`.
+  ///
+  /// @param catalog the system table that lists the object
+  /// @param column counted from 1, or 0 for the object itself
+  public record Description(long oid, String catalog, int column, String text) {}
+
   final Schema schema;
+  final List<Entry> entries;
+  final List<Description> descriptions = new ArrayList<>();
   final Map<Long, Relation> relations = new TreeMap<>();
   final List<Constraint> constraints = new ArrayList<>();
-  private final Map<String, Relation> byName = new HashMap<>();
+  private final Map<Long, Description> described = new HashMap<>();
   private final List<String> roles = new ArrayList<>(List.of(Caller.EMBEDDED.user()));
 
   PgObjects(Schema schema) {
     this.schema = schema;
-    for (Table table : schema.tables()) {
-      add(
-          new Relation(
-              oid(table),
-              table.name(),
-              table.columns(),
-              schema.entry(table.id()),
-              table,
-              null,
-              null));
-      for (Index index : table.indexes()) {
-        add(
-            new Relation(
-                oid(index),
-                index.name(),
-                TableSql.columns(table, index),
-                schema.entry(table.id()),
-                table,
-                index,
-                null));
+    entries = schema.entries();
+    for (Entry entry : entries) {
+      String owner = entry.grants().owner();
+      if (owner != null && !roles.contains(owner)) {
+        roles.add(owner);
       }
-      addConstraints(table);
+      if (entry.kind().isRelation()) {
+        addRelation(entry);
+      }
+      if (entry.definition() instanceof Domain domain) {
+        addConstraints(domain);
+      }
+      boolean type = entry.kind().isDeclaredType();
+      describe(
+          type ? Oids.ofType(entry.id()) : Oids.of(entry.id()),
+          type ? "pg_type" : entry.kind() == EntryKind.SCHEMA ? "pg_namespace" : "pg_class",
+          0,
+          entry.comments().get(Entry.SELF));
     }
-    for (View view : schema.views()) {
+  }
+
+  private void addRelation(Entry entry) {
+    Definition definition = entry.definition();
+    Table table = definition instanceof Table t ? t : null;
+    List<Column> columns = definition.columns();
+    add(
+        new Relation(
+            oid(definition),
+            entry.name(),
+            columns,
+            entry,
+            table,
+            null,
+            definition instanceof View view ? view : null));
+    for (int i = 0; i < columns.size(); i++) {
+      describe(
+          oid(definition), "pg_class", i + 1, entry.comments().get(Entry.part(columns.get(i))));
+    }
+    if (table == null) {
+      return;
+    }
+    for (Index index : table.indexes()) {
       add(
           new Relation(
-              oid(view), view.name(), view.columns(), schema.entry(view.id()), null, null, view));
+              oid(index), index.name(), TableSql.columns(table, index), entry, table, index, null));
+      describe(oid(index), "pg_class", 0, entry.comments().get(Entry.part(index)));
     }
+    addConstraints(table);
   }
 
   private void add(Relation relation) {
     relations.put(relation.oid, relation);
-    byName.put(relation.name, relation);
-    String owner = relation.entry.grants().owner();
-    if (owner != null && !roles.contains(owner)) {
-      roles.add(owner);
+  }
+
+  private void describe(long oid, String catalog, int column, @Nullable String text) {
+    if (text != null) {
+      descriptions.add(new Description(oid, catalog, column, text));
+      if (column == 0) {
+        described.put(oid, descriptions.getLast());
+      }
+    }
+  }
+
+  /// Returns the comment on an object, or null.
+  public @Nullable Description description(long oid) {
+    return described.get(oid);
+  }
+
+  private void addConstraints(Domain domain) {
+    for (Check check : domain.checks()) {
+      add(check.name(), "c", domain, List.of(), 0, null, "CHECK (" + check.sql() + ")");
     }
   }
 
@@ -111,24 +153,30 @@ public final class PgObjects {
           key.columns(),
           oid(index),
           key,
-          TableSql.foreignKey(table, key, parent, Parser.quote(parent.name())));
+          TableSql.foreignKey(table, key, parent, schema.displayName(schema.entry(parent.id()))));
     }
   }
 
   private void add(
       String name,
       String type,
-      Table table,
+      Definition owner,
       List<Integer> columns,
       long index,
       @Nullable ForeignKey key,
       String definition) {
+    Entry entry = schema.entry(owner.id());
+    describe(
+        FIRST_CONSTRAINT + constraints.size(),
+        "pg_constraint",
+        0,
+        entry.comments().get(Entry.constraintPart(name)));
     constraints.add(
         new Constraint(
             FIRST_CONSTRAINT + constraints.size(),
             name,
             type,
-            table,
+            entry,
             columns,
             index,
             key,
@@ -136,15 +184,19 @@ public final class PgObjects {
   }
 
   static long oid(Definition definition) {
-    return FIRST_RELATION + 2L * definition.id();
+    return Oids.of(definition.id());
   }
 
   static long oid(Index index) {
-    return FIRST_RELATION + 2L * index.id() + 1;
+    return Oids.of(index);
   }
 
   long owner(Relation relation) {
-    String owner = relation.entry.grants().owner();
+    return owner(relation.entry);
+  }
+
+  long owner(Entry entry) {
+    String owner = entry.grants().owner();
     return DEFAULT_ROLE + (owner == null ? 0 : roles.indexOf(owner));
   }
 
@@ -160,9 +212,9 @@ public final class PgObjects {
     return relations.get(oid);
   }
 
-  /// Returns the relation with this name, or null.
-  public @Nullable Relation find(String name) {
-    return byName.get(name);
+  /// Returns the identifier of a user who owns something, or null.
+  public @Nullable Long role(String name) {
+    return roles.contains(name) ? DEFAULT_ROLE + roles.indexOf(name) : null;
   }
 
   /// Returns a constraint as it is written in `CREATE TABLE`, or null.
@@ -183,8 +235,7 @@ public final class PgObjects {
       return null;
     }
     if (column == 0) {
-      return TableSql.index(
-          relation.table, relation.index, "public." + Parser.quote(relation.table.name()));
+      return TableSql.index(relation.table, relation.index, schema.qualifiedName(relation.entry));
     }
     return column <= relation.index.columns().size()
         ? TableSql.part(relation.table, relation.index, (int) column - 1)

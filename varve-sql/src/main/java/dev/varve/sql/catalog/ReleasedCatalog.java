@@ -97,7 +97,8 @@ public final class ReleasedCatalog {
             .mapToObj(i -> new Column(names.get(i), types.get(i), i))
             .toList();
     return new OldView(
-        new View(id, name, columns, query, bytes.hasRemaining() && bytes.get() != 0), dependencies);
+        new View(id, name, columns, query, bytes.hasRemaining() && bytes.get() != 0, false),
+        dependencies);
   }
 
   private Grants grants() {

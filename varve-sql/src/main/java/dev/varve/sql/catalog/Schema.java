@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -160,6 +162,15 @@ public final class Schema {
     return found;
   }
 
+  /// Returns the name of the schema that receives new objects, or null. It is `pg_temp` if the path
+  /// starts with that schema, which is created on demand.
+  public @Nullable String currentSchema() {
+    return path.names().stream()
+        .filter(name -> name.equals(Namespace.TEMPORARY) || findNamespace(name) != null)
+        .findFirst()
+        .orElse(null);
+  }
+
   private List<Namespace> candidates(Name name) {
     if (name.schema() != null) {
       Namespace namespace = findNamespace(name.schema());
@@ -310,6 +321,16 @@ public final class Schema {
   /// Returns the table with this id.
   public Table table(int id) {
     return (Table) entry(id).definition();
+  }
+
+  /// Returns the type with this name, or throws.
+  public SqlType type(TypeName name) {
+    return UserTypes.resolve(this, name, UserTypes.findEntry(this, name));
+  }
+
+  /// Returns the built-in or user-defined type with this object identifier, or null.
+  public @Nullable SqlType findType(long oid) {
+    return UserTypes.find(oid, catalog::find);
   }
 
   /// Returns the foreign keys that refer to a table.

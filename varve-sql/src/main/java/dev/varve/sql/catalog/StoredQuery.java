@@ -61,7 +61,7 @@ public record StoredQuery(String sql, List<Binding> bindings, boolean exact) {
     List<Dependency> all = new ArrayList<>();
     for (Binding binding : bindings) {
       if (binding.id != 0) {
-        all.add(Dependency.on(binding.id));
+        all.add(binding.type ? Dependency.onType(binding.id) : Dependency.on(binding.id));
         binding.columns.stream()
             .filter(BoundColumn::used)
             .forEach(column -> all.add(new Dependency(binding.id, column.slot, false)));

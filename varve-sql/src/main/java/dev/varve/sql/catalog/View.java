@@ -6,8 +6,14 @@ import java.util.List;
 ///
 /// @param columns the leading columns of the query's result
 /// @param securityBarrier whether the view is a barrier even for its owner and administrators
+/// @param securityInvoker whether it reads with the caller's privileges instead of its owner's
 public record View(
-    int id, String name, List<Column> columns, StoredQuery query, boolean securityBarrier)
+    int id,
+    String name,
+    List<Column> columns,
+    StoredQuery query,
+    boolean securityBarrier,
+    boolean securityInvoker)
     implements Definition {
   @Override
   public EntryKind kind() {
@@ -21,21 +27,21 @@ public record View(
 
   /// Returns this view under another name.
   public View withName(String value) {
-    return new View(id, value, columns, query, securityBarrier);
+    return new View(id, value, columns, query, securityBarrier, securityInvoker);
   }
 
   /// Returns this view with other columns.
   public View withColumns(List<Column> value) {
-    return new View(id, name, value, query, securityBarrier);
+    return new View(id, name, value, query, securityBarrier, securityInvoker);
   }
 
   /// Returns this view with another query.
   public View withQuery(StoredQuery value) {
-    return new View(id, name, columns, value, securityBarrier);
+    return new View(id, name, columns, value, securityBarrier, securityInvoker);
   }
 
-  /// Returns this view with `security_barrier` set or cleared.
-  public View withSecurityBarrier(boolean on) {
-    return new View(id, name, columns, query, on);
+  /// Returns this view with other options.
+  public View withSecurity(boolean barrier, boolean invoker) {
+    return new View(id, name, columns, query, barrier, invoker);
   }
 }

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Definition;
+import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
@@ -15,8 +16,10 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.CatalogCommand.Persistence;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
@@ -30,14 +33,76 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Name resolution and compilation for one DDL statement.
-record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegistry functions) {
+///
+/// @param persistence of the objects that the statement creates
+/// @param enclosing the schema whose `CREATE SCHEMA` contains the statement
+record DdlContext(
+    StatementContext statement,
+    SchemaEditor editor,
+    FunctionRegistry functions,
+    Persistence persistence,
+    @Nullable Namespace enclosing) {
+  DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegistry functions) {
+    this(statement, editor, functions, Persistence.PERMANENT, null);
+  }
+
+  DdlContext creating(Persistence value) {
+    return new DdlContext(statement, editor, functions, value, enclosing);
+  }
+
+  DdlContext inside(Namespace value) {
+    return new DdlContext(statement, editor, functions, persistence, value);
+  }
+
+  /// Tells the client that `IF NOT EXISTS` applies.
+  void skipExisting(SqlState state, String noun, Name name) {
+    statement.notice(
+        Notice.of(state, noun + " " + Names.quote(name.text()) + " already exists, skipping"));
+  }
+
+  /// Tells the client that `IF EXISTS` applies.
+  void skipMissing(String noun, Name name) {
+    statement.notice(
+        Notice.of(noun + " " + Names.quote(name.qualified()) + " does not exist, skipping"));
+  }
+
   Schema schema() {
     return editor.schema();
   }
 
   /// Replaces an entry.
   void put(Entry entry) {
-    editor.set(schema().with(entry));
+    Entry old = schema().catalog().find(entry.id());
+    requireLastingDependencies(entry);
+    editor.set(schema().with(old == null ? entry : Comments.carriedOver(old, entry)));
+  }
+
+  /// The end of a session must not take anything permanent with it, and other sessions' changes
+  /// must not reach into a temporary table.
+  private void requireLastingDependencies(Entry entry) {
+    boolean temporary = schema().isTemporary(entry);
+    for (Dependency dependency : entry.dependencies()) {
+      Entry target = schema().catalog().find(dependency.on());
+      if (!temporary && target != null && schema().isTemporary(target)) {
+        throw new SqlException(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "a permanent "
+                + entry.kind().noun()
+                + " cannot depend on the temporary "
+                + describe(target));
+      }
+    }
+    if (temporary
+        && entry.definition() instanceof Table table
+        && table.foreignKeys().stream()
+            .anyMatch(
+                key ->
+                    key.parentId() != table.id()
+                        && !schema().isTemporary(schema().entry(key.parentId())))) {
+      throw new SqlException(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "a foreign key of a temporary table can refer only to a temporary table");
+    }
   }
 
   /// Replaces a table, or adds it to a schema.
@@ -56,13 +121,22 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
     Caller caller = statement.caller();
     Entry entry =
         new Entry(definition, namespace)
-            .with(Grants.NONE.withOwner(caller.isAdministrator() ? null : caller.user()));
+            .with(Grants.NONE.withOwner(caller.isAdministrator() ? null : caller.user()))
+            .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
+            .with(
+                Entry.Flag.DELETE_ROWS_ON_COMMIT,
+                definition instanceof Table && persistence == Persistence.DELETE_ROWS)
+            .with(
+                Entry.Flag.DROP_ON_COMMIT,
+                definition instanceof Table && persistence == Persistence.DROP);
     put(entry);
     return entry;
   }
 
   Table lock(Name name) {
-    return at(name.position(), () -> editor.lock(schema().table(name)));
+    Table table = schema().table(name);
+    requireKind(schema().relation(name), name, EntryKind.TABLE);
+    return at(name.position(), () -> editor.lock(table));
   }
 
   /// Returns whether the search path or the name's own schema has a relation or an index of this
@@ -73,17 +147,31 @@ record DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegis
 
   /// Returns the id of the schema in which the caller creates an object of this name.
   int home(Name name) {
-    List<Namespace> path = schema().searchedSchemas(false);
-    if (name.schema() == null && path.isEmpty()) {
+    if (enclosing != null && name.schema() != null && !name.schema().equals(enclosing.name())) {
+      throw error(SqlState.INVALID_SCHEMA_DEFINITION, "the name", name, "is not in the new schema");
+    }
+    String written = enclosing != null ? enclosing.name() : name.schema();
+    String chosen = written != null || !persistence.isTemporary() ? written : Namespace.TEMPORARY;
+    chosen = chosen != null ? chosen : schema().currentSchema();
+    if (chosen == null) {
       throw new SqlException(
               SqlState.INVALID_SCHEMA_NAME,
               "no schema has been selected to create in; name one, or set search_path")
           .at(name.position());
     }
-    Namespace home =
-        name.schema() == null
-            ? path.getFirst()
-            : schema().namespace(name.schema(), name.position());
+    if (chosen.equals(Namespace.TEMPORARY) && schema().findNamespace(chosen) == null) {
+      add(Namespace.ROOT, Namespace.temporary(editor.temporaryId()));
+    }
+    Namespace home = schema().namespace(chosen, name.position());
+    if (persistence != Persistence.PERMANENT && persistence.isTemporary() != home.isTemporary()) {
+      throw error(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "the name",
+          name,
+          home.isTemporary()
+              ? "is in the temporary schema, which has no unlogged objects"
+              : "is in a permanent schema, which has no temporary objects");
+    }
     Privileges.requireCreate(statement, home);
     return home.id();
   }

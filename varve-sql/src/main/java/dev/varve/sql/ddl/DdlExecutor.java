@@ -1,8 +1,5 @@
 package dev.varve.sql.ddl;
 
-import static dev.varve.sql.ddl.DdlContext.at;
-import static dev.varve.sql.ddl.DdlContext.error;
-
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
@@ -10,21 +7,15 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
-import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
-import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,7 +25,11 @@ public final class DdlExecutor {
 
   /// Fails in a read-only transaction.
   public DdlExecutor(StatementContext context, FunctionRegistry functions) {
-    ddl = new DdlContext(context, new SchemaEditor(context), functions);
+    this(new DdlContext(context, new SchemaEditor(context), functions));
+  }
+
+  DdlExecutor(DdlContext ddl) {
+    this.ddl = ddl;
   }
 
   /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
@@ -44,15 +39,16 @@ public final class DdlExecutor {
 
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.
   public long execute(Ddl statement) {
-    Privileges.check(ddl.statement(), ddl.functions(), statement);
+    Privileges.check(ddl.statement(), statement);
     switch (statement) {
-      case Ddl.CreateTable create -> {
-        return createTable(create);
-      }
+      case Ddl.CreateTable create -> createTable(create);
       case Ddl.CreateIndex create ->
           addIndex(create, true)
               .ifPresent(table -> ddl.editor().fill(table, table.indexes().getLast()));
       case Ddl.CreateView create -> new Views(ddl).create(create);
+      case Ddl.OfCatalog catalog -> {
+        return new CatalogExecutor(ddl).execute(catalog.command());
+      }
       case Ddl.Grant grant -> new GrantChange(ddl).apply(grant);
       case Ddl.Drop drop -> drop(drop);
       case Ddl.Alter alter -> alter(alter);
@@ -64,10 +60,11 @@ public final class DdlExecutor {
     return 0;
   }
 
-  private long createTable(Ddl.CreateTable create) {
+  private void createTable(Ddl.CreateTable create) {
     int namespace = ddl.home(create.name());
     if (create.ifNotExists() && ddl.isTaken(namespace, create.name().text())) {
-      return 0;
+      ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", create.name());
+      return;
     }
     String name = ddl.newName(namespace, create.name());
     Space space =
@@ -80,31 +77,7 @@ public final class DdlExecutor {
             ddl,
             namespace,
             new Table(space.id(), name, space, List.of(), 0, List.of(), List.of(), List.of()));
-    if (create.asQuery() != null) {
-      TableOptions.applyAutoIncrement(draft, create.options());
-      return createFromQuery(draft, create.asQuery(), create.options());
-    }
     new CreateTable(draft).define(create);
-    return 0;
-  }
-
-  private long createFromQuery(TableDraft draft, Ddl.Source source, Map<String, String> options) {
-
-    Prepared query = at(source.position(), () -> ddl.prepare(source.text()));
-    for (ResultColumn column : query.columns()) {
-      draft.addColumn(
-          new Name(column.name(), source.position()),
-          column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type());
-    }
-    draft.series = SeriesOptions.create(draft, options);
-    TableWriter writer = ddl.statement().writer(draft.save());
-    long count = 0;
-    try (Result rows = query.execute(ddl.statement(), new Object[0])) {
-      for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
-        writer.insert(row);
-      }
-    }
-    return count;
   }
 
   /// Adds an empty index as its table's last. Returns nothing if `IF NOT EXISTS` applies.
@@ -114,9 +87,10 @@ public final class DdlExecutor {
         && create.name() != null
         && !table.isVirtual()
         && ddl.isTaken(ddl.schema().entry(table.id()).namespace(), create.name().text())) {
+      ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", create.name());
       return Optional.empty();
     }
-    TableDraft draft = new TableDraft(ddl, ddl.lock(create.table()));
+    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.indexes.add(new IndexDefinitions(draft).index(create).withReady(ready));
     return Optional.of(draft.save());
   }
@@ -135,6 +109,8 @@ public final class DdlExecutor {
             .ifPresent(targets::add);
       } else if (!drop.ifExists() || ddl.exists(name)) {
         dropIndex(name, drop.cascade());
+      } else {
+        ddl.skipMissing("index", name);
       }
     }
     new Drops(ddl, drop.cascade()).drop(targets);
@@ -153,6 +129,7 @@ public final class DdlExecutor {
   private void alter(Ddl.Alter alter) {
     Name name = alter.name();
     if (alter.ifExists() && !ddl.exists(name)) {
+      ddl.skipMissing("relation", name);
       return;
     }
     // As in PostgreSQL, ALTER TABLE also works on a view.
@@ -163,7 +140,11 @@ public final class DdlExecutor {
       alter.changes().forEach(change -> new Views(ddl).alter(name, id, change));
       return;
     }
-    if (alter.kind() == Ddl.ObjectKind.TABLE && ddl.schema().findIndexOwner(name) == null) {
+    Entry entry = ddl.schema().findRelation(name);
+    if (alter.kind() == Ddl.ObjectKind.MATERIALIZED_VIEW
+        || (entry != null && entry.source() != null)) {
+      new QueryTables(ddl).alter(name, alter.changes());
+    } else if (alter.kind() == Ddl.ObjectKind.TABLE && ddl.schema().findIndexOwner(name) == null) {
       new AlterTable(ddl, ddl.lock(name).id()).apply(alter.changes());
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
@@ -182,8 +163,7 @@ public final class DdlExecutor {
                 reference.child().name(),
                 statement.tables().getFirst().position());
         if (!tables.contains(reference.child())) {
-          Privileges.check(
-              ddl.statement(), ddl.functions(), new Ddl.Truncate(List.of(child), false, false));
+          Privileges.check(ddl.statement(), new Ddl.Truncate(List.of(child), false, false));
           tables.add(ddl.lock(child));
         }
       }
@@ -205,19 +185,6 @@ public final class DdlExecutor {
   }
 
   private Table indexOwner(Name name) {
-    Table table = ddl.schema().findIndexOwner(name);
-    if (table == null) {
-      List<String> known =
-          ddl.schema().tables().stream()
-              .flatMap(t -> t.indexes().stream())
-              .map(Index::name)
-              .toList();
-      throw error(
-          SqlState.UNDEFINED_OBJECT,
-          "index",
-          name,
-          "does not exist" + Names.suggest(name.text(), known));
-    }
-    return table;
+    return (Table) new Targets(ddl).tableOfIndex(name).definition();
   }
 }

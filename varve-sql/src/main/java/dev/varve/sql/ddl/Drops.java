@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -12,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Drops entries of any kind with what they own. Anything else that depends on them is an error, or
 /// with `CASCADE` is dropped too. A table that depends on a dropped entry loses only the parts that
 /// do.
 final class Drops {
+  private static final int LISTED_MAX = 100;
+
   private final DdlContext ddl;
   private final boolean cascade;
   private final List<Entry> doomed = new ArrayList<>();
@@ -25,9 +29,17 @@ final class Drops {
   /// Describes what goes only because of `CASCADE`.
   private final List<String> cascaded = new ArrayList<>();
 
+  private boolean silent;
+
   Drops(DdlContext ddl, boolean cascade) {
     this.ddl = ddl;
     this.cascade = cascade;
+  }
+
+  /// Turns the notices off.
+  Drops silently() {
+    silent = true;
+    return this;
   }
 
   void drop(List<Entry> targets) {
@@ -62,12 +74,32 @@ final class Drops {
     parts.forEach(each -> cascaded.addAll(each.describe()));
     if (!cascade && !cascaded.isEmpty()) {
       throw new SqlException(
-          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-          "cannot drop %s, because %s depends on it; drop that first or use CASCADE"
-              .formatted(subject, cascaded.getFirst()));
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s, because %s depends on it; drop that first or use CASCADE"
+                  .formatted(subject, cascaded.getFirst()))
+          .withDetail(lines("", " depends on it"));
+    }
+    if (!silent && !cascaded.isEmpty()) {
+      boolean one = cascaded.size() == 1;
+      ddl.statement()
+          .notice(
+              new Notice(
+                  Notice.Level.NOTICE,
+                  SqlState.SUCCESSFUL_COMPLETION,
+                  "drop cascades to "
+                      + (one ? cascaded.getFirst() : cascaded.size() + " other objects"),
+                  one ? null : lines("drop cascades to ", "")));
     }
     parts.forEach(TableParts::drop);
     remove();
+  }
+
+  private String lines(String before, String after) {
+    return cascaded.stream()
+            .limit(LISTED_MAX)
+            .map(each -> before + each + after)
+            .collect(Collectors.joining("\n"))
+        + (cascaded.size() > LISTED_MAX ? "\nand " + (cascaded.size() - LISTED_MAX) + " more" : "");
   }
 
   private void remove() {

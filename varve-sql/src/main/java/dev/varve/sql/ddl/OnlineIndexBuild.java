@@ -23,7 +23,7 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
   public void run(Ddl.CreateIndex create) {
     transact(
             context -> {
-              Privileges.check(context, functions, create);
+              Privileges.check(context, create);
               return new DdlExecutor(context, functions).addIndex(create, false);
             })
         .ifPresent(this::fill);

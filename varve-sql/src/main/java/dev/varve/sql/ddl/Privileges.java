@@ -10,16 +10,13 @@ import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
@@ -27,16 +24,19 @@ import org.jspecify.annotations.Nullable;
 /// Names are resolved in the statement's schema, but grants and owners come from the latest one, so
 /// `GRANT` and `REVOKE` reach a transaction with an older snapshot.
 public final class Privileges {
-  private final StatementContext context;
+
   private final Schema schema;
   private final Schema latest;
   private final String user;
 
   private Privileges(StatementContext context) {
-    this.context = context;
+    this(context, context.caller().user());
+  }
+
+  private Privileges(StatementContext context, String user) {
     schema = context.schema();
     latest = context.latestSchema();
-    user = context.caller().user();
+    this.user = user;
   }
 
   /// Checks a query, DML or `EXPLAIN`.
@@ -48,9 +48,26 @@ public final class Privileges {
     }
   }
 
-  static void check(StatementContext context, FunctionRegistry functions, Ddl statement) {
+  /// Checks the query of a new view or table.
+  static void checkQuery(StatementContext context, Prepared plan) {
     if (!context.caller().isAdministrator()) {
-      new Privileges(context).definition(functions, statement);
+      Privileges privileges = new Privileges(context);
+      privileges.reads(plan, Privilege.SELECT);
+      privileges.changes(plan);
+    }
+  }
+
+  /// Checks the query of a materialized view, which runs as its owner whoever refreshes it.
+  static void checkSource(StatementContext context, Entry materialized, Prepared plan) {
+    String owner = materialized.grants().owner();
+    if (owner != null) {
+      new Privileges(context, owner).reads(plan, Privilege.SELECT);
+    }
+  }
+
+  static void check(StatementContext context, Ddl statement) {
+    if (!context.caller().isAdministrator()) {
+      new Privileges(context).definition(statement);
     }
   }
 
@@ -59,6 +76,12 @@ public final class Privileges {
     if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
       privileges.require(privileges.user, Privilege.OWNER, entry);
+    }
+  }
+
+  static void requireAdministrator(StatementContext context, String action) {
+    if (!context.caller().isAdministrator()) {
+      throw denied("only an administrator may " + action);
     }
   }
 
@@ -110,18 +133,22 @@ public final class Privileges {
     if (through == 0) {
       requireUsage(entry);
     }
+    Entry view = through == 0 ? null : current(schema.entry(through));
     require(
-        through == 0 ? user : current(schema.entry(through)).grants().owner(), privilege, entry);
+        view == null || (view.definition() instanceof View v && v.securityInvoker())
+            ? user
+            : view.grants().owner(),
+        privilege,
+        entry);
   }
 
-  private void definition(FunctionRegistry functions, Ddl statement) {
+  private void definition(Ddl statement) {
     switch (statement) {
       case Ddl.CreateTable create -> {
-        create(functions, create.asQuery());
         create.constraints().forEach(this::reference);
         create.likes().forEach(like -> require(Privilege.SELECT, like.source()));
       }
-      case Ddl.CreateView create -> create(functions, create.query());
+
       case Ddl.CreateIndex create -> require(Privilege.OWNER, create.table());
       case Ddl.Drop drop when drop.kind() == Ddl.ObjectKind.INDEX ->
           drop.names().forEach(name -> require(Privilege.OWNER, name));
@@ -143,18 +170,6 @@ public final class Privileges {
       } else if (change instanceof Ddl.AddColumn add) {
         add.constraints().forEach(this::reference);
       }
-    }
-  }
-
-  private void create(FunctionRegistry functions, Ddl.@Nullable Source query) {
-    if (query != null) {
-      reads(
-          DdlContext.at(
-              query.position(),
-              () ->
-                  Prepared.prepare(
-                      Parser.parse(query.text()).statement(), context, functions, List.of())),
-          Privilege.SELECT);
     }
   }
 

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
@@ -23,11 +25,12 @@ record Targets(DdlContext ddl) {
 
   /// Returns null only if the entry does not exist and `ifExists` is set.
   @Nullable Entry owned(Ddl.ObjectKind kind, Name name, boolean ifExists) {
-    String noun = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    String noun = kind.sql().toLowerCase(Locale.ROOT);
     boolean type = kind == Ddl.ObjectKind.TYPE || kind == Ddl.ObjectKind.DOMAIN;
     Schema schema = ddl.schema();
     Entry entry = kind == Ddl.ObjectKind.SCHEMA ? schema(name) : schema.findOccupant(type, name);
     if (entry == null && ifExists) {
+      ddl.skipMissing(noun, name);
       return null;
     }
     if (entry == null) {
@@ -52,13 +55,56 @@ record Targets(DdlContext ddl) {
     }
     if (kind != Ddl.ObjectKind.TYPE) {
       DdlContext.requireKind(entry, name, EntryKind.valueOf(kind.name()));
-    } else if (entry.kind().isRelation() && entry.kind() != EntryKind.COMPOSITE) {
+    } else if (!entry.kind().isDeclaredType()) {
       throw error(
           SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
           "type",
           name,
           "is the row type of " + ddl.describe(entry) + "; name that instead");
     }
+    Privileges.requireOwner(ddl.statement(), entry);
+    return entry;
+  }
+
+  /// Like [#owned], but `ALTER TABLE` also works on the other relations.
+  @Nullable Entry altered(Ddl.ObjectKind kind, Name name, boolean ifExists) {
+    if (kind == Ddl.ObjectKind.INDEX) {
+      throw error(
+          SqlState.WRONG_OBJECT_TYPE, "index", name, "follows its table; alter that instead");
+    }
+    return kind == Ddl.ObjectKind.TABLE && ddl.exists(name)
+        ? relation(name)
+        : owned(kind, name, ifExists);
+  }
+
+  /// Finds a relation of any kind.
+  Entry relation(Name name) {
+    Entry entry = ddl.schema().relation(name);
+    if (entry.id() == 0) {
+      throw error(SqlState.WRONG_OBJECT_TYPE, "table", name, "is read-only");
+    }
+    Privileges.requireOwner(ddl.statement(), entry);
+    return entry;
+  }
+
+  Entry tableOfIndex(Name name) {
+    Table table = ddl.schema().findIndexOwner(name);
+    if (table == null && ddl.exists(name)) {
+      throw error(SqlState.WRONG_OBJECT_TYPE, "relation", name, "is not an index");
+    }
+    if (table == null) {
+      List<String> known =
+          ddl.schema().tables().stream()
+              .flatMap(t -> t.indexes().stream())
+              .map(Index::name)
+              .toList();
+      throw error(
+          SqlState.UNDEFINED_OBJECT,
+          "index",
+          name,
+          "does not exist" + Names.suggest(name.text(), known));
+    }
+    Entry entry = ddl.schema().entry(table.id());
     Privileges.requireOwner(ddl.statement(), entry);
     return entry;
   }

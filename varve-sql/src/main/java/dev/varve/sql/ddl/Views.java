@@ -13,8 +13,11 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.syntax.CatalogCommand.Persistence;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
@@ -27,19 +30,25 @@ import java.util.Set;
 record Views(DdlContext ddl) {
   void create(Ddl.CreateView create) {
     Name name = create.name();
-    boolean barrier = securityBarrier(name, create.options(), false);
-    int position = create.query().position();
-    Prepared plan = at(position, () -> ddl.prepare(create.query().text()));
-    StoredQuery query = at(position, () -> resolve(create.query().text()));
-    int namespace = ddl.home(name);
+
+    Prepared plan = at(create.query().position(), () -> ddl.prepare(create.query().text()));
+    StoredQuery query = resolve(create.query());
+    Privileges.checkQuery(ddl.statement(), plan);
+    int namespace = home(name, query);
     if (create.ifNotExists() && ddl.isTaken(namespace, name.text())) {
+      ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", name);
       return;
     }
     List<Column> columns = columns(name, create.columns(), plan.columns());
     Entry old = create.orReplace() ? ddl.occupant(namespace, name.text()) : null;
     if (old == null) {
       String text = ddl.newName(namespace, name);
-      ddl.add(namespace, new View(ddl.editor().newId(), text, columns, query, barrier));
+      ddl.add(
+          namespace,
+          withOptions(
+              new View(ddl.editor().newId(), text, columns, query, false, false),
+              name,
+              create.options()));
       return;
     }
     DdlContext.requireKind(old, name, EntryKind.VIEW);
@@ -48,16 +57,36 @@ record Views(DdlContext ddl) {
       throw error(SqlState.INVALID_RECURSION, "view", name, "cannot refer to itself");
     }
     List<Column> before = old.definition().columns();
-    View view = new View(old.id(), old.name(), withSlotsOf(before, columns), query, barrier);
+    View view =
+        withOptions(
+            new View(old.id(), old.name(), withSlotsOf(before, columns), query, false, false),
+            name,
+            create.options());
     new Dependents(ddl).refine(old.id());
     new Dependents(ddl).requireCompatible(old, view.columns());
     put(view);
   }
 
+  /// A view of a temporary object is temporary itself.
+  private int home(Name name, StoredQuery query) {
+    if (ddl.persistence().isTemporary() || !readsTemporary(query)) {
+      return ddl.home(name);
+    }
+    ddl.statement()
+        .notice(Notice.of("view " + Names.quote(name.text()) + " will be a temporary view"));
+    return ddl.creating(Persistence.TEMPORARY).home(name);
+  }
+
+  boolean readsTemporary(StoredQuery query) {
+    Schema schema = ddl.schema();
+    return query.dependencies().stream().anyMatch(d -> schema.isTemporary(schema.entry(d.on())));
+  }
+
   /// Records what the names in a query mean now.
-  StoredQuery resolve(String sql) {
-    return new Binder(ddl.schema(), ddl.functions(), List.of())
-        .resolve(ddl.functions().withPluginNotes(sql));
+  StoredQuery resolve(Ddl.Source query) {
+    String sql = ddl.functions().withPluginNotes(query.text());
+    return at(
+        query.position(), () -> new Binder(ddl.schema(), ddl.functions(), List.of()).resolve(sql));
   }
 
   /// Finds out which columns a released view uses.
@@ -72,7 +101,7 @@ record Views(DdlContext ddl) {
   static List<Column> columns(Name relation, List<Name> given, List<ResultColumn> result) {
     if (given.size() > result.size()) {
       throw error(
-          SqlState.SYNTAX_ERROR, "view", relation, "names more columns than its query returns");
+          SqlState.SYNTAX_ERROR, "relation", relation, "names more columns than its query returns");
     }
     List<Column> columns = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -81,7 +110,7 @@ record Views(DdlContext ddl) {
       String name = i < given.size() ? given.get(i).text() : column.name();
       if (!names.add(name)) {
         throw error(
-            SqlState.DUPLICATE_COLUMN, "view", relation, "has two columns with the same name");
+            SqlState.DUPLICATE_COLUMN, "relation", relation, "has two columns with the same name");
       }
       columns.add(
           new Column(name, column.type().equals(SqlType.NULL) ? SqlType.TEXT : column.type(), i));
@@ -103,7 +132,7 @@ record Views(DdlContext ddl) {
   /// An unchanged view keeps its instance, by which [Privileges] recognizes it in a later schema.
   private void put(View view) {
     if (!view.equals(ddl.schema().entry(view.id()).definition())) {
-      ddl.editor().set(ddl.schema().with(view));
+      ddl.put(ddl.schema().entry(view.id()).with(view));
     }
   }
 
@@ -111,10 +140,7 @@ record Views(DdlContext ddl) {
     Entry entry = ddl.schema().entry(id);
     View view = (View) entry.definition();
     switch (change) {
-      case Ddl.SetOptions set ->
-          put(
-              view.withSecurityBarrier(
-                  securityBarrier(name, set.options(), view.securityBarrier())));
+      case Ddl.SetOptions set -> put(withOptions(view, name, set.options()));
       case Ddl.RenameTo rename -> put(view.withName(ddl.newName(entry.namespace(), rename.name())));
       case Ddl.RenameColumn rename -> put(view.withColumns(renamed(view.columns(), rename)));
       default -> throw error(SqlState.WRONG_OBJECT_TYPE, "view", name, "is not a table");
@@ -134,27 +160,25 @@ record Views(DdlContext ddl) {
         .toList();
   }
 
-  /// Checks the options, and returns the value of `security_barrier`.
-  private static boolean securityBarrier(Name view, Map<String, String> options, boolean current) {
-    boolean barrier = current;
+  private static View withOptions(View view, Name at, Map<String, String> options) {
+    boolean barrier = view.securityBarrier();
+    boolean invoker = view.securityInvoker();
     for (Map.Entry<String, String> option : options.entrySet()) {
-      Name name = new Name(option.getKey(), view.position());
+      Name name = new Name(option.getKey(), at.position());
       switch (name.text()) {
         case "security_barrier" -> barrier = isOn(name, option.getValue());
-        case "security_invoker", "check_option" -> {
-          if (name.text().equals("check_option") || isOn(name, option.getValue())) {
+        case "security_invoker" -> invoker = isOn(name, option.getValue());
+        case "check_option" ->
             throw error(SqlState.FEATURE_NOT_SUPPORTED, "view option", name, "is not supported");
-          }
-        }
         default ->
             throw error(
                 SqlState.INVALID_PARAMETER_VALUE,
                 "view option",
                 name,
-                "does not exist; use security_barrier");
+                "does not exist; use security_barrier or security_invoker");
       }
     }
-    return barrier;
+    return view.withSecurity(barrier, invoker);
   }
 
   private static boolean isOn(Name option, String value) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.batch.Batch;
@@ -19,8 +20,10 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -55,6 +58,10 @@ public final class Prepared {
   private final List<Use> uses;
   private final List<Write> writes;
   private final boolean isQuery;
+
+  /// A materialized view that the statement reads and that has no data.
+  private final @Nullable Entry unpopulated;
+
   private final List<SqlType> parameterTypes;
   private final List<Table> tables;
   private final List<Rel.Scan> keyed;
@@ -80,6 +87,7 @@ public final class Prepared {
 
     uses = binder.uses();
     writes = binder.writes();
+    unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;
     parameterTypes = binder.parameterTypes();
     estimates = explain == null ? new IdentityHashMap<>(0) : optimizer.estimatedRows();
@@ -132,6 +140,17 @@ public final class Prepared {
   /// Waits while another transaction keeps readers out of one of the statement's tables.
   public void awaitTables(StatementContext context) {
     context.awaitReadable(tables);
+  }
+
+  /// Plans the query of a materialized view, as its owner would run it.
+  public static Prepared ofSource(
+      Entry materialized, StatementContext context, FunctionRegistry functions) {
+    String sql = Objects.requireNonNull(materialized.source()).sql();
+    functions.requirePlugins(sql);
+    Binder binder =
+        new Binder(context.schema(), functions, List.of(), materialized.grants().owner());
+    binder.enter(materialized);
+    return new Prepared(Parser.parse(sql).statement(), context, binder);
   }
 
   /// The reader decides which views are barriers.
@@ -195,6 +214,13 @@ public final class Prepared {
   /// read. The parameters must not change until the result is closed.
   public Result execute(StatementContext context, @Nullable Object[] parameters) {
     awaitTables(context);
+    if (unpopulated != null && (explain == null || explain.analyze())) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "materialized view "
+              + Names.quote(unpopulated.name())
+              + " has not been populated; run REFRESH MATERIALIZED VIEW");
+    }
     if (explain != null) {
       return explain(context, parameters, explain.analyze());
     }

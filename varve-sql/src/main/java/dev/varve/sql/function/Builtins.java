@@ -33,6 +33,7 @@ final class Builtins {
     GeometryFunctions.addTo(this);
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
+    SchemaFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);
     ArrayFunctions.addTo(this);
@@ -52,7 +53,6 @@ final class Builtins {
         ACCEPTS_NULL);
     add("last_insert_id lastval() bigint", a -> a.context().lastInsertId(), STABLE);
 
-    add("current_schema() text", _ -> InformationSchema.SCHEMA);
     add("current_database current_catalog() text", _ -> InformationSchema.CATALOG);
     return table;
   }

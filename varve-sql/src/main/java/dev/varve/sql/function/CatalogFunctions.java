@@ -3,8 +3,15 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgObjects;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.QueryText;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -12,7 +19,6 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,17 +59,12 @@ final class CatalogFunctions {
         "pg_get_indexdef(bigint, bigint?, boolean?) text",
         a -> objects(a).indexDefinition(a.integer(0), a.count() > 1 ? a.integer(1) : 0),
         STABLE);
-    table.add(
-        "pg_get_viewdef(bigint, boolean?) text",
-        a -> relation(a).map(PgObjects.Relation::view).map(view -> view.query().sql()).orElse(null),
-        STABLE);
+    table.add("pg_get_viewdef(bigint, any?) text", a -> viewText(a, a.integer(0)), STABLE);
+    table.add("pg_get_viewdef(text, any?) text", a -> viewText(a, (Long) requireOid(a)), STABLE);
     table.add("pg_get_expr(text, bigint, boolean?) text", a -> a.text(0));
-    table.add("pg_table_is_visible pg_type_is_visible(bigint) boolean", _ -> true);
-    table.add("pg_is_other_temp_schema(bigint) boolean", _ -> false);
     table.add("pg_partition_ancestors(bigint) bigint", a -> a.get(0));
     table.add("pg_encoding_to_char(bigint) text", _ -> "UTF8");
-    // Varve stores no comments, and tables share their files.
-    table.add("obj_description col_description shobj_description(bigint, any?) text", _ -> null);
+    // Tables share their files.
     table.add("pg_table_size(bigint) bigint", _ -> null);
     table.add("pg_size_pretty(bigint) text", a -> a.integer(0) + " bytes");
 
@@ -111,22 +112,30 @@ final class CatalogFunctions {
   }
 
   private static @Nullable Long findOid(Arguments a) {
-    String name = a.text(0).replaceFirst("^(public|\"public\")\\.", "");
-    if (name.matches("\\d{1,10}")) {
-      return Long.valueOf(name);
+    if (a.text(0).matches("\\d{1,10}")) {
+      return Long.valueOf(a.text(0));
     }
-    name =
-        name.matches("(?s)\".+\"")
-            ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-            : name.toLowerCase(Locale.ROOT);
-    PgObjects.Relation relation = objects(a).find(name);
-    if (relation != null) {
-      return relation.oid();
+    List<String> parts = Identifiers.split(a.text(0), '.');
+    Name name = new Name(parts.size() > 1 ? parts.getFirst() : null, parts.getLast(), 0);
+    Entry entry = a.context().schema().findOccupant(false, name);
+    if (entry == null || entry.id() == 0) {
+      return entry == null ? null : Oids.SYSTEM_TABLES.getOrDefault(name.text(), 0L);
     }
-    // The catalog does not list its own tables.
-    return a.context().schema().findTable(name.replaceFirst("^pg_catalog\\.", "")) == null
-        ? null
-        : Long.valueOf(0);
+    return entry.name().equals(name.text())
+        ? Oids.of(entry.id())
+        : Oids.of(
+            ((Table) entry.definition())
+                .indexes().stream()
+                    .filter(i -> i.name().equals(name.text()))
+                    .findAny()
+                    .orElseThrow());
+  }
+
+  private static @Nullable String viewText(Arguments a, long oid) {
+    PgObjects.Relation relation = objects(a).find(oid);
+    StoredQuery query =
+        relation == null || relation.index() != null ? null : relation.entry().query();
+    return query == null ? null : QueryText.of(a.context().schema(), query);
   }
 
   private static Object requireOid(Arguments a) {

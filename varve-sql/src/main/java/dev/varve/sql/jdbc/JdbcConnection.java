@@ -6,6 +6,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.sql.Array;
 import java.sql.Blob;
@@ -279,7 +280,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
     };
   }
 
-  /// JDBC requires a driver without catalogs or schemas to ignore this call and [#setSchema].
+  /// JDBC requires a driver without catalogs to ignore this call.
   @Override
   public void setCatalog(String catalog) throws SQLException {
     open();
@@ -291,13 +292,18 @@ final class JdbcConnection extends Unwrappable implements Connection {
   }
 
   @Override
-  public void setSchema(String schema) throws SQLException {
-    open();
+  public void setSchema(@Nullable String schema) throws SQLException {
+    Session open = open();
+    Errors.call(
+            () ->
+                open.execute(
+                    "SET search_path TO " + (schema == null ? "DEFAULT" : Names.quote(schema))))
+        .close();
   }
 
   @Override
-  public String getSchema() {
-    return InformationSchema.SCHEMA;
+  public @Nullable String getSchema() throws SQLException {
+    return open().schema().currentSchema();
   }
 
   @Override

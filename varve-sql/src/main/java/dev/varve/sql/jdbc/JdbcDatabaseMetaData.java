@@ -1,12 +1,15 @@
 package dev.varve.sql.jdbc;
 
 import static dev.varve.sql.catalog.InformationSchema.CATALOG;
-import static dev.varve.sql.catalog.InformationSchema.SCHEMA;
 import static dev.varve.sql.jdbc.MetaRows.like;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
@@ -17,8 +20,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the schema that a connection sees. Catalog arguments are ignored, as there is only
@@ -29,7 +32,14 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       "#SCOPE COLUMN_NAME #DATA_TYPE TYPE_NAME #COLUMN_SIZE #BUFFER_LENGTH #DECIMAL_DIGITS"
           + " #PSEUDO_COLUMN";
 
-  private record Relation(String name, String type, List<Column> columns) {}
+  private static final List<String> TABLE_TYPES =
+      List.of("MATERIALIZED VIEW", "TABLE", "TEMPORARY TABLE", "TEMPORARY VIEW", "VIEW");
+
+  private record Relation(String schema, String name, String type, Entry entry) {
+    List<Column> columns() {
+      return entry.definition().columns();
+    }
+  }
 
   private final JdbcConnection connection;
 
@@ -37,24 +47,43 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
     this.connection = connection;
   }
 
-  private static boolean isPublic(@Nullable String schema) {
-    return "".equals(schema) || like(schema, SCHEMA);
+  /// The empty pattern stands for the schemas that need not be named.
+  private static boolean isIn(Schema schema, @Nullable String pattern, Entry entry) {
+    return "".equals(pattern)
+        ? schema.isOnPath(entry)
+        : like(pattern, schema.namespace(entry).name());
   }
 
   private List<Relation> relations(@Nullable String schemaPattern, @Nullable String pattern)
       throws SQLException {
     Schema schema = connection.open().schema();
-    return Stream.concat(
-            schema.tables().stream().map(t -> new Relation(t.name(), "TABLE", t.columns())),
-            schema.views().stream().map(v -> new Relation(v.name(), "VIEW", v.columns())))
-        .filter(r -> isPublic(schemaPattern) && like(pattern, r.name()))
+    List<Relation> relations = new ArrayList<>();
+    for (Entry entry : schema.entries()) {
+      String type =
+          (schema.isTemporary(entry) ? "TEMPORARY " : "")
+              + entry.kind().noun().toUpperCase(Locale.ROOT);
+      if (TABLE_TYPES.contains(type)
+          && isIn(schema, schemaPattern, entry)
+          && like(pattern, entry.name())) {
+        relations.add(new Relation(schema.namespace(entry).name(), entry.name(), type, entry));
+      }
+    }
+    return relations;
+  }
+
+  private List<Table> tables(@Nullable String schemaPattern, @Nullable String name)
+      throws SQLException {
+    Schema schema = connection.open().schema();
+    return schema.tables().stream()
+        .filter(
+            t ->
+                (name == null || t.name().equals(name))
+                    && isIn(schema, schemaPattern, schema.entry(t.id())))
         .toList();
   }
 
-  private List<Table> tables(@Nullable String schema, @Nullable String name) throws SQLException {
-    return connection.open().schema().tables().stream()
-        .filter(t -> isPublic(schema) && (name == null || t.name().equals(name)))
-        .toList();
+  private String schemaOf(Table table) throws SQLException {
+    return connection.open().schema().schemaName(table);
   }
 
   private ResultSet empty(String header) {
@@ -89,11 +118,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         for (int i = 0; i < key.columns().size() && children.contains(child); i++) {
           rows.add(
               CATALOG,
-              SCHEMA,
+              schemaOf(parent),
               parent.name(),
               parent.columnNames(index.columns()).get(i),
               CATALOG,
-              SCHEMA,
+              schemaOf(child),
               child.name(),
               child.columnNames(key.columns()).get(i),
               i + 1,
@@ -109,7 +138,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   }
 
   /// One column of one index.
-  private record Part(String table, Index index, int number, Column column) {}
+  private record Part(String schema, String table, Index index, int number, Column column) {}
 
   private List<Part> indexParts(String schema, String name, Predicate<Index> wanted)
       throws SQLException {
@@ -118,7 +147,12 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       for (Index index : table.readableIndexes().stream().filter(wanted).toList()) {
         for (int i = 0; i < index.columns().size(); i++) {
           parts.add(
-              new Part(table.name(), index, i + 1, table.columns().get(index.columns().get(i))));
+              new Part(
+                  schemaOf(table),
+                  table.name(),
+                  index,
+                  i + 1,
+                  table.columns().get(index.columns().get(i))));
         }
       }
     }
@@ -146,19 +180,26 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   }
 
   @Override
-  public ResultSet getSchemas() {
-    return getSchemas(CATALOG, SCHEMA);
+  public ResultSet getSchemas() throws SQLException {
+    return getSchemas(CATALOG, "%");
   }
 
   @Override
-  public ResultSet getSchemas(String catalog, String schema) {
+  public ResultSet getSchemas(String catalog, String schema) throws SQLException {
     MetaRows rows = new MetaRows("TABLE_SCHEM TABLE_CATALOG");
-    return (isPublic(schema) ? rows.add(SCHEMA, CATALOG) : rows).result(connection);
+    for (Namespace each : connection.open().schema().all(Namespace.class)) {
+      if ("".equals(schema) || like(schema, each.name())) {
+        rows.add(each.name(), CATALOG);
+      }
+    }
+    return rows.result(connection, "TABLE_SCHEM");
   }
 
   @Override
   public ResultSet getTableTypes() {
-    return new MetaRows("TABLE_TYPE").add("TABLE").add("VIEW").result(connection);
+    MetaRows rows = new MetaRows("TABLE_TYPE");
+    TABLE_TYPES.forEach(rows::add);
+    return rows.result(connection);
   }
 
   @Override
@@ -171,10 +212,10 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                 + " REF_GENERATION");
     for (Relation r : relations(schema, table)) {
       if (types == null || Arrays.asList(types).contains(r.type())) {
-        rows.add(CATALOG, SCHEMA, r.name(), r.type());
+        rows.add(CATALOG, r.schema(), r.name(), r.type(), r.entry().comments().get(Entry.SELF));
       }
     }
-    return rows.result(connection, "TABLE_TYPE", "TABLE_NAME");
+    return rows.result(connection, "TABLE_TYPE", "TABLE_SCHEM", "TABLE_NAME");
   }
 
   @Override
@@ -193,7 +234,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         if (like(column, c.name())) {
           rows.add(
               CATALOG,
-              SCHEMA,
+              r.schema(),
               r.name(),
               c.name(),
               JdbcTypes.code(c.type()),
@@ -203,7 +244,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               c.type().scale(),
               10,
               c.notNull() ? columnNoNulls : columnNullable,
-              null,
+              r.entry().comments().get(Entry.part(c)),
               c.defaultSql(),
               null,
               null,
@@ -219,14 +260,14 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         }
       }
     }
-    return rows.result(connection, "TABLE_NAME");
+    return rows.result(connection, "TABLE_SCHEM", "TABLE_NAME");
   }
 
   @Override
   public ResultSet getPrimaryKeys(String catalog, String schema, String table) throws SQLException {
     MetaRows rows = new MetaRows(TABLE + "COLUMN_NAME #KEY_SEQ PK_NAME");
     for (Part p : indexParts(schema, table, Index::primary)) {
-      rows.add(CATALOG, SCHEMA, p.table(), p.column().name(), p.number(), p.index().name());
+      rows.add(CATALOG, p.schema(), p.table(), p.column().name(), p.number(), p.index().name());
     }
     return rows.result(connection, "COLUMN_NAME");
   }
@@ -265,7 +306,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       String direction = index.descending().get(p.number() - 1) ? "D" : "A";
       rows.add(
           CATALOG,
-          SCHEMA,
+          p.schema(),
           p.table(),
           !index.unique(),
           null,
@@ -342,8 +383,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         new MetaRows(
             "FUNCTION_CAT FUNCTION_SCHEM FUNCTION_NAME REMARKS #FUNCTION_TYPE SPECIFIC_NAME");
     for (String name : connection.unwrap(Database.class).functions().names()) {
-      if (isPublic(schema) && like(pattern, name)) {
-        rows.add(CATALOG, SCHEMA, name, null, functionNoTable, name);
+      if (("".equals(schema) || like(schema, Namespace.PUBLIC.name())) && like(pattern, name)) {
+        rows.add(CATALOG, Namespace.PUBLIC.name(), name, null, functionNoTable, name);
       }
     }
     return rows.result(connection);
@@ -397,8 +438,29 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
 
   @Override
   public ResultSet getUDTs(
-      String catalog, String schemaPattern, String typeNamePattern, int[] types) {
-    return empty("TYPE_CAT TYPE_SCHEM TYPE_NAME CLASS_NAME #DATA_TYPE REMARKS #BASE_TYPE");
+      String catalog, String schemaPattern, String typeNamePattern, int @Nullable [] types)
+      throws SQLException {
+    MetaRows rows =
+        new MetaRows("TYPE_CAT TYPE_SCHEM TYPE_NAME CLASS_NAME #DATA_TYPE REMARKS #BASE_TYPE");
+    Schema schema = connection.open().schema();
+    for (Entry entry : schema.entries()) {
+      Domain domain = entry.definition() instanceof Domain d ? d : null;
+      int code = domain != null ? java.sql.Types.DISTINCT : java.sql.Types.STRUCT;
+      if ((domain != null || entry.kind() == EntryKind.COMPOSITE)
+          && isIn(schema, schemaPattern, entry)
+          && like(typeNamePattern, entry.name())
+          && (types == null || Arrays.stream(types).anyMatch(each -> each == code))) {
+        rows.add(
+            CATALOG,
+            schema.namespace(entry).name(),
+            entry.name(),
+            null,
+            code,
+            entry.comments().get(Entry.SELF),
+            domain == null ? null : JdbcTypes.code(domain.base()));
+      }
+    }
+    return rows.result(connection, "DATA_TYPE", "TYPE_SCHEM", "TYPE_NAME");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Session;
@@ -45,7 +46,9 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public String getSchemaName(int index) throws SQLException {
-    return getTableName(index).isEmpty() ? "" : InformationSchema.SCHEMA;
+    Schema schema = Errors.call(session::schema);
+    Table table = schema.findTable(column(index).tableId());
+    return table == null ? "" : schema.schemaName(table);
   }
 
   @Override
@@ -93,7 +96,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
   @Override
   public boolean isAutoIncrement(int index) throws SQLException {
     String name = getColumnName(index);
-    Table table = Errors.call(session::schema).findTable(getTableName(index));
+    Table table = Errors.call(session::schema).findTable(column(index).tableId());
     return table != null
         && table.columns().stream().anyMatch(c -> c.autoIncrement() && c.name().equals(name));
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
@@ -103,6 +104,9 @@ record Controls(Session session) {
     session.commands.named.deallocate(null);
     session.store.advisoryLocks(session.interrupts).unlockAll();
     session.settings().resetAll();
+    if (session.schema().findNamespace(Namespace.TEMPORARY) != null) {
+      session.execute("DISCARD TEMP").close();
+    }
   }
 
   private void warn(SqlState state, String message) {

@@ -7,6 +7,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Privileges;
+import dev.varve.sql.ddl.TemporaryObjects;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Settings;
@@ -36,6 +37,7 @@ public final class Database implements AutoCloseable {
   private static final class Shared {
     final FunctionRegistry functions = new FunctionRegistry();
     final SqlStore tables;
+    final TemporaryObjects temporary;
     int handles;
 
     Shared(Storage storage) {
@@ -45,6 +47,7 @@ public final class Database implements AutoCloseable {
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();
+      temporary = new TemporaryObjects(tables, functions);
       try {
         new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();
       } catch (UsageException | DiskFullException _) {
@@ -124,9 +127,14 @@ public final class Database implements AutoCloseable {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
-    Session session = new Session(shared.tables, shared.functions, settings, sessions::remove);
+    Session session = new Session(shared.tables, shared.functions, settings, this::release);
     sessions.add(session);
     return session;
+  }
+
+  private void release(Session session) { // Until it is removed, closing the database waits for it.
+    shared.temporary.release(session.interrupts);
+    sessions.remove(session);
   }
 
   /// Compares all indexes and foreign keys with their rows. Writers are not blocked.

@@ -73,7 +73,7 @@ public final class Session implements AutoCloseable {
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
     cursors = new Cursors(this, interrupts, memory);
-    transactions = new Transactions(store, interrupts, results, cursors);
+    transactions = new Transactions(store, functions, interrupts, results, cursors);
   }
 
   /// Parses one statement, or finds it among those used recently.

@@ -6,6 +6,8 @@ import static dev.varve.sql.setting.SettingTable.TRANSACTION_ISOLATION;
 import static dev.varve.sql.setting.SettingTable.TRANSACTION_READ_ONLY;
 
 import dev.varve.kv.Isolation;
+import dev.varve.sql.ddl.TemporaryObjects;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Interrupts;
@@ -35,6 +37,7 @@ final class Transactions {
   boolean autoCommit = true;
   boolean implicit;
   private final SqlStore store;
+  private final FunctionRegistry functions;
   private final Interrupts interrupts;
   private final Settings settings;
   private final Collection<StreamingResult> results;
@@ -43,9 +46,14 @@ final class Transactions {
   private @Nullable SqlTransaction open;
 
   Transactions(
-      SqlStore store, Interrupts interrupts, Collection<StreamingResult> results, Cursors cursors) {
+      SqlStore store,
+      FunctionRegistry functions,
+      Interrupts interrupts,
+      Collection<StreamingResult> results,
+      Cursors cursors) {
     this.cursors = cursors;
     this.store = store;
+    this.functions = functions;
     this.interrupts = interrupts;
     this.results = results;
     settings = interrupts.settings();
@@ -192,6 +200,7 @@ final class Transactions {
   private void finish(SqlTransaction ending) {
     try {
       cursors.beforeCommit();
+      TemporaryObjects.beforeCommit(ending, functions);
       ending.commit();
       settings.commit();
       cursors.commit();

@@ -4,6 +4,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -19,9 +20,21 @@ public final class SchemaEditor {
 
   /// Fails in a read-only transaction.
   public SchemaEditor(StatementContext context) {
+    this(context, false);
+  }
+
+  /// Returns an editor for the end of temporary objects, which a read-only transaction allows.
+  public static SchemaEditor forTemporaryObjects(StatementContext context) {
+    return new SchemaEditor(context, true);
+  }
+
+  private SchemaEditor(StatementContext context, boolean temporary) {
     this.context = context;
     transaction = context.transaction;
-    transaction.startSchemaChange();
+    if (!temporary) {
+      transaction.requireWritable();
+      transaction.store.observeAll(transaction.interrupts);
+    }
     locks = new CatalogLocks(context);
   }
 
@@ -36,6 +49,19 @@ public final class SchemaEditor {
     context.advance();
     locks.cover(schema().catalog(), schema.catalog());
     context.schema(schema);
+  }
+
+  /// Runs an action with a schema at the front of the search path.
+  public void searchingFirst(Namespace namespace, Runnable action) {
+    SessionSchema names = transaction.interrupts.names;
+    try {
+      names.first(namespace.name());
+      context.schema(schema());
+      action.run();
+    } finally {
+      names.first(null);
+    }
+    context.schema(schema());
   }
 
   /// Allocates the id of an entry that has no space.
@@ -56,7 +82,7 @@ public final class SchemaEditor {
   /// Allocates an empty space, optionally for the rows of a time series.
   public Space newSpace(EngineKind engine, boolean columnar) {
     Space space = transaction.store.open(new Space(newId(), engine, columnar)).space;
-    transaction.created(space);
+    transaction.obsolete.add(space);
     return space;
   }
 

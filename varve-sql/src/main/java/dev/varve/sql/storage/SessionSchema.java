@@ -3,12 +3,14 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.type.Names;
 import org.jspecify.annotations.Nullable;
 
 /// One session's view of the catalog. It returns the same [Schema] while neither the catalog nor
 /// the search path changes, by which cached plans are known to be current.
 final class SessionSchema {
-  private String setting = "";
+  private @Nullable String setting;
+  private @Nullable String first;
   private String user = "";
   private SearchPath path = SearchPath.PUBLIC;
   private @Nullable Schema last;
@@ -16,7 +18,11 @@ final class SessionSchema {
   @SuppressWarnings("ReferenceEquality")
   Schema of(Catalog catalog, String currentSetting, String currentUser) {
     if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
-      path = SearchPath.parse(currentSetting, currentUser, path.temporary());
+      path =
+          SearchPath.parse(
+              first == null ? currentSetting : Names.quote(first) + "," + currentSetting,
+              currentUser,
+              path.temporary());
       setting = currentSetting;
       user = currentUser;
     }
@@ -24,6 +30,12 @@ final class SessionSchema {
       last = new Schema(catalog, path);
     }
     return last;
+  }
+
+  /// Puts a schema before the search path; null removes it.
+  void first(@Nullable String schema) {
+    first = schema;
+    setting = null;
   }
 
   /// Returns the id of the session's temporary schema, and allocates it on first use.

@@ -82,6 +82,11 @@ public final class SqlStore {
     }
   }
 
+  /// Returns whether the store rejects all writes.
+  public boolean isReadOnly() {
+    return storage.store().isReadOnly();
+  }
+
   /// Returns the memory of statements and transactions.
   public SqlMemory memory() {
     return memory;

@@ -66,7 +66,7 @@ public final class SqlTransaction implements AutoCloseable {
   @Nullable Schema changedSchema;
 
   /// The spaces to forget at the end: those created here, or after a commit those it dropped.
-  Set<Space> obsolete = Set.of();
+  Set<Space> obsolete = new HashSet<>(0);
 
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
@@ -128,6 +128,11 @@ public final class SqlTransaction implements AutoCloseable {
   /// Returns whether the transaction was committed, rolled back or aborted by a conflict.
   public boolean isEnded() {
     return ended;
+  }
+
+  /// Returns whether a commit would change rows or the schema.
+  public boolean hasChanges() {
+    return !written.isEmpty() || changedSchema != null;
   }
 
   /// Returns the schema that the next statement would see.
@@ -277,7 +282,7 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  private void requireWritable() {
+  void requireWritable() {
     requireOpen();
     if (readOnly || interrupts.settings().get(SettingTable.TRANSACTION_READ_ONLY)) {
       throw new SqlException(
@@ -315,7 +320,10 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   TableRows rows(Table table, Schema schema, LockMode mode) {
-    requireWritable();
+    requireOpen();
+    if (readOnly && (table.isVirtual() || !schema.isTemporary(schema.entry(table.id())))) {
+      requireWritable();
+    }
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
       known.hold = locks.forStatement(known.writes.space, mode, known.hold);
@@ -340,19 +348,6 @@ public final class SqlTransaction implements AutoCloseable {
     if (table.isVirtual()) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, table.name() + " is read-only");
     }
-  }
-
-  void startSchemaChange() {
-    requireWritable();
-    store.observeAll(interrupts);
-  }
-
-  /// Notes a new space, which is forgotten unless the committed schema uses it.
-  void created(Space space) {
-    if (obsolete.isEmpty()) {
-      obsolete = new HashSet<>();
-    }
-    obsolete.add(space);
   }
 
   void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {

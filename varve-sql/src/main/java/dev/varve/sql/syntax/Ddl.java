@@ -18,8 +18,7 @@ public sealed interface Ddl extends Statement {
       List<ColumnSpec> columns,
       List<Constraint> constraints,
       List<Like> likes,
-      Map<String, String> options,
-      @Nullable Source asQuery)
+      Map<String, String> options)
       implements Ddl {}
 
   /// `LIKE source`, which follows `columnsBefore` of the declared columns. `included` holds the
@@ -160,9 +159,18 @@ public sealed interface Ddl extends Statement {
     INDEX,
     SCHEMA,
     MATERIALIZED_VIEW,
+    SEQUENCE,
     TYPE,
-    DOMAIN
+    DOMAIN;
+
+    /// Returns the keywords.
+    public String sql() {
+      return name().replace('_', ' ');
+    }
   }
+
+  /// A statement of the catalog itself.
+  record OfCatalog(CatalogCommand command) implements Ddl {}
 
   /// `DROP`.
   record Drop(ObjectKind kind, List<Name> names, boolean ifExists, boolean cascade)

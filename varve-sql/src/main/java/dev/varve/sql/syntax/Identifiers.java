@@ -3,7 +3,9 @@ package dev.varve.sql.syntax;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Rewrites names in stored SQL text.
@@ -125,5 +127,25 @@ public final class Identifiers {
       names.add(name.toString());
     }
     return names;
+  }
+
+  /// Replaces the possibly qualified names that start at the given offsets. A name inside a string
+  /// literal stays in one.
+  public static String replace(String sql, Map<Integer, String> names) {
+    StringBuilder result = new StringBuilder();
+    int copied = 0;
+    for (Map.Entry<Integer, String> name : new TreeMap<>(names).entrySet()) {
+      Lexer lexer = new Lexer(sql, name.getKey());
+      Token last = lexer.next();
+      boolean literal = last.kind() == Token.Kind.STRING;
+      while (!literal && lexer.next().is(".")) {
+        last = lexer.next();
+      }
+      result
+          .append(sql, copied, name.getKey())
+          .append(literal ? "'" + name.getValue().replace("'", "''") + "'" : name.getValue());
+      copied = last.end();
+    }
+    return result.append(sql, copied, sql.length()).toString();
   }
 }

@@ -122,17 +122,21 @@ public final class Parser {
         in.expect(")");
       }
       boolean analyze = parenthesized || in.accept("analyze");
-      return new Statement.Explain(queryOrDml(), analyze);
+      return new Statement.Explain(queryOrDml(false), analyze);
     }
-    Statement statement = new DdlParser(in, queries).statement();
+    Statement statement = new CatalogParser(in, queries).statement();
+    statement = statement == null ? new DdlParser(in, queries).statement() : statement;
     statement = statement == null ? new SessionParser(in).statement() : statement;
     statement =
-        statement == null ? new CursorParser(in, queries, this::queryOrDml).statement() : statement;
+        statement == null
+            ? new CursorParser(in, queries, () -> queryOrDml(false)).statement()
+            : statement;
     statement = statement == null ? new ServerParser(in, queries).statement() : statement;
-    return statement == null ? queryOrDml() : statement;
+    return statement == null ? queryOrDml(true) : statement;
   }
 
-  private Statement queryOrDml() {
+  private Statement queryOrDml(boolean allowsInto) {
+    int start = in.position();
     List<Query.CommonTable> with = queries.with(true);
     Statement.Dml change = new DmlParser(in, queries).statement(with);
     if (change != null) {
@@ -141,6 +145,8 @@ public final class Parser {
     if (!in.at("select") && !in.at("values") && !in.at("table") && !in.at("(")) {
       throw in.expected("a statement");
     }
-    return queries.query(with);
+    queries.allowsInto = allowsInto;
+    Query query = queries.query(with);
+    return queries.into == null ? query : queries.into.statement(in.sourceFrom(start));
   }
 }

@@ -27,6 +27,11 @@ final class QueryParser {
   private final Tokens in;
   final ExprParser exprs;
 
+  /// Whether the next outermost `SELECT` may have `INTO`, and the clause if it had one.
+  boolean allowsInto;
+
+  QueryTableParser.@Nullable Into into;
+
   QueryParser(Tokens in) {
     this.in = in;
     exprs = new ExprParser(in, this);
@@ -219,10 +224,16 @@ final class QueryParser {
     List<Expr> distinctOn =
         in.accept("distinct", "on") ? in.parenthesized(exprs::expression) : List.of();
     boolean distinct = distinctOn.isEmpty() && !in.accept("all") && in.accept("distinct");
+    List<Query.Item> items =
+        !distinct && distinctOn.isEmpty() && atListEnd() ? List.of() : in.list(this::item);
+    if (allowsInto && in.isOutermost()) {
+      allowsInto = false;
+      into = in.at("into") ? new QueryTableParser(in, this).into() : null;
+    }
     return new Query.Select(
         distinct,
         distinctOn,
-        !distinct && distinctOn.isEmpty() && atListEnd() ? List.of() : in.list(this::item),
+        items,
         in.accept("from") ? from() : null,
         clause("where"),
         groupBy(),

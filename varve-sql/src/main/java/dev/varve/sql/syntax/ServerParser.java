@@ -37,7 +37,7 @@ record ServerParser(Tokens in, QueryParser queries) {
     throw in.expected("ALL, PLANS, SEQUENCES or TEMP");
   }
 
-  private Ddl grant(boolean revoke) {
+  Ddl grant(boolean revoke) {
     List<Name> privileges = in.accept("all") ? List.of() : in.list(in::label);
     in.accept("privileges");
     if (in.at("(")) {

@@ -30,12 +30,12 @@ final class TableParser {
 
   final ConstraintParser constraints;
   private final Tokens in;
-  private final QueryParser queries;
+
   private final ExprParser exprs;
 
   TableParser(Tokens in, QueryParser queries) {
     this.in = in;
-    this.queries = queries;
+
     exprs = queries.exprs;
     constraints = new ConstraintParser(in, exprs, this);
   }
@@ -83,14 +83,7 @@ final class TableParser {
     if (in.at("of")) {
       throw in.unsupported("a typed table");
     }
-    if (!in.accept("(")) {
-      Map<String, String> options = options();
-      if (!in.accept("as")) {
-        throw in.expected("a list of columns or AS");
-      }
-      return new Ddl.CreateTable(
-          name, ifNotExists, columns, keys, likes, options, in.source(queries::query));
-    }
+    in.expect("(");
     if (!in.accept(")")) {
       do {
         if (in.accept("like")) {
@@ -103,7 +96,7 @@ final class TableParser {
       } while (in.accept(","));
       in.expect(")");
     }
-    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options(), null);
+    return new Ddl.CreateTable(name, ifNotExists, columns, keys, likes, options());
   }
 
   private Ddl.Like like(int columnsBefore) {

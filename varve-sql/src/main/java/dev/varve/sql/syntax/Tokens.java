@@ -169,6 +169,16 @@ final class Tokens {
     return current.start();
   }
 
+  /// Returns the offset after the last token that was read.
+  int end() {
+    return previous.end();
+  }
+
+  /// Returns whether no parenthesis, expression or `FROM` clause is open.
+  boolean isOutermost() {
+    return depth == 0;
+  }
+
   boolean at(String word) {
     tried.add(word);
     return current.is(word);
@@ -300,6 +310,11 @@ final class Tokens {
   Ddl.Source source(Runnable parser) {
     int start = position();
     parser.run();
+    return sourceFrom(start);
+  }
+
+  /// Returns the text that was consumed from an offset on.
+  Ddl.Source sourceFrom(int start) {
     if (parameterCount > 0) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "a schema definition cannot have parameters")
           .at(start);

@@ -281,7 +281,7 @@ class ViewBarrierTest {
           ALTER VIEW w SET (security_barrier = o) => !22023 true or false
           ALTER VIEW w SET (security_barrier, security_barrier) => !22023 more than once
           ALTER VIEW w SET (fillfactor = 50) => !22023 does not exist
-          ALTER VIEW w SET (security_invoker) => !0A000
+          ALTER VIEW w SET (check_option = local) => !0A000
           ALTER VIEW w SET (check_option = local) => !0A000
           ALTER VIEW w SET () => !42601
           ALTER VIEW staff SET (security_barrier) => !42809

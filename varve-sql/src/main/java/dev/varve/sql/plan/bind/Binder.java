@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
@@ -159,6 +160,23 @@ public final class Binder {
     resolver.startRecording();
     queries.bind((Query) Parser.parse(sql).statement(), Scope.empty());
     return new StoredQuery(sql, resolver.bindings(), true);
+  }
+
+  /// Returns a materialized view without data that the statement reads, or null.
+  public @Nullable Entry unpopulated() {
+    for (Use use : uses) {
+      Entry entry = schema().entry(use.relation());
+      if (entry.flags().contains(Entry.Flag.UNPOPULATED)) {
+        return entry;
+      }
+    }
+    return null;
+  }
+
+  /// Makes this a binder for the query of a materialized view.
+  public void enter(Entry materialized) {
+    view = materialized.id();
+    resolver.pin(requireNonNull(materialized.source()));
   }
 
   /// Returns a stored query with exactly the names and columns that it uses.

@@ -47,6 +47,11 @@ final class Resolver {
     }
   }
 
+  /// Binds only a stored query's text from now on.
+  void pin(StoredQuery query) {
+    pinned = query;
+  }
+
   /// Returns the stored binding of a name, or null outside a view.
   @Nullable Binding binding(boolean type, Name name) {
     return pinned == null ? null : pinned.find(type, name);

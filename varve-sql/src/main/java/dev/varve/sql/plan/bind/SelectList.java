@@ -104,7 +104,8 @@ record SelectList(List<Scalar> values, List<String> names) {
               names.get(i),
               value.type(),
               table == null ? "" : table.name(),
-              !(value instanceof Var column) || column.nullable()));
+              !(value instanceof Var column) || column.nullable(),
+              table == null ? 0 : table.id()));
     }
     return columns;
   }

@@ -1,0 +1,137 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.DataType;
+import dev.varve.sql.type.DomainType;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Relates catalog entries to the types that they define: enums, composite types, domains, and the
+/// row types of tables and views.
+public final class UserTypes {
+  /// The names of built-in types in SQL that are not their names in `pg_type`.
+  private static final Set<String> KEYWORDS =
+      Set.of(
+          "bigint",
+          "boolean",
+          "char",
+          "character",
+          "dec",
+          "decimal",
+          "float",
+          "int",
+          "integer",
+          "name",
+          "oid",
+          "real",
+          "smallint",
+          "varchar");
+
+  private UserTypes() {}
+
+  static DataType.Identity identity(int id, String name, int length) {
+    int oid = Math.toIntExact(Oids.ofType(id));
+    return new DataType.Identity(name, oid, oid + 1, length);
+  }
+
+  /// Returns the type that an entry defines.
+  public static SqlType of(Definition definition) {
+    String name = Parser.quote(definition.name());
+    DataType.Identity identity = identity(definition.id(), definition.name(), -1);
+    return switch (definition) {
+      case Enumeration enumeration -> enumeration.labels().type();
+      case Domain domain ->
+          new DomainType(name, identity.oid(), identity.arrayOid(), domain.base()).type();
+      default ->
+          new RowType(
+                  identity,
+                  name,
+                  definition.columns().stream()
+                      .map(c -> new RowType.Field(c.name(), c.type(), c.slot()))
+                      .toList())
+              .type();
+    };
+  }
+
+  /// Returns the id of the entry that defines a type or its elements, or 0 for a built-in type.
+  public static int id(SqlType type) {
+    SqlType named = type.domain() == null && type.isArray() ? type.element() : type;
+    int oid = named.domain() != null ? named.domain().oid() : named.definition().identity().oid();
+    return Math.max(0, Oids.id(oid));
+  }
+
+  /// Returns what a column of a type depends on.
+  static List<Dependency> dependencies(SqlType type) {
+    int id = id(type);
+    return id == 0 ? List.of() : List.of(Dependency.onType(id));
+  }
+
+  /// Returns the built-in or user-defined type with an object identifier, or null.
+  public static @Nullable SqlType find(long oid, IntFunction<@Nullable Entry> entries) {
+    int id = Oids.id(oid);
+    if (id <= 0) {
+      PgType builtIn = PgType.find(oid);
+      return builtIn == null ? null : builtIn.type();
+    }
+    Entry entry = oid < Oids.ofType(id) ? null : entries.apply(id);
+    if (entry == null || !entry.kind().isType()) {
+      return null;
+    }
+    SqlType type = of(entry.definition());
+    return oid == Oids.ofType(id) ? type : type.array();
+  }
+
+  /// Returns the entry that a type's name means, or null if it is built in or unknown. PostgreSQL's
+  /// types come first. Varve's further aliases, such as `string`, yield to a user's type but not to
+  /// a table.
+  public static @Nullable Entry findEntry(Schema schema, TypeName name) {
+    SqlType builtIn = name.schema() == null ? Types.find(name.name()) : null;
+    if (builtIn != null
+        && (KEYWORDS.contains(name.name())
+            || builtIn.definition().identity().name().equals(name.name()))) {
+      return null;
+    }
+    Entry entry = schema.findOccupant(true, new Name(name.schema(), name.name(), name.position()));
+    return builtIn != null && entry != null && !entry.kind().isDeclaredType() ? null : entry;
+  }
+
+  /// Resolves a type's name, given the entry that it means, if any.
+  public static SqlType resolve(Schema schema, TypeName name, @Nullable Entry entry) {
+    if (entry == null && name.schema() != null) {
+      // Extensions put their types, such as `vector`, into `public`.
+      if (name.schema().equals(Namespace.PUBLIC.name()) && name.name().equals("vector")) {
+        return new TypeName(null, name.name(), name.arguments(), name.array(), name.position())
+            .builtIn();
+      }
+      var _ = schema.namespace(name.schema(), name.position());
+    }
+    if (entry == null) {
+      return name.builtIn();
+    }
+    if (!name.arguments().isEmpty()) {
+      throw new SqlException(
+              SqlState.SYNTAX_ERROR, "type " + Parser.quote(name.name()) + " takes no modifier")
+          .at(name.position());
+    }
+    SqlType type = of(entry.definition());
+    return name.array() ? type.array() : type;
+  }
+
+  /// Returns SQL text that means a type under the schema's search path.
+  public static String declaration(Schema schema, SqlType type) {
+    Entry entry = schema.catalog().find(id(type));
+    if (entry == null) {
+      return type.toString();
+    }
+    return schema.displayName(entry) + (type.domain() == null && type.isArray() ? "[]" : "");
+  }
+}

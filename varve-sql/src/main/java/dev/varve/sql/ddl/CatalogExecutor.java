@@ -1,0 +1,182 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.error;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.syntax.CatalogCommand;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Executes a [CatalogCommand].
+record CatalogExecutor(DdlContext ddl) {
+  /// Returns the number of rows that the statement stored.
+  long execute(CatalogCommand command) {
+    switch (command) {
+      case CatalogCommand.CreateWith create -> {
+        return new DdlExecutor(ddl.creating(create.persistence())).execute(create.create());
+      }
+      case CatalogCommand.CreateFromQuery create -> {
+        return new QueryTables(ddl.creating(create.persistence())).create(create);
+      }
+      case CatalogCommand.Refresh refresh -> new QueryTables(ddl).refresh(refresh);
+      case CatalogCommand.CreateSchema create -> createSchema(create);
+      case CatalogCommand.Rename rename -> rename(rename);
+      case CatalogCommand.SetSchema set -> setSchema(set);
+      case CatalogCommand.SetLogged set -> setLogged(set);
+      case CatalogCommand.SetOwner set -> {
+        Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());
+        if (entry != null) {
+          withOwned(entry).forEach(each -> setOwner(each, set.owner()));
+        }
+      }
+      case CatalogCommand.Comment comment -> new Comments(ddl).set(comment);
+      case CatalogCommand.DiscardTemporary _ ->
+          TemporaryObjects.drop(ddl, ddl.schema().path().temporary());
+    }
+    return 0;
+  }
+
+  private void createSchema(CatalogCommand.CreateSchema create) {
+    Privileges.requireAdministrator(ddl.statement(), "create a schema");
+    Name name =
+        create.name().text().isEmpty()
+            ? new Name(ddl.statement().caller().user(), create.name().position())
+            : create.name();
+    if (create.ifNotExists() && ddl.schema().findNamespace(name.text()) != null) {
+      ddl.skipExisting(SqlState.DUPLICATE_SCHEMA, "schema", name);
+      return;
+    }
+    Namespace namespace = new Namespace(ddl.editor().newId(), newSchemaName(name));
+    ddl.add(Namespace.ROOT, namespace);
+    DdlContext inside = ddl.inside(namespace);
+    ddl.editor()
+        .searchingFirst(
+            namespace,
+            () ->
+                create.elements().stream()
+                    .sorted(Comparator.comparingInt(CatalogExecutor::creationOrder))
+                    .forEach(element -> new DdlExecutor(inside).execute(element)));
+    if (create.owner() != null) {
+      List<Integer> ids =
+          new ArrayList<>(ddl.schema().catalog().dependents(namespace.id()).keySet());
+      ids.add(namespace.id());
+      ids.forEach(id -> setOwner(ddl.schema().entry(id), create.owner()));
+    }
+  }
+
+  /// Lets the elements of `CREATE SCHEMA` refer to those that follow them.
+  private static int creationOrder(Ddl element) {
+    return switch (element) {
+      case Ddl.CreateTable _ -> 1;
+      case Ddl.CreateView _ -> 2;
+      case Ddl.CreateIndex _ -> 3;
+      case Ddl.Grant _ -> 4;
+      default -> 0;
+    };
+  }
+
+  private String newSchemaName(Name name) {
+    if (name.text().startsWith("pg_")) {
+      throw error(
+          SqlState.RESERVED_NAME, "schema", name, "cannot start with pg_, which is reserved");
+    }
+    if (ddl.schema().findNamespace(name.text()) != null) {
+      throw error(SqlState.DUPLICATE_SCHEMA, "schema", name, "already exists");
+    }
+    return name.text();
+  }
+
+  private void rename(CatalogCommand.Rename rename) {
+    Entry entry = new Targets(ddl).owned(rename.kind(), rename.name());
+    Privileges.requireAdministrator(ddl.statement(), "rename a schema");
+    ddl.put(entry.with(new Namespace(entry.id(), newSchemaName(rename.to()))));
+  }
+
+  private void setSchema(CatalogCommand.SetSchema set) {
+    Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());
+    if (entry == null) {
+      return;
+    }
+    Name name = set.schema();
+    if (name.text().startsWith(Namespace.TEMPORARY) || ddl.schema().isTemporary(entry)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "no object can move into or out of a temporary schema");
+    }
+    if (entry.dependencies().stream().anyMatch(Dependency::owned)) {
+      throw error(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          entry.kind().noun(),
+          set.name(),
+          "moves only with its table");
+    }
+    Namespace target = ddl.schema().namespace(name.text(), name.position());
+    Privileges.requireCreate(ddl.statement(), target);
+    if (target.id() == entry.namespace()) {
+      return;
+    }
+    for (Entry old : withOwned(entry)) {
+      Entry moved = ddl.schema().entry(old.id()).withNamespace(target.id());
+      for (Catalog.Key key : moved.names().reversed()) {
+        if (ddl.schema().catalog().find(key) != null) {
+          throw new SqlException(
+              key.type() ? SqlState.DUPLICATE_OBJECT : SqlState.DUPLICATE_TABLE,
+              Names.quote(key.name()) + " already exists in schema " + Names.quote(target.name()));
+        }
+      }
+      ddl.put(moved);
+    }
+  }
+
+  private void setLogged(CatalogCommand.SetLogged set) {
+    Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());
+    if (entry == null) {
+      return;
+    }
+    if (entry.kind() != EntryKind.SEQUENCE) {
+      DdlContext.requireKind(entry, set.name(), EntryKind.TABLE);
+    }
+    if (ddl.schema().isTemporary(entry)) {
+      throw error(
+          SqlState.INVALID_TABLE_DEFINITION, entry.kind().noun(), set.name(), "is temporary");
+    }
+    withOwned(entry).forEach(each -> ddl.put(each.with(Entry.Flag.UNLOGGED, !set.logged())));
+  }
+
+  /// A view reads with its owner's privileges, so only an administrator can give an object away.
+  private void setOwner(Entry entry, @Nullable Name owner) {
+    Caller caller = ddl.statement().caller();
+    String user = owner == null ? caller.user() : owner.text();
+    boolean own = user.equals(caller.user());
+    if (!own) {
+      Privileges.requireAdministrator(ddl.statement(), "give an object to another user");
+    }
+    boolean administrator = own ? caller.isAdministrator() : user.equals(Caller.EMBEDDED.user());
+    ddl.put(entry.with(entry.grants().withOwner(administrator ? null : user)));
+  }
+
+  private List<Entry> withOwned(Entry entry) {
+    List<Entry> all = new ArrayList<>(List.of(entry));
+    ddl.schema()
+        .catalog()
+        .dependents(entry.id())
+        .forEach(
+            (id, dependencies) -> {
+              if (dependencies.stream().anyMatch(Dependency::owned)) {
+                all.add(ddl.schema().entry(id));
+              }
+            });
+    return all;
+  }
+}

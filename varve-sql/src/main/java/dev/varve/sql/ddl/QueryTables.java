@@ -1,0 +1,132 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.at;
+import static dev.varve.sql.ddl.DdlContext.error;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Result;
+import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.syntax.CatalogCommand;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.SqlState;
+import java.util.Arrays;
+import java.util.List;
+
+/// Stores a query's rows in a new table or in a materialized view, which is a table whose entry
+/// keeps the query.
+record QueryTables(DdlContext ddl) {
+  /// Returns the number of rows.
+  long create(CatalogCommand.CreateFromQuery create) {
+    Name name = create.name();
+    Ddl.Source source = create.query();
+    int namespace = ddl.home(name);
+    if (create.ifNotExists() && ddl.isTaken(namespace, name.text())) {
+      ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", name);
+      return 0;
+    }
+    String text = ddl.newName(namespace, name);
+    Prepared query = at(source.position(), () -> ddl.prepare(source.text()));
+    Privileges.checkQuery(ddl.statement(), query);
+    Views views = new Views(ddl);
+    StoredQuery stored = create.kind() == Ddl.ObjectKind.TABLE ? null : views.resolve(source);
+    if (stored != null
+        && (ddl.schema().namespace(namespace).isTemporary() || views.readsTemporary(stored))) {
+      throw error(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "materialized view",
+          name,
+          "cannot be temporary or read a temporary object");
+    }
+    Space space =
+        ddl.editor()
+            .newSpace(
+                TableOptions.engine(create.options(), EngineKind.BTREE),
+                create.options().containsKey("timeseries"));
+    TableDraft draft =
+        new TableDraft(
+            ddl,
+            namespace,
+            new Table(space.id(), text, space, List.of(), 0, List.of(), List.of(), List.of()));
+    TableOptions.applyAutoIncrement(draft, create.options());
+    for (Column column : Views.columns(name, create.columns(), query.columns())) {
+      draft.addColumn(new Name(column.name(), source.position()), column.type());
+    }
+    draft.series = SeriesOptions.create(draft, create.options());
+    Table table = draft.save();
+    if (stored != null) {
+      ddl.put(
+          ddl.schema()
+              .entry(table.id())
+              .withSource(stored)
+              .with(Entry.Flag.UNPOPULATED, !create.withData()));
+    }
+    return create.withData() ? fill(table, query) : 0;
+  }
+
+  /// The rows go into new spaces, so readers keep the old ones until the commit.
+  void refresh(CatalogCommand.Refresh refresh) {
+    Name name = refresh.name();
+    Entry entry = new Targets(ddl).owned(Ddl.ObjectKind.MATERIALIZED_VIEW, name);
+    Table table = ddl.editor().lock((Table) entry.definition());
+    if (refresh.concurrently()) {
+      checkConcurrently(refresh, entry, table);
+    }
+    Prepared query = Prepared.ofSource(entry, ddl.statement(), ddl.functions());
+    Privileges.checkSource(ddl.statement(), entry, query);
+    Table empty = new TableDraft(ddl, table).saveEmpty(table.space().engine());
+    ddl.put(ddl.schema().entry(entry.id()).with(Entry.Flag.UNPOPULATED, !refresh.withData()));
+    if (refresh.withData()) {
+      fill(empty, query);
+    }
+  }
+
+  /// Applies the actions of `ALTER TABLE` that leave the rows to the query.
+  void alter(Name name, List<Ddl.Change> changes) {
+    Entry entry = new Targets(ddl).owned(Ddl.ObjectKind.MATERIALIZED_VIEW, name);
+    for (Ddl.Change change : changes) {
+      if (!(change instanceof Ddl.RenameTo
+          || change instanceof Ddl.RenameColumn
+          || change instanceof Ddl.SetOptions
+          || change instanceof Ddl.Hint)) {
+        throw error(SqlState.WRONG_OBJECT_TYPE, "materialized view", name, "is not a table");
+      }
+    }
+    new AlterTable(ddl, ddl.editor().lock((Table) entry.definition()).id()).apply(changes);
+  }
+
+  private static void checkConcurrently(CatalogCommand.Refresh refresh, Entry entry, Table table) {
+    if (!refresh.withData() || entry.flags().contains(Entry.Flag.UNPOPULATED)) {
+      throw error(
+          refresh.withData() ? SqlState.FEATURE_NOT_SUPPORTED : SqlState.SYNTAX_ERROR,
+          "materialized view",
+          refresh.name(),
+          "needs rows before and after a concurrent refresh");
+    }
+    if (table.readableIndexes().stream()
+        .noneMatch(index -> index.unique() && index.shape().texts().isEmpty())) {
+      throw error(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "materialized view",
+          refresh.name(),
+          "needs a unique index on plain columns for a concurrent refresh");
+    }
+  }
+
+  private long fill(Table table, Prepared query) {
+    TableWriter writer = ddl.statement().writer(table);
+    long count = 0;
+    try (Result rows = query.execute(ddl.statement(), new Object[0])) {
+      for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
+        writer.insert(Arrays.copyOf(row, table.columns().size()));
+      }
+    }
+    return count;
+  }
+}

@@ -1,0 +1,139 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.syntax.Ddl.ObjectKind;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A statement about schemas, or about what all kinds of catalog entry have in common.
+public sealed interface CatalogCommand {
+  /// Returns the name by which PostgreSQL reports the statement.
+  String tag();
+
+  /// Returns the object that the statement is about.
+  Name name();
+
+  /// Returns the users that the statement names, who must exist.
+  default List<Name> users() {
+    return List.of();
+  }
+
+  /// How long a new object lasts.
+  enum Persistence {
+    PERMANENT,
+    UNLOGGED,
+    TEMPORARY,
+    /// Temporary, with `ON COMMIT DELETE ROWS`.
+    DELETE_ROWS,
+    /// Temporary, with `ON COMMIT DROP`.
+    DROP;
+
+    /// Returns whether the object belongs to its session.
+    public boolean isTemporary() {
+      return compareTo(TEMPORARY) >= 0;
+    }
+  }
+
+  /// `CREATE TEMPORARY ...` or `CREATE UNLOGGED ...`.
+  record CreateWith(Persistence persistence, Ddl create, String tag, Name name)
+      implements CatalogCommand {}
+
+  /// `CREATE TABLE AS`, `SELECT INTO` or `CREATE MATERIALIZED VIEW`.
+  record CreateFromQuery(
+      ObjectKind kind,
+      Persistence persistence,
+      Name name,
+      boolean ifNotExists,
+      List<Name> columns,
+      Map<String, String> options,
+      Ddl.Source query,
+      boolean withData)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return kind == ObjectKind.TABLE ? "CREATE TABLE AS" : "CREATE MATERIALIZED VIEW";
+    }
+  }
+
+  /// `REFRESH MATERIALIZED VIEW`.
+  record Refresh(Name name, boolean concurrently, boolean withData) implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "REFRESH MATERIALIZED VIEW";
+    }
+  }
+
+  /// `CREATE SCHEMA`, with the statements that create its first objects.
+  ///
+  /// @param name empty for the caller's name
+  /// @param owner null for the caller
+  record CreateSchema(Name name, boolean ifNotExists, @Nullable Name owner, List<Ddl> elements)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "CREATE SCHEMA";
+    }
+
+    @Override
+    public List<Name> users() {
+      return Stream.concat(
+              Stream.ofNullable(owner),
+              elements.stream()
+                  .flatMap(
+                      e -> e instanceof Ddl.Grant grant ? grant.users().stream() : Stream.of()))
+          .toList();
+    }
+  }
+
+  /// An `ALTER` statement.
+  sealed interface Alter extends CatalogCommand {
+    /// Returns the kind of the object.
+    ObjectKind kind();
+
+    @Override
+    default String tag() {
+      return "ALTER " + kind().sql();
+    }
+  }
+
+  /// `RENAME TO` of a schema or a type.
+  record Rename(ObjectKind kind, Name name, Name to) implements Alter {}
+
+  /// `SET SCHEMA`.
+  record SetSchema(ObjectKind kind, Name name, boolean ifExists, Name schema) implements Alter {}
+
+  /// `SET LOGGED` or `SET UNLOGGED`.
+  record SetLogged(ObjectKind kind, Name name, boolean ifExists, boolean logged) implements Alter {}
+
+  /// `OWNER TO`; a null owner is the caller.
+  record SetOwner(ObjectKind kind, Name name, boolean ifExists, @Nullable Name owner)
+      implements Alter {
+    @Override
+    public List<Name> users() {
+      return Stream.ofNullable(owner).toList();
+    }
+  }
+
+  /// `COMMENT ON` an object, or on one of its columns or constraints.
+  record Comment(
+      ObjectKind kind,
+      Name name,
+      @Nullable Name column,
+      @Nullable Name constraint,
+      @Nullable String text)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "COMMENT";
+    }
+  }
+
+  /// `DISCARD TEMP`.
+  record DiscardTemporary(Name name) implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "DISCARD TEMP";
+    }
+  }
+}
