@@ -26,6 +26,7 @@
     <module>varve-core</module>
     <module>varve-zstd</module>
     <module>varve-sql</module>
+    <module>varve-lua</module>
     <module>varve-server</module>
     <module>varve-search</module>
     <module>integrations/varve-mcap</module>
@@ -104,6 +105,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-zstd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-lua</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

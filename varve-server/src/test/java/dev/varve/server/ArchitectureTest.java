@@ -20,7 +20,7 @@ final class ArchitectureTest {
   /// A package may use only those before it.
   private static final List<String> ORDER =
       Stream.of(
-              ".config .shard .cluster .reply .datatype .command .command.dump .command.data .wire .partition .transaction .client .auth .maintenance .sql .session .resp .pg .http "
+              ".config .shard .cluster .reply .datatype .command .command.dump .command.data .script .wire .partition .transaction .client .auth .maintenance .sql .session .resp .pg .http "
                   .split(" ", -1))
           .map(ROOT::concat)
           .toList();
@@ -40,6 +40,7 @@ final class ArchitectureTest {
         String target = dependency.getTargetClass().getPackageName();
         if (target.startsWith("dev.varve")
             && !target.startsWith("dev.varve.sql.")
+            && !target.startsWith("dev.varve.lua.")
             && !lower.contains(target)
             && !CORE_API.contains(target)) {
           violations.add(dependency.getDescription());

@@ -80,6 +80,7 @@ public final class TestClient implements AutoCloseable {
       case Reply.Bulk bulk -> new String(bulk.bytes(), bulk.offset(), bulk.length(), UTF_8);
       case Reply.Decimal decimal -> decimal.text();
       case Reply.Verbatim verbatim -> verbatim.text();
+      case Reply.Resp3 typed -> typed.text();
       case Reply.Null _ -> "null";
       case Reply.Array array -> show(array.items());
       case Reply.MapOf map -> "%" + show(map.items());

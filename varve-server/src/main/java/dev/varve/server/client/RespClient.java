@@ -152,6 +152,8 @@ public final class RespClient implements AutoCloseable {
       case ':' -> Reply.of(Long.parseLong(line));
       case ',' -> new Reply.Decimal(line);
       case '_' -> Reply.NULL;
+      case '#' -> Reply.of(line.equals("t"));
+      case '(' -> Reply.bulk(line);
       case '$' -> line.equals("-1") ? Reply.NULL : Reply.bulk(readBytes(line));
       case '=' -> new Reply.Verbatim(new String(readBytes(line), ISO_8859_1).substring(4));
       case '*' -> line.equals("-1") ? Reply.NULL_ARRAY : Reply.array(readItems(line, 1, depth));

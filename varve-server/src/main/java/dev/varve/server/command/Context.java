@@ -30,6 +30,11 @@ public interface Context {
   /// Returns whether this is a repeated run of a blocked command.
   boolean isRetry();
 
+  /// Returns whether a script called the command.
+  default boolean inScript() {
+    return false;
+  }
+
   /// Returns the client's selected database.
   default Database db() {
     return databases().get(selected());

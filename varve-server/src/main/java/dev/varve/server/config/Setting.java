@@ -35,6 +35,9 @@ public enum Setting {
   MAX_CLIENT_BUFFER(Kind.BYTES, heapShare(16)),
   MAX_TOTAL_BUFFER(Kind.BYTES, heapShare(4)),
   MAX_MULTI_COMMANDS(Kind.COUNT, "1000000"),
+  SCRIPT_TIMEOUT(Kind.DURATION, "10s"),
+  SCRIPT_MEMORY(Kind.BYTES, heapShare(8)),
+  BUSY_REPLY_THRESHOLD(Kind.COUNT, "5000"),
   IDLE_TIMEOUT(Kind.DURATION, "0"),
   SLOWLOG_LOG_SLOWER_THAN(Kind.INTEGER, "10000"),
   SLOWLOG_MAX_LEN(Kind.LENGTH, "128"),
@@ -108,6 +111,9 @@ public enum Setting {
   public boolean isDynamic() {
     return switch (this) {
       case MAX_CLIENTS,
+          SCRIPT_TIMEOUT,
+          SCRIPT_MEMORY,
+          BUSY_REPLY_THRESHOLD,
           MAX_MULTI_COMMANDS,
           IDLE_TIMEOUT,
           MAXMEMORY,

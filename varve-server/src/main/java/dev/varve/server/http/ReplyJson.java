@@ -27,6 +27,7 @@ final class ReplyJson {
       // JavaScript numbers have only 53 bits.
       case Reply.Int(long value) -> Map.of("integer", Long.toString(value));
       case Reply.Decimal(String text) -> text;
+      case Reply.Resp3 typed -> convert(typed.inResp2());
       case Reply.Verbatim(String text) -> convert(Reply.bulk(text));
       case Reply.Bulk bulk -> string(bulk);
       case Reply.Array(var items) -> array(items);

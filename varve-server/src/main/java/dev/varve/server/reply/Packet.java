@@ -80,6 +80,7 @@ public final class Packet {
       case Reply.Bulk bulk -> code('$').slice(bulk.bytes(), bulk.offset(), bulk.length());
       case Reply.Decimal(String text) -> code(',').text(text);
       case Reply.Verbatim(String text) -> code('=').text(text);
+      case Reply.Resp3 typed -> reply(typed.inResp2()); // Scripts never reply across nodes.
       case Reply.Null(boolean array) -> code('_').flag(array);
       case Reply.Array(List<Reply> items) -> code('*').list(items, this::reply);
       case Reply.MapOf(List<Reply> items) -> code('%').list(items, this::reply);

@@ -41,6 +41,9 @@ public sealed interface Reply {
   /// A verbatim string, `=`, of format `txt`. RESP2: a bulk string.
   record Verbatim(String text) implements Reply {}
 
+  /// A boolean, `#`, big number, `(`, or verbatim string, `=`, that a script returns.
+  record Resp3(char type, String text, Reply inResp2) implements Reply {}
+
   /// A null, `_`. RESP2: `*-1` if `array`, otherwise `$-1`.
   record Null(boolean array) implements Reply {}
 

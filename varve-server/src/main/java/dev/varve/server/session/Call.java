@@ -29,6 +29,9 @@ final class Call implements Context {
   /// Whether the command is part of an `EXEC`.
   boolean inTransaction;
 
+  /// The script that called the command, if any. It then counts as part of a transaction.
+  @Nullable ScriptRun script;
+
   boolean retry;
 
   /// In a cluster, the shard's term when the command was admitted.
@@ -86,7 +89,7 @@ final class Call implements Context {
 
   @Override
   public boolean resp3() {
-    return session.resp3;
+    return script == null ? session.resp3 : script.resp3;
   }
 
   @Override
@@ -106,6 +109,11 @@ final class Call implements Context {
     if (!inTransaction) {
       blockOn = new Blocking.Request(keys, timeoutMillis, again);
     }
+  }
+
+  @Override
+  public boolean inScript() {
+    return script != null;
   }
 
   @Override

@@ -10,6 +10,8 @@ import dev.varve.server.shard.Shard;
 
 /// Keeps one shard's data within `maxmemory`.
 final class Capacity {
+  static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
+
   private static final System.Logger LOG = System.getLogger(Capacity.class.getName());
 
   /// How much more than the last commands added is freed at a time, after the limit was lowered.
@@ -36,9 +38,13 @@ final class Capacity {
 
   /// Rejects a command that may add data, if the data was over the limit and could not shrink.
   void check(Command<?> command) {
-    if (full && command.has(Flag.DENYOOM) && service.config().number(Setting.MAXMEMORY) > 0) {
-      throw new CommandException("OOM command not allowed when used memory > 'maxmemory'.");
+    if (command.has(Flag.DENYOOM) && isFull()) {
+      throw new CommandException(FULL);
     }
+  }
+
+  boolean isFull() {
+    return full && service.config().number(Setting.MAXMEMORY) > 0;
   }
 
   /// Measures and evicts, and returns whether work remains. Only the shard's leader may call it,

@@ -57,6 +57,7 @@ public final class CommandTable {
     Monitors.addTo(this);
     LatencyMonitor.addTo(this);
     Transactions.addTo(this);
+    Scripting.addTo(this);
     PubSub.addTo(this);
     AclCommands.addTo(this);
     ServerCommands.addTo(this);

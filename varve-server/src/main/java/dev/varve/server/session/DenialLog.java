@@ -28,7 +28,9 @@ final class DenialLog {
     Subject subject =
         new Subject(
             reason,
-            session.multi == null ? "toplevel" : "multi",
+            session.service.scripting.running != null
+                ? "lua"
+                : session.multi == null ? "toplevel" : "multi",
             Texts.truncate(object, OBJECT_BYTES_MAX),
             user);
     long now = System.currentTimeMillis();

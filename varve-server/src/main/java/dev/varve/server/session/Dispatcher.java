@@ -227,7 +227,7 @@ final class Dispatcher {
       if (service.routing != null) {
         service.routing.checkCurrent(call);
       }
-      if (call.inTransaction) {
+      if (call.inTransaction && call.script == null) {
         call.capacity().check(command);
       }
       if (monitored && !command.name().equals("exec")) {
@@ -249,7 +249,9 @@ final class Dispatcher {
       call.shard().view().rollback(savepoint);
       reply = e.reply();
     }
-    if (call.session.tracker != null && command.has(Flag.READONLY)) {
+    if (call.session.tracker != null
+        && command.has(Flag.READONLY)
+        && !Scripting.runsScript(call.entry)) {
       service.tracking.read(call, call.session.tracker);
     }
     if (monitored && command.name().equals("exec")) {
@@ -273,7 +275,7 @@ final class Dispatcher {
   }
 
   private void show(Call call) {
-    service.monitors.show(call, Texts.address(call.session.remote));
+    service.monitors.show(call, call.script != null ? "lua" : Texts.address(call.session.remote));
   }
 
   /// Finishes an offloaded command that spent `awayNanos` on other threads.
@@ -357,6 +359,7 @@ final class Dispatcher {
     return pausesReads
         || entry.command().has(Flag.WRITE)
         || entry.name().endsWith("publish")
+        || service.scripting.mayWrite(entry, args)
         || (entry.name().equals("exec") && session.multi != null && session.multi.writes());
   }
 }

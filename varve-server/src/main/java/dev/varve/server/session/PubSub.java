@@ -216,4 +216,13 @@ final class PubSub {
   void dropPublished() {
     published.clear();
   }
+
+  /// Returns a position for [#dropSince].
+  int mark() {
+    return published.size();
+  }
+
+  void dropSince(int mark) {
+    published.subList(mark, published.size()).clear();
+  }
 }

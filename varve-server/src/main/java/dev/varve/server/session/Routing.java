@@ -164,6 +164,9 @@ final class Routing {
       return decideExec(session, multi, sharded);
     }
     boolean stale = allowsStale(session, entry);
+    if (Scripting.runsScript(entry)) {
+      return decideScript(session, keys(entry, args), stale);
+    }
     if (!isData(entry) && !entry.name().equals("watch")) {
       return sharded && entry.name().endsWith("publish") && !partitions.first.leads()
           ? Route.SPREAD
@@ -191,14 +194,35 @@ final class Routing {
         : found;
   }
 
+  /// A script runs in the shard of its keys, or without keys in one that this node leads.
+  private Route decideScript(Session session, List<byte[]> keys, boolean stale) {
+    if (session.requestId != null) {
+      session.requestId = null;
+      return new Route.Refused("ERR a script cannot have a request id");
+    }
+    int shard = keys.isEmpty() ? anyLedShard() : shardOfAll(keys);
+    return shard < 0
+        ? new Route.Refused("CROSSSLOT Keys in request don't hash to the same slot")
+        : inShard(shard, keys, stale, slotOf(keys));
+  }
+
+  private int anyLedShard() {
+    return partitions.led().stream().mapToInt(Partition::id).min().orElse(0);
+  }
+
   private Route decideExec(Session session, Transactions.Multi multi, boolean sharded) {
     List<byte[]> keys = new ArrayList<>();
     session.stamps.keySet().forEach(key -> keys.add(key.key()));
     boolean stale = true;
     boolean needsFirst = false;
     boolean wide = false;
+    boolean scripts = false;
     for (Call call : multi.calls) {
-      if (isReplicated(call.entry)) {
+      if (Scripting.runsScript(call.entry)) {
+        keys.addAll(keys(call.entry, call.args));
+        stale &= allowsStale(session, call.entry);
+        scripts = true;
+      } else if (isReplicated(call.entry)) {
         List<byte[]> own = isData(call.entry) ? keys(call.entry, call.args) : List.of();
         keys.addAll(own);
         stale &= allowsStale(session, call.entry);
@@ -206,10 +230,11 @@ final class Routing {
         wide |= isData(call.entry) && own.isEmpty();
       }
     }
-    if (multi.broken || (keys.isEmpty() && !needsFirst && !wide)) {
+    if (multi.broken || (keys.isEmpty() && !needsFirst && !wide && !scripts)) {
       return Route.ANYWHERE;
     }
-    int shard = keys.isEmpty() ? 0 : shardOfAll(keys);
+    int shard =
+        !keys.isEmpty() ? shardOfAll(keys) : scripts && !needsFirst && !wide ? anyLedShard() : 0;
     if (shard < 0
         || (needsFirst && shard != 0)
         || (wide && sharded)
@@ -220,7 +245,9 @@ final class Routing {
     if (wide && found instanceof Route.Local && partitions.first.hasLocks()) {
       return Route.WAIT;
     }
-    return sharded && !keys.isEmpty() && found instanceof Route.Refused ? Route.SPREAD : found;
+    return sharded && !scripts && !keys.isEmpty() && found instanceof Route.Refused
+        ? Route.SPREAD
+        : found;
   }
 
   private static boolean allowsStale(Session session, CommandTable.Entry entry) {

@@ -136,45 +136,6 @@ final class ServerCommands {
         "admin no_multi audit:1",
         "Stops the server. Writes are kept with every option.",
         ServerCommands::shutdown);
-    addUnsupported(table);
-  }
-
-  private static void addUnsupported(CommandTable table) {
-    for (String name : List.of("script", "function")) {
-      table.add(
-          name + "|flush [ASYNC|SYNC]",
-          -2,
-          "@scripting",
-          "Succeeds; there is nothing to flush.",
-          (_, args) -> {
-            if (args.size() > 3
-                || (args.size() == 3 && !args.is(2, "sync") && !args.is(2, "async"))) {
-              throw CommandException.error(
-                  name.equals("script")
-                      ? "SCRIPT FLUSH only support SYNC|ASYNC option"
-                      : "FUNCTION FLUSH only supports SYNC|ASYNC option");
-            }
-            return Reply.OK;
-          });
-    }
-    reject(
-        table,
-        "@scripting",
-        "Varve does not support scripting; use MULTI and WATCH",
-        "eval eval_ro evalsha evalsha_ro fcall fcall_ro script|load script|exists script|kill"
-            + " function|load function|list function|delete function|dump function|restore"
-            + " function|stats function|kill");
-  }
-
-  private static void reject(CommandTable table, String traits, String reason, String names) {
-    for (String name : names.split(" ", -1)) {
-      table.add(
-          name,
-          -1,
-          traits,
-          "Returns an error: " + reason + ".",
-          (_, _) -> Reply.error("ERR " + reason));
-    }
   }
 
   private static Reply ok(Runnable action) {

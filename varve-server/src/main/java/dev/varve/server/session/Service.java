@@ -47,6 +47,7 @@ public final class Service implements AutoCloseable {
   final AuditLog audit;
   final SqlService sql;
   final Buffers buffers;
+  final Scripting scripting;
   final @Nullable Partitions partitions;
   final @Nullable Routing routing;
   final @Nullable Spreading spreading;
@@ -118,6 +119,7 @@ public final class Service implements AutoCloseable {
             clientBytes);
     users = new Users(shard.view(), config);
     logins = new Logins(config, System::nanoTime);
+    scripting = new Scripting(this);
     if (cluster == null) {
       partitions = null;
       routing = null;
@@ -172,7 +174,8 @@ public final class Service implements AutoCloseable {
     }
     stats.acceptedConnections.increment();
     Session session = new Session(this, sessionIds.incrementAndGet(), transport, remote, local);
-    shard.execute(session::opened);
+    scripting.busy.arriving.add(session);
+    shard.execute(scripting.busy::admit);
     return session;
   }
 
@@ -236,6 +239,10 @@ public final class Service implements AutoCloseable {
 
   public ServerStats stats() {
     return stats;
+  }
+
+  public boolean isRunningScript() {
+    return scripting.running != null;
   }
 
   public SqlService sql() {
@@ -316,6 +323,7 @@ public final class Service implements AutoCloseable {
     readWorkers.close();
     housekeeping.close();
     shard.close();
+    scripting.engine.close();
     if (partitions != null) {
       partitions.all().forEach(Partition::close);
     }

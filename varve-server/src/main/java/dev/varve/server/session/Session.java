@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one client and its queue of requests.
@@ -278,6 +279,27 @@ public final class Session {
       lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
       end();
     } else if (flow.shouldResumeInput(loggedIn, blocked != null)) {
+      transport.resumeInput();
+    }
+  }
+
+  /// Answers requests while another session's script holds the thread, until `answer` returns null.
+  void answerAtOnce(Function<Args, @Nullable Reply> answer) {
+    while (current == null && isOpen() && !isIdle() && unsent.isEmpty() && flow.acceptsOutput()) {
+      Pipeline pipeline = pipelines.element();
+      Reply reply = answer.apply(pipeline.requests.element());
+      if (reply == null) {
+        break;
+      }
+      current = pipeline;
+      pipeline.requests.remove();
+      reply(reply, Output.OnFailure.KEEP, null);
+      countOutput();
+      if (!unsent.isEmpty()) {
+        deliver(unsent.element(), pipeline.receivedAt, null);
+      }
+    }
+    if (flow.shouldResumeInput(loggedIn, blocked != null)) {
       transport.resumeInput();
     }
   }

@@ -135,7 +135,7 @@ final class Spreading {
     return exec.await(replies.handle((_, _) -> true), _ -> finish(multi, replies));
   }
 
-  private static boolean isPublish(Call call) {
+  static boolean isPublish(Call call) {
     return call.entry.name().endsWith("publish");
   }
 

@@ -44,7 +44,11 @@ final class Transactions {
     }
 
     boolean writes() {
-      return calls.stream().anyMatch(call -> call.entry.command().has(Flag.WRITE));
+      return calls.stream()
+          .anyMatch(
+              call ->
+                  call.entry.command().has(Flag.WRITE)
+                      || call.service.scripting.mayWrite(call.entry, call.args));
     }
   }
 

@@ -37,6 +37,7 @@ public final class ReplyEncoder {
           case Reply.Failure failure -> failure.text().length();
           case Reply.Decimal decimal -> decimal.text().length();
           case Reply.Verbatim verbatim -> verbatim.text().length();
+          case Reply.Resp3 typed -> typed.text().length();
           case Reply.Array array -> size(array.items());
           case Reply.MapOf map -> size(map.items());
           case Reply.SetOf set -> size(set.items());
@@ -68,6 +69,9 @@ public final class ReplyEncoder {
       case Reply.Decimal decimal -> counted('$', decimal.text());
       case Reply.Verbatim verbatim when resp3 -> counted('=', "txt:" + verbatim.text());
       case Reply.Verbatim verbatim -> counted('$', verbatim.text());
+      case Reply.Resp3 typed when !resp3 -> encode(typed.inResp2(), false);
+      case Reply.Resp3 typed when typed.type() == '=' -> counted('=', typed.text());
+      case Reply.Resp3 typed -> line(typed.type(), typed.text());
       case Reply.Array array -> aggregate('*', array.items(), resp3);
       case Reply.MapOf map -> aggregate(resp3 ? '%' : '*', map.items(), resp3);
       case Reply.SetOf set -> aggregate(resp3 ? '~' : '*', set.items(), resp3);

@@ -30,7 +30,7 @@ class CompatibilitySuiteTest {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(x..|.)");
 
   @Test
-  void only_scripting_cases_fail(@TempDir Path directory) throws IOException {
+  void all_cases_pass(@TempDir Path directory) throws IOException {
     Path file = OutsideData.path("data", "redis-cts", "cts.json");
     List<String> failures = new ArrayList<>();
     int cases = 0;
@@ -45,12 +45,8 @@ class CompatibilitySuiteTest {
         }
       }
     }
-    assertEquals(
-        List.of(),
-        failures.stream()
-            .filter(text -> !text.matches("(?s)(eval|script|function|fcall).*"))
-            .toList());
-    assertEquals("336 of 352", (cases - failures.size()) + " of " + cases);
+    assertEquals(List.of(), failures);
+    assertEquals(352, cases);
   }
 
   private static Optional<String> failure(RespClient client, JsonNode test) {

@@ -107,6 +107,7 @@ final class ScriptConnection implements AutoCloseable {
     String line = line();
     return switch (type) {
       case '+', '-', ':', ',' -> new Value(type, line, List.of());
+      case '#', '(' -> new Value('_', (type == '#' ? "boolean(" : "big(") + line + ")", List.of());
       case '_' -> new Value(type, "null", List.of());
       case '$', '=' -> line.equals("-1") ? new Value('_', "nil", List.of()) : string(type, line);
       case '*', '~', '>', '%' -> {

@@ -128,7 +128,7 @@ final class Sort {
 
   private List<byte[]> select(Entry entry) {
     List<byte[]> elements = read(entry);
-    if (unsorted && entry.type() == Type.SET && destination != null) {
+    if (unsorted && entry.type() == Type.SET && (destination != null || context.inScript())) {
       elements.sort(Arrays::compareUnsigned); // A stored result must be deterministic.
     }
     if (!unsorted) {

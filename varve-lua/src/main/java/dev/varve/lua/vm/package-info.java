@@ -1,0 +1,5 @@
+/// Runs compiled functions.
+@NullMarked
+package dev.varve.lua.vm;
+
+import org.jspecify.annotations.NullMarked;
