@@ -25,6 +25,7 @@ class ArchitectureTest {
           "catalog",
           "function",
           "storage",
+          "table",
           "plan",
           "exec",
           "ddl",

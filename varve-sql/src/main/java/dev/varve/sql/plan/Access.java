@@ -1,6 +1,12 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.table.IndexRanges;
+import dev.varve.sql.table.IndexSearch;
+import dev.varve.sql.table.KeyLookup;
+import dev.varve.sql.table.RowSource;
+import dev.varve.sql.table.WholeTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +18,24 @@ public sealed interface Access {
     return List.of();
   }
 
+  /// Returns the source that takes the values of [#operands].
+  RowSource source(Table table);
+
   /// Reads the whole table.
-  record Full() implements Access {}
+  record Full() implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new WholeTable(table);
+    }
+  }
 
   /// Reads at most one row by its primary key.
-  record Lookup(List<Scalar> operands) implements Access {}
+  record Lookup(List<Scalar> operands) implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new KeyLookup(table);
+    }
+  }
 
   /// Reads ranges of an ordered index.
   ///
@@ -44,6 +63,31 @@ public sealed interface Access {
     }
 
     @Override
+    public RowSource source(Table table) {
+      return new IndexRanges(
+          table,
+          index,
+          prefix.stream().map(values -> new IndexRanges.Choices(values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS)))).toList(),
+          zones.stream()
+              .map(zone -> new IndexRanges.Zone(zone.column().ordinal(), zone.upper()))
+              .toList(),
+          end(low),
+          end(high),
+          reverse,
+          optional);
+    }
+
+    private static IndexRanges.End end(@Nullable Bound bound) {
+      if (bound == null) {
+        return IndexRanges.End.OPEN;
+      }
+      if (bound.value().is(Op.PREFIX_END)) {
+        return IndexRanges.End.EXCLUSIVE_IF_GIVEN;
+      }
+      return bound.inclusive() ? IndexRanges.End.INCLUSIVE : IndexRanges.End.EXCLUSIVE;
+    }
+
+    @Override
     public List<Scalar> operands() {
       List<Scalar> all = new ArrayList<>();
       prefix.forEach(all::addAll);
@@ -64,6 +108,12 @@ public sealed interface Access {
   /// @param fallback used if neither the filters nor the ranking turn out to be selective
   record Combined(List<Access> filters, @Nullable Ranking ranking, Access fallback)
       implements Access {
+    /// Returns the fallback's source. The executor combines the others with it.
+    @Override
+    public RowSource source(Table table) {
+      return fallback.source(table);
+    }
+
     @Override
     public List<Scalar> operands() {
       List<Scalar> all = new ArrayList<>(fallback.operands());
@@ -94,5 +144,10 @@ public sealed interface Access {
   record Bound(Scalar value, boolean inclusive) {}
 
   /// Asks a plug-in index for rows that may satisfy `function(column, operands...)`.
-  record Search(Index index, String function, List<Scalar> operands) implements Access {}
+  record Search(Index index, String function, List<Scalar> operands) implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new IndexSearch(table, index, function);
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.table.FunctionRows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,5 +21,16 @@ public record TableCall(Scalar call, List<TableFunction.Field> fields, List<Var>
   /// Creates a call whose results are the values of one column.
   public static TableCall of(Scalar call, Var column) {
     return new TableCall(call, List.of(), List.of(column));
+  }
+
+  /// Returns the expressions that are evaluated before the first row.
+  public List<Scalar> operands() {
+    return functionOf(call) == null ? List.of(call) : call.args();
+  }
+
+  /// Returns the call as the executor runs it.
+  public FunctionRows.Call source() {
+    return new FunctionRows.Call(
+        functionOf(call) == null ? null : ((Scalar.Call) call).function(), fields);
   }
 }

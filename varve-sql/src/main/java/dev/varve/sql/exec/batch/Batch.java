@@ -1,5 +1,6 @@
 package dev.varve.sql.exec.batch;
 
+import dev.varve.sql.table.RowSource;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -14,7 +15,7 @@ public final class Batch {
   public static final int MAX_ROWS = 1024;
 
   /// The size at which a batch of wide rows ends early.
-  public static final int TARGET_BYTES = 256 << 10;
+  public static final int TARGET_BYTES = RowSource.Rows.TARGET_BYTES;
 
   private static final int[] ALL = IntStream.range(0, MAX_ROWS).toArray();
 

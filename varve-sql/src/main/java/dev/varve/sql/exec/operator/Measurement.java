@@ -9,10 +9,10 @@ public final class Measurement {
   private long rows;
   private long loops;
   private long nanos;
-  private @Nullable TableScan scan;
+  private @Nullable SourceScan scan;
 
   Operator wrap(Operator measured) {
-    scan = measured instanceof TableScan tableScan ? tableScan : null;
+    scan = measured instanceof SourceScan sourceScan ? sourceScan : null;
     return new Operator.Pipe(measured, measured.types) {
       @Override
       public void open(long expectedRows) {

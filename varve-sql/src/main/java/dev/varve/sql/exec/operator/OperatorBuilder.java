@@ -20,7 +20,10 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.table.FunctionRows;
+import dev.varve.sql.table.RowSource;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,11 +122,7 @@ public final class OperatorBuilder {
               new Node(
                   new CombinedScan(environment, this, r, among(r.columns(), needed)),
                   among(r.columns(), needed));
-          case Rel.Scan r ->
-              new Node(
-                  new TableScan(
-                      environment, r, among(r.columns(), needed), constants(r.access().operands())),
-                  among(r.columns(), needed));
+          case Rel.Scan r -> scan(r, among(r.columns(), needed));
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);
           case Rel.Lock r -> {
@@ -135,8 +134,7 @@ public final class OperatorBuilder {
               new Node(
                   Sources.rows(environment, types(r.columns()), r.rows().size(), values(r.rows())),
                   r.columns());
-          case Rel.Functions r ->
-              new Node(new FunctionScan(environment, r, compiler(List.of())), r.columns());
+          case Rel.Functions r -> functions(r, among(r.columns(), needed));
           case Rel.Aggregate r -> aggregate(r, needed);
           case Rel.Sort r -> sort(r, needed, false);
           case Rel.Limit r -> limit(r, needed);
@@ -165,6 +163,29 @@ public final class OperatorBuilder {
                   r.columns());
           case Rel.Join _ -> throw new IllegalArgumentException("not optimized");
         });
+  }
+
+  private Node scan(Rel.Scan scan, List<Var> layout) {
+    int[] columns = layout.stream().mapToInt(Var::ordinal).toArray();
+    Access access = scan.access();
+    return new Node(
+        new SourceScan(
+            environment,
+            access.source(scan.table()),
+            layout,
+            columns,
+            constants(access.operands())),
+        layout);
+  }
+
+  private Node functions(Rel.Functions functions, List<Var> layout) {
+    RowSource source = new FunctionRows(functions.calls().stream().map(TableCall::source).toList());
+    Evaluator[] operands =
+        constants(functions.calls().stream().flatMap(call -> call.operands().stream()).toList());
+    return new Node(
+        new SourceScan(
+            environment, source, layout, positions(layout, functions.columns()), operands),
+        layout);
   }
 
   private IntFunction<@Nullable Object[]> values(List<List<Scalar>> rows) {

@@ -1,0 +1,73 @@
+package dev.varve.sql.table;
+
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the stored rows of one cursor after another.
+class CursorRows implements RowSource.Rows {
+  /// Up to this many rows are decoded one by one, which needs no setup.
+  private static final int FEW_ROWS = 16;
+
+  private @Nullable RowCursor cursor;
+
+  CursorRows(@Nullable RowCursor first) {
+    cursor = first;
+  }
+
+  /// Opens the cursor that follows the current one, if any.
+  @Nullable RowCursor following() {
+    return null;
+  }
+
+  final boolean isAtEnd() {
+    return cursor == null;
+  }
+
+  /// Closes the current cursor, and continues with another.
+  final void continueWith(Supplier<@Nullable RowCursor> next) {
+    close();
+    cursor = next.get();
+  }
+
+  /// Stores a row, and returns the size of its large values.
+  static long store(@Nullable Object[] row, ColumnVector[] into, int position) {
+    long bytes = 0;
+    for (int i = 0; i < into.length; i++) {
+      into[i].set(position, row[i]);
+      bytes += into[i].layout == SqlType.Layout.OBJECT ? Values.memoryBytes(row[i]) : 0;
+    }
+    return bytes;
+  }
+
+  @Override
+  public int read(ColumnVector[] into, int max) {
+    int count = 0;
+    long bytes = 0;
+    while (cursor != null && max <= FEW_ROWS && count < max && bytes < TARGET_BYTES) {
+      if (cursor.next()) {
+        bytes += store(cursor.row(), into, count++);
+      } else {
+        continueWith(this::following);
+      }
+    }
+    while (cursor != null && count == 0) {
+      count = cursor.nextBatch(into, max);
+      if (count == 0) {
+        continueWith(this::following);
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public final void close() {
+    if (cursor != null) {
+      cursor.close();
+      cursor = null;
+    }
+  }
+}

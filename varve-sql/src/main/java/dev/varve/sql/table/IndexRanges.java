@@ -1,0 +1,183 @@
+package dev.varve.sql.table;
+
+import dev.varve.sql.type.ArrayValue;
+import java.util.Objects;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.IndexRange;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Ranges of an ordered index, in the index's order. The operands are the choices for each leading
+/// column, then the zone bounds, then the ends of the range on the next column.
+///
+/// @param optional whether a full scan may replace ranges that turn out to be large
+public record IndexRanges(
+    Table table,
+    Index index,
+    List<Choices> leading,
+    List<Zone> zones,
+    End low,
+    End high,
+    boolean reverse,
+    boolean optional)
+    implements RowSource {
+  /// The ranges are abandoned when they hold more than one in this many rows of a large table.
+  private static final int INDEX_SHARE = 16;
+
+  private static final int LARGE_TABLE_ROWS = 4096;
+
+  /// An end of a range. A null operand matches nothing, unless stated otherwise.
+  public enum End {
+    /// There is no operand.
+    OPEN,
+    INCLUSIVE,
+    EXCLUSIVE,
+    /// Exclusive, or open if the operand is null.
+    EXCLUSIVE_IF_GIVEN
+  }
+
+  /// The operands that give the allowed values of a leading column. None means `IS NULL`.
+  ///
+  /// @param arrays whether each operand is an array of such values
+  public record Choices(int count, boolean arrays) {}
+
+  /// An inclusive bound by which a column store skips segments.
+  public record Zone(int column, boolean upper) {}
+
+  @Override
+  public Rows open(Request request) {
+    return new Reader(request);
+  }
+
+  private final class Reader extends CursorRows {
+    private final Request request;
+    private final List<IndexRange> ranges;
+    private final List<ZoneBound> bounds;
+    private int opened;
+    private boolean mayAbandon;
+    private boolean abandoned;
+
+    Reader(Request request) {
+      super(null);
+      this.request = request;
+      ranges = ranges(request.operands());
+      bounds = zones.isEmpty() ? List.of() : bounds(request.operands());
+      mayAbandon = optional && request.expectedRows() >= LARGE_TABLE_ROWS;
+      continueWith(this::following);
+    }
+
+    @Override
+    @Nullable RowCursor following() {
+      if (abandoned || opened == ranges.size()) {
+        return null;
+      }
+      RowCursor cursor =
+          request.statement().scan(table, index, ranges.get(opened++), reverse, request.columns());
+      cursor.narrow(bounds);
+      return cursor;
+    }
+
+    /// The first rows are read before the size is estimated, because most ranges end among them.
+    @Override
+    public int read(ColumnVector[] into, int max) {
+      int count = super.read(into, max);
+      if (mayAbandon && !isAtEnd() && isLarge(request.statement())) {
+        abandoned = true;
+        continueWith(() -> request.statement().scan(table, request.columns()));
+        count = super.read(into, max);
+      }
+      mayAbandon = false;
+      return count;
+    }
+
+    private boolean isLarge(StatementContext statement) {
+      long rows = statement.rowCount(table);
+      return rows >= LARGE_TABLE_ROWS
+          && ranges.stream()
+                      .limit(8)
+                      .mapToLong(range -> statement.estimate(table, index, range))
+                      .average()
+                      .orElse(0)
+                  * ranges.size()
+                  * INDEX_SHARE
+              > rows;
+    }
+
+    @Override
+    public boolean abandonedIndex() {
+      return abandoned;
+    }
+  }
+
+  private List<ZoneBound> bounds(@Nullable Object[] arguments) {
+    List<ZoneBound> bounds = new ArrayList<>();
+    int at = leading.stream().mapToInt(Choices::count).sum();
+    for (Zone zone : zones) {
+      Object value = arguments[at++];
+      if (value != null) {
+        bounds.add(new ZoneBound(zone.column, zone.upper, value));
+      }
+    }
+    return bounds;
+  }
+
+  /// Returns the ranges in scan order.
+  private List<IndexRange> ranges(@Nullable Object[] arguments) {
+    int end = arguments.length;
+    Object to = high == End.OPEN ? null : arguments[--end];
+    Object from = low == End.OPEN ? null : arguments[--end];
+    if (matchesNothing(high, to) || matchesNothing(low, from)) {
+      return List.of();
+    }
+    List<IndexRange> ranges = new ArrayList<>();
+    for (@Nullable Object[] prefix : prefixes(arguments)) {
+      ranges.add(new IndexRange(prefix, from, low == End.INCLUSIVE, to, high == End.INCLUSIVE));
+    }
+    return reverse ? ranges.reversed() : ranges;
+  }
+
+  private static boolean matchesNothing(End end, @Nullable Object operand) {
+    return operand == null && (end == End.INCLUSIVE || end == End.EXCLUSIVE);
+  }
+
+  private List<@Nullable Object[]> prefixes(@Nullable Object[] arguments) {
+    List<@Nullable Object[]> prefixes = new ArrayList<>();
+    prefixes.add(new Object[leading.size()]);
+    for (int column = 0, at = 0; column < leading.size(); column++) {
+      int end = at + leading.get(column).count;
+      if (end == at) {
+        continue;
+      }
+      if (end == at + 1 && !leading.get(column).arrays && prefixes.size() == 1 && arguments[at] != null) {
+        prefixes.getFirst()[column] = arguments[at++];
+        continue;
+      }
+      TreeSet<Object> choices = new TreeSet<>(Values::compare);
+      while (at < end) {
+        Object choice = arguments[at++];
+        if (leading.get(column).arrays && choice instanceof ArrayValue array) {
+          array.elements().stream().filter(Objects::nonNull).forEach(choices::add);
+        } else if (choice != null) {
+          choices.add(choice);
+        }
+      }
+      List<@Nullable Object[]> longer = new ArrayList<>();
+      for (@Nullable Object[] prefix : prefixes) {
+        for (Object choice : index.descending().get(column) ? choices.descendingSet() : choices) {
+          prefix[column] = choice;
+          longer.add(prefix.clone());
+        }
+      }
+      prefixes = longer;
+    }
+    return prefixes;
+  }
+}

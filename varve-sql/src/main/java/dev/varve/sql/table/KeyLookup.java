@@ -1,0 +1,27 @@
+package dev.varve.sql.table;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.ColumnVector;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The row whose primary key equals the operands.
+public record KeyLookup(Table table) implements RowSource {
+  @Override
+  public Rows open(Request request) {
+    return new Rows() {
+      private boolean done = Arrays.asList(request.operands()).contains(null);
+
+      @Override
+      public int read(ColumnVector[] into, int max) {
+        @Nullable Object[] row =
+            done ? null : request.statement().get(table, request.operands(), request.columns());
+        done = true;
+        for (int i = 0; row != null && i < into.length; i++) {
+          into[i].set(0, row[i]);
+        }
+        return row == null ? 0 : 1;
+      }
+    };
+  }
+}

@@ -1,0 +1,11 @@
+package dev.varve.sql.table;
+
+import dev.varve.sql.catalog.Table;
+
+/// All rows of a table, whether it stores rows or columns or is a system table.
+public record WholeTable(Table table) implements RowSource {
+  @Override
+  public Rows open(Request request) {
+    return new CursorRows(request.statement().scan(table, request.columns()));
+  }
+}
