@@ -67,7 +67,12 @@ public sealed interface Access {
       return new IndexRanges(
           table,
           index,
-          prefix.stream().map(values -> new IndexRanges.Choices(values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS)))).toList(),
+          prefix.stream()
+              .map(
+                  values ->
+                      new IndexRanges.Choices(
+                          values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS))))
+              .toList(),
           zones.stream()
               .map(zone -> new IndexRanges.Zone(zone.column().ordinal(), zone.upper()))
               .toList(),

@@ -1,17 +1,17 @@
 package dev.varve.sql.table;
 
-import dev.varve.sql.type.ArrayValue;
-import java.util.Objects;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.IndexRange;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneBound;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +156,10 @@ public record IndexRanges(
       if (end == at) {
         continue;
       }
-      if (end == at + 1 && !leading.get(column).arrays && prefixes.size() == 1 && arguments[at] != null) {
+      if (end == at + 1
+          && !leading.get(column).arrays
+          && prefixes.size() == 1
+          && arguments[at] != null) {
         prefixes.getFirst()[column] = arguments[at++];
         continue;
       }

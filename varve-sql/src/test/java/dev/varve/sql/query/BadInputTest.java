@@ -1,5 +1,7 @@
 package dev.varve.sql.query;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +13,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.testing.Samples;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Mutated and oversized statements must end in a result or an ordinary SQL error.
 final class BadInputTest {
@@ -56,6 +61,56 @@ final class BadInputTest {
     }
     assertEquals(Map.of(), failures);
     assertTrue(succeeded > ROUNDS / 50);
+  }
+
+  /// Runs a script, and mutations of each statement in the state that the statement would meet.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "aggregates",
+        "changes",
+        "grouping-sets",
+        "merge",
+        "select",
+        "table-functions",
+        "with"
+      })
+  void mutated_scripts_cause_no_internal_error(String script) throws IOException {
+    String text;
+    try (InputStream in =
+        requireNonNull(getClass().getResourceAsStream("../scripts/" + script + ".sql"))) {
+      text = new String(in.readAllBytes(), UTF_8);
+    }
+    Random random = new Random(1);
+    Map<String, String> failures = new TreeMap<>();
+    for (String section : text.split("(?m)^## .*", -1)) {
+      List<String> statements =
+          section
+              .lines()
+              .filter(line -> line.matches("(?!BEGIN|COMMIT|ROLLBACK)[A-Z].* => .*"))
+              .map(line -> line.substring(0, line.lastIndexOf(" => ")))
+              .toList();
+      List<String> words = statements.stream().flatMap(sql -> tokens(sql).stream()).toList();
+      try (TestDatabase db = new TestDatabase()) {
+        for (String original : statements) {
+          for (int i = ROUNDS / 800; i >= 0; i--) {
+            String sql = i == 0 ? original : mutate(tokens(original), words, random);
+            try {
+              if (i == 0) {
+                db.rows(sql);
+              } else {
+                attempt(db, sql);
+              }
+            } catch (RuntimeException e) {
+              if (!(e instanceof SqlException error) || error.state() == SqlState.INTERNAL_ERROR) {
+                failures.putIfAbsent(e.toString(), sql + "\n");
+              }
+            }
+          }
+        }
+      }
+    }
+    assertEquals(Map.of(), failures);
   }
 
   private static List<String> tokens(String sql) {

@@ -53,6 +53,9 @@ final class SpillTest {
             + " 20000",
         "SELECT s, count(*), sum(k), min(d) FROM t GROUP BY s",
         "SELECT k, count(DISTINCT s), median(d), string_agg(s, '' ORDER BY id) FROM t GROUP BY k",
+        "SELECT s, k, GROUPING(k), count(*), bit_or(id), mode() WITHIN GROUP (ORDER BY d) FROM t"
+            + " GROUP BY ROLLUP (s, k)",
+        "WITH u AS (UPDATE t SET k = k WHERE id < 50 RETURNING repeat(s, 1000)) SELECT * FROM u",
         "SELECT a.id, b.id FROM t a JOIN t b ON a.s = b.s",
         "SELECT a.s, b.s FROM t a FULL JOIN t b ON a.k = b.k + 500 AND a.id < b.id",
         "SELECT a.s, b.s FROM t a FULL JOIN t b ON a.id = b.id / 11990 + 1 AND b.k % 3 = 0",

@@ -87,6 +87,69 @@ class PrivilegesTest {
   }
 
   @Test
+  void changes_in_with_and_merge_need_the_privileges_of_their_actions() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      Session ann = as(database, "ann");
+      run(admin, "CREATE TABLE t (id INT PRIMARY KEY, n INT)");
+      run(admin, "GRANT INSERT ON t TO ann");
+      String merge = "MERGE INTO t USING (VALUES (1), (2)) s(k) ON id = k WHEN ";
+      run(ann, "WITH i AS (INSERT INTO t VALUES (1, 1)) SELECT 1");
+      denied(
+          ann,
+          "WITH i AS (INSERT INTO t VALUES (2, 1) RETURNING *) SELECT 1",
+          "WITH d AS (DELETE FROM t) SELECT 1",
+          "WITH u AS (UPDATE t SET n = 0) INSERT INTO t VALUES (3, 3)",
+          merge + "NOT MATCHED THEN INSERT VALUES (k)");
+      run(admin, "GRANT SELECT ON t TO ann");
+      run(ann, merge + "NOT MATCHED THEN INSERT VALUES (k)");
+      denied(
+          ann,
+          merge + "MATCHED THEN DELETE",
+          merge + "NOT MATCHED BY SOURCE THEN UPDATE SET n = 0",
+          "WITH m AS (" + merge + "MATCHED AND false THEN DELETE) SELECT 1");
+      run(admin, "REVOKE SELECT ON t FROM ann");
+      run(admin, "GRANT UPDATE ON t TO ann");
+      run(ann, "UPDATE t SET (id, n) = (SELECT 1, 2 WHERE false) FROM (SELECT 1 LIMIT 0) e");
+      denied(ann, "UPDATE t SET (id, n) = (SELECT id, n)", "UPDATE t SET n = 1 RETURNING old.n");
+    }
+  }
+
+  @Test
+  void a_change_through_a_view_needs_the_callers_and_the_owners_privilege() {
+    try (Database database = Database.inMemory()) {
+      Session admin = database.session();
+      Session ann = as(database, "ann");
+      Session bob = as(database, "bob");
+      run(admin, "CREATE TABLE t (id INT PRIMARY KEY, n INT CHECK (n >= 0), pin TEXT)");
+      run(admin, "INSERT INTO t VALUES (1, 0, 'secret'), (2, 5, 'secret')");
+      run(admin, "GRANT CREATE ON SCHEMA public TO ann");
+      run(admin, "GRANT SELECT ON t TO ann");
+      run(ann, "CREATE VIEW v AS SELECT id, n FROM t WHERE id % 2 = 0");
+      run(ann, "GRANT UPDATE ON v TO bob");
+      denied(bob, "UPDATE v SET n = 1");
+      run(admin, "GRANT UPDATE, DELETE, INSERT ON t TO ann");
+      run(bob, "UPDATE v SET n = 1");
+      denied(bob, "UPDATE v SET n = n + 1", "DELETE FROM v", "UPDATE t SET n = 1");
+      run(ann, "GRANT ALL ON v TO bob");
+      assertEquals("2", run(bob, "UPDATE v SET n = 2 WHERE 10 / n > 0 RETURNING id"));
+      assertEquals(
+          "2",
+          run(
+              bob,
+              "MERGE INTO v USING (SELECT 1) s ON 10 / n > 0 WHEN MATCHED THEN UPDATE SET n = 3"
+                  + " RETURNING id"));
+      String failure = outcome(bob, "UPDATE v SET n = -1");
+      assertTrue(failure.startsWith("!23514") && !failure.contains("secret"), failure);
+      assertTrue(
+          outcome(bob, "INSERT INTO v VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 9")
+              .startsWith("!0A000"));
+      run(bob, "DELETE FROM v");
+      assertEquals("0", run(admin, "SELECT sum(n) FROM t"));
+    }
+  }
+
+  @Test
   void each_privilege_allows_only_its_statements_and_a_revoke_reaches_cached_plans() {
     try (Database database = Database.inMemory()) {
       Session admin = database.session();
