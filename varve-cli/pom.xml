@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
+      <artifactId>varve-lua</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
     </dependency>
     <dependency>
