@@ -232,4 +232,32 @@ final class CommandsTest {
           }
         });
   }
+
+  @Test
+  void keyspace_events_reach_a_follower_and_its_reads_are_not_cached() {
+    call(learner, "HELLO 3");
+    call(learner, "SUBSCRIBE __keyevent@0__:hexpired");
+    call(leader, "CONFIG SET notify-keyspace-events Eh");
+    assertEquals("1", call(leader, "HSETEX lapsing PX 1 FIELDS 1 f v"));
+    assertEquals("[message, __keyevent@0__:hexpired, lapsing]", text(learner.read()));
+    call(learner, "CLIENT TRACKING ON");
+    call(learner, "READONLY");
+    assertEquals("0", call(learner, "EXISTS lapsing"));
+    assertEquals("[invalidate, [lapsing]]", text(learner.read()));
+  }
+
+  @Test
+  void slots_and_nodes_are_described_on_every_node() {
+    call(leader, "MSET {tag}1 v {tag}2 v");
+    String slot = call(leader, "CLUSTER KEYSLOT tag");
+    awaitOnLearner("2", "CLUSTER COUNTKEYSINSLOT " + slot);
+    assertTrue(call(leader, "CLUSTER GETKEYSINSLOT " + slot + " 1").matches("\\[\\{tag}[12]]"));
+    assertEquals("-ERR Invalid slot", call(leader, "CLUSTER COUNTKEYSINSLOT 16384"));
+    assertEquals(call(leader, "CLUSTER MYSHARDID"), call(learner, "CLUSTER MYSHARDID"));
+    String id = call(learner, "CLUSTER MYID");
+    assertTrue(
+        call(leader, "CLUSTER REPLICAS " + call(leader, "CLUSTER MYID")).startsWith("[" + id));
+    assertTrue(call(leader, "CLUSTER REPLICAS " + id).endsWith("not a master"));
+    assertEquals("[[direction, to, node, " + id + "]]", call(leader, "CLUSTER LINKS"));
+  }
 }

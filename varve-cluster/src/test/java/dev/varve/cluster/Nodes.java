@@ -90,6 +90,7 @@ final class Nodes {
       case Reply.Int(long value) -> Long.toString(value);
       case Reply.Bulk bulk -> new String(bulk.bytes(), UTF_8);
       case Reply.Array array -> array.items().stream().map(Nodes::text).toList().toString();
+      case Reply.Push push -> text(Reply.array(push.items()));
       default -> "nil";
     };
   }

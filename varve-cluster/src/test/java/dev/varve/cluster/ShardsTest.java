@@ -98,6 +98,9 @@ final class ShardsTest {
       "BLPOP Kl Kl 0.001",
       "HSET Kh V V V V V V",
       "HDEL Kh V",
+      "HSETEX Kh PXAT 99999999999999 FIELDS 2 V V V V",
+      "HPEXPIRETIME Kh FIELDS 4 V V V V",
+      "MSETEX 2 Ks V Kt V XX",
       "HMGET Kh V V",
       "HLEN Kh",
       "SADD Ke V V V V",
@@ -355,5 +358,79 @@ final class ShardsTest {
       }
     }
     load.join();
+  }
+
+  private void configure(String settings) {
+    for (int node = 0; node < 2; node++) {
+      assertEquals("OK", cluster.call(node, "CONFIG SET " + settings));
+    }
+  }
+
+  private RespClient leaderOf(String key) {
+    return other.at(
+        Nodes.movedTo(Nodes.text(other.at(cluster.port(0)).call("EXISTS", key)), cluster.port(0)));
+  }
+
+  @Test
+  void leaders_publish_the_events_of_a_command_across_shards_once() {
+    client.call("SET a v");
+    List<RespClient> nodes = List.of(other.at(cluster.port(0)), other.at(cluster.port(1)));
+    nodes.forEach(node -> node.call("PSUBSCRIBE", "__keyspace*"));
+    configure("notify-keyspace-events KA");
+    assertEquals("OK", client.call("RENAME a b"));
+    assertEquals("[v, nil]", client.call("MGET b a"));
+    configure("notify-keyspace-events A");
+    List<String> events = new ArrayList<>();
+    for (RespClient node : nodes) {
+      for (String each = Nodes.text(node.call("PING"));
+          each.startsWith("[pmessage");
+          each = Nodes.text(node.read())) {
+        events.add(each.substring(each.lastIndexOf(':') + 1));
+      }
+    }
+    assertEquals(List.of("a, rename_from]", "b, rename_to]"), events.stream().sorted().toList());
+  }
+
+  @Test
+  void tracked_keys_are_invalidated_by_transactions_and_migrations() {
+    RespClient cache = leaderOf("a");
+    cache.call("HELLO", "3");
+    cache.call("CLIENT", "TRACKING", "ON");
+    cache.call("GET", "a");
+    client.call("MSET a 1 b 2");
+    assertEquals("[invalidate, [a]]", Nodes.text(cache.read()));
+    assertEquals("[1, 2]", Nodes.text(cache.call("MGET", "a", "b")));
+    assertEquals("[invalidate, [a, b]]", Nodes.text(cache.read()));
+    cache.call("GET", "{a}missing");
+    move(15495, 15495, 1);
+    assertEquals("[invalidate, nil]", Nodes.text(cache.read()));
+  }
+
+  @Test
+  void fields_expire_after_their_slot_has_moved() {
+    client.call("HSETEX a PX 500 FIELDS 1 f v");
+    move(15495, 15495, 1);
+    Nodes.await(
+        () -> "the hash stays", () -> (client.call("DBSIZE") + other.call("DBSIZE")).equals("00"));
+  }
+
+  @Test
+  void each_shard_keeps_to_maxmemory_and_every_node_answers_wait() {
+    String value = "v".repeat(3000);
+    configure("maxmemory 10000");
+    try {
+      IntStream.range(0, 4)
+          .forEach(i -> assertEquals("OK", client.call("SET {a}" + i + " " + value)));
+      assertTrue(client.call("MSET a 1 b 2").startsWith("-OOM"));
+      assertEquals("OK", client.call("SET b 2"));
+      configure("maxmemory-policy allkeys-lru");
+      assertEquals("OK", client.call("MSET a 1 b 2"));
+      assertEquals("3", client.call("EXISTS {a}0 {a}1 {a}2 {a}3"));
+    } finally {
+      configure("maxmemory 0 maxmemory-policy noeviction");
+    }
+    for (int node = 0; node < 2; node++) {
+      assertEquals("0", Nodes.text(other.at(cluster.port(node)).call("WAIT", "0", "0")));
+    }
   }
 }

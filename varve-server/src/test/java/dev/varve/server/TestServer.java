@@ -8,6 +8,8 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.Service;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.LocalCommitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,9 +29,13 @@ public final class TestServer implements AutoCloseable {
 
   /// Takes ownership of `store`.
   public TestServer(Store store, String... settings) {
+    this(store, new LocalCommitter(store), settings);
+  }
+
+  public TestServer(Store store, Committer committer, String... settings) {
     this.store = store;
     try {
-      this.server = VarveServer.start(store, config(settings));
+      this.server = VarveServer.start(store, config(settings), committer);
     } catch (RuntimeException e) {
       store.close();
       throw e;
