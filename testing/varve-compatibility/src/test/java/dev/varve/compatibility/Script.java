@@ -35,13 +35,26 @@ record Script(Path file, Map<String, List<Step>> sections) {
 
   static List<Script> readAll(Path directory) throws IOException {
     List<Script> scripts = new ArrayList<>();
+    Map<String, String> corrections = corrections(directory.resolveSibling("corrections.txt"));
     for (Path file : Release.list(directory)) {
-      scripts.add(read(file));
+      scripts.add(read(file, corrections));
     }
     return scripts;
   }
 
-  private static Script read(Path file) throws IOException {
+  /// Maps the recorded lines that were wrong to the right ones.
+  private static Map<String, String> corrections(Path file) throws IOException {
+    Map<String, String> corrections = new LinkedHashMap<>();
+    List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    for (int i = 0; i < lines.size(); i++) {
+      if (lines.get(i).startsWith("+ ")) {
+        corrections.put(lines.get(i - 1).substring(2), lines.get(i).substring(2));
+      }
+    }
+    return corrections;
+  }
+
+  private static Script read(Path file, Map<String, String> corrections) throws IOException {
     Map<String, List<Step>> sections = new LinkedHashMap<>();
     List<Step> steps = new ArrayList<>();
     for (String line : Files.readAllLines(file)) {
@@ -49,7 +62,7 @@ record Script(Path file, Map<String, List<Step>> sections) {
         steps = new ArrayList<>();
         sections.put(line.substring(1, line.length() - 1), steps);
       } else if (line.startsWith("= ")) {
-        steps.getLast().reply().add(line.substring(2));
+        steps.getLast().reply().add(corrections.getOrDefault(line.substring(2), line.substring(2)));
       } else if (line.startsWith(" ")) {
         steps.add(new Step(steps.removeLast().text() + " " + line.strip(), new ArrayList<>()));
       } else if (!line.isEmpty() && !line.startsWith("#")) {

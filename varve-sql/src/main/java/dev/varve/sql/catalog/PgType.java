@@ -17,13 +17,10 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
   /// Types that Varve reads as another, unless it has a type of that identifier.
   private static final List<PgType> ALIASES =
       List.of(
-          new PgType(19, "name", 64, SqlType.TEXT),
           new PgType(26, "oid", 4, SqlType.BIGINT),
           new PgType(600, "point", 16, SqlType.POINT),
-          new PgType(1042, "bpchar", -1, SqlType.TEXT),
           new PgType(1043, "varchar", -1, SqlType.TEXT),
-          new PgType(1015, "_varchar", -1, SqlType.TEXT.array()),
-          new PgType(3802, "jsonb", -1, SqlType.JSON));
+          new PgType(1015, "_varchar", -1, SqlType.TEXT.array()));
 
   private static final Map<Long, PgType> BY_OID = new LinkedHashMap<>();
 

@@ -46,4 +46,9 @@ public interface FunctionContext extends TypeContext {
 
   /// Sends a notice or a warning to the client.
   default void notice(Notice notice) {}
+
+  @Override
+  default boolean escapesBytes() {
+    return settings().escapesBytes();
+  }
 }

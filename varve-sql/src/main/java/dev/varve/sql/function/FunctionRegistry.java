@@ -125,6 +125,7 @@ public final class FunctionRegistry {
   }
 
   private @Nullable Object guarded(String name, ScalarFunction function, Arguments arguments) {
+    Values.export(arguments.values(), arguments.context());
     try {
       return Casts.assign(Values.of(function.body().apply(arguments)), arguments.resultType());
     } catch (SqlException e) {

@@ -4,22 +4,20 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.ValueCodec;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.UnicodeEscapes;
 import dev.varve.sql.type.Values;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
+import java.text.Normalizer;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
-/// Functions on text and bytes. Positions count code points from 1.
+/// Functions on text. Positions count code points from 1.
 final class TextFunctions {
   private TextFunctions() {}
 
@@ -28,7 +26,8 @@ final class TextFunctions {
     f.add("upper ucase(text) text", a -> a.text(0).toUpperCase(Locale.ROOT));
     f.add("length len char_length character_length(text) int", a -> length(a.text(0)));
     f.add("octet_length(text) int", a -> (long) a.text(0).getBytes(UTF_8).length);
-    f.add("||(any, any) text", a -> join("", a, 0));
+    f.add("octet_length(bpchar) int", a -> (long) a.get(0).toString().getBytes(UTF_8).length);
+    f.add("||(any, any) text", TextFunctions::concatenate);
     f.add("concat(any) text", a -> join("", a, 0), VARIADIC, ACCEPTS_NULL);
     f.add(
         "concat_ws(text, any) text",
@@ -40,7 +39,7 @@ final class TextFunctions {
     f.add("ltrim(text, text?) text", a -> trim(a, true, false));
     f.add("rtrim(text, text?) text", a -> trim(a, false, true));
     f.add("replace(text, text, text) text", a -> replace(a, a.text(0), a.text(1), a.text(2)));
-    f.add("reverse(text) text", a -> new StringBuilder(a.text(0)).reverse().toString());
+    f.add("reverse(text) text", TextFunctions::reverse);
     f.add("left leftstr str_left(text, int) text", a -> slice(a.text(0), 0, kept(a)));
     f.add(
         "right rightstr str_right(text, int) text",
@@ -48,31 +47,33 @@ final class TextFunctions {
     f.add("repeat(text, int) text", a -> repeat(a, a.text(0), a.integer(1)));
     f.add("lpad(text, int, text?) text", a -> padding(a) + slice(a.text(0), 0, a.integer(1)));
     f.add("rpad(text, int, text?) text", a -> slice(a.text(0), 0, a.integer(1)) + padding(a));
-    f.add(
-        "strpos instr(text, text) int",
-        a ->
-            (long)
-                (a.text(1).isEmpty()
-                    ? 1
-                    : a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)) + 1)));
-    f.add("starts_with(text, text) bool", a -> a.text(0).startsWith(a.text(1)));
+    f.add("strpos instr(text, text) int", TextFunctions::position);
+    f.add("starts_with ^@(text, text) bool", a -> a.text(0).startsWith(a.text(1)));
     f.add("split_part(text, text, int) text", TextFunctions::splitPart);
     f.add("initcap(text) text", a -> capitalize(a));
     f.add("translate(text, text, text) text", TextFunctions::translate);
     f.add("ascii(text) int", a -> a.text(0).isEmpty() ? 0L : a.text(0).codePointAt(0));
     f.add("chr(int) text", a -> character((int) a.integer(0)));
-    f.add("md5(text) text", a -> HexFormat.of().formatHex(digest("MD5", a)));
-    RegexFunctions.addTo(f);
-    f.add("length len octet_length(bytea) int", a -> (long) ((byte[]) a.get(0)).length);
-    f.add("||(bytea, bytea) bytea", a -> concat(a, (byte[]) a.get(0), (byte[]) a.get(1)));
-    f.add("sha256(bytea) bytea", a -> digest("SHA-256", a));
+    f.add("overlay(text, text, int, int?) text", TextFunctions::overlay);
+    f.add("bit_length(text) int", a -> 8L * a.text(0).getBytes(UTF_8).length);
+    f.add("casefold(text) text", a -> foldCase(a.text(0)));
+    f.add("unistr(text) text", a -> UnicodeEscapes.resolve(a.text(0), '\\', true));
+    f.add("normalize(text, text?) text", TextFunctions::normalize);
+    f.add("is_normalized(text, text?) bool", a -> Normalizer.isNormalized(a.text(0), form(a)));
     f.add(
-        "encode(bytea, text) text",
-        a ->
-            isHex(a)
-                ? HexFormat.of().formatHex((byte[]) a.get(0))
-                : Base64.getEncoder().encodeToString((byte[]) a.get(0)));
-    f.add("decode(text, text) bytea", TextFunctions::decode);
+        "unicode_assigned(text) bool", a -> a.text(0).codePoints().allMatch(Character::isDefined));
+    addRadix(f, "to_bin", 2);
+    addRadix(f, "to_oct", 8);
+    addRadix(f, "to_hex", 16);
+    RegexFunctions.addTo(f);
+    BytesFunctions.addTo(f);
+    FormatFunctions.addTo(f);
+    SplitFunctions.addTo(f);
+  }
+
+  private static void addRadix(Builtins f, String name, int radix) {
+    f.add(name + "(int) text", a -> Integer.toUnsignedString((int) a.integer(0), radix));
+    f.add(name + "(bigint) text", a -> Long.toUnsignedString(a.integer(0), radix));
   }
 
   private static long length(String text) {
@@ -119,7 +120,7 @@ final class TextFunctions {
         : text.substring(text.offsetByCodePoints(0, start), text.offsetByCodePoints(0, end));
   }
 
-  private static String substring(Arguments a) {
+  static String substring(Arguments a) {
     long count = a.count() > 2 ? a.integer(2) : 1L << 40;
     if (count < 0) {
       throw new SqlException(SqlState.SUBSTRING_ERROR, "a substring's length cannot be negative");
@@ -127,17 +128,25 @@ final class TextFunctions {
     return slice(a.text(0), a.integer(1) - 1, a.integer(1) - 1 + count);
   }
 
+  private static String concatenate(Arguments a) {
+    String left = Values.toText(a.get(0), a.types().get(0), a.context());
+    String right = Values.toText(a.get(1), a.types().get(1), a.context());
+    Builtins.checkSize(a, (long) left.length() + right.length());
+    return left + right;
+  }
+
   private static String join(String separator, Arguments a, int first) {
     StringJoiner result = new StringJoiner(separator);
     for (int i = first; i < a.count(); i++) {
       if (a.values()[i] != null) {
-        Builtins.checkSize(a, result.add(Values.toText(a.get(i))).length());
+        Builtins.checkSize(
+            a, result.add(Values.output(a.get(i), a.types().get(i), a.context())).length());
       }
     }
     return result.toString();
   }
 
-  private static String trim(Arguments a, boolean leading, boolean trailing) {
+  static String trim(Arguments a, boolean leading, boolean trailing) {
     String text = a.text(0);
     String unwanted = a.text(1, " ");
     int start = 0;
@@ -220,32 +229,43 @@ final class TextFunctions {
     return Character.toString(code);
   }
 
-  private static byte[] concat(Arguments a, byte[] left, byte[] right) {
-    Builtins.checkSize(a, (long) left.length + right.length);
-    return ByteBuffer.allocate(left.length + right.length).put(left).put(right).array();
+  static String reverse(Arguments a) {
+    return new StringBuilder(a.text(0)).reverse().toString();
   }
 
-  private static byte[] digest(String algorithm, Arguments a) {
-    try {
-      return MessageDigest.getInstance(algorithm).digest(ValueCodec.toBytes(a.get(0)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED, "this JVM does not provide " + algorithm, e);
+  static long position(Arguments a) {
+    int at = a.text(0).indexOf(a.text(1));
+    return at < 0 ? 0 : 1 + a.text(0).codePointCount(0, at);
+  }
+
+  static String overlay(Arguments a) {
+    long start = a.integer(2);
+    if (start < 1) {
+      throw new SqlException(SqlState.SUBSTRING_ERROR, "a substring's length cannot be negative");
     }
+    long end = start + (a.count() > 3 ? a.integer(3) : length(a.text(1)));
+    String head = slice(a.text(0), 0, start - 1);
+    String tail = slice(a.text(0), Casts.checkRange(end, SqlType.INTEGER) - 1, Long.MAX_VALUE);
+    Builtins.checkSize(a, (long) head.length() + a.text(1).length() + tail.length());
+    return head + a.text(1) + tail;
   }
 
-  private static boolean isHex(Arguments a) {
-    if (!a.text(1).equals("hex") && !a.text(1).equals("base64")) {
-      throw Builtins.invalid("the encoding must be 'hex' or 'base64'");
-    }
-    return a.text(1).equals("hex");
+  private static String foldCase(String text) {
+    return text.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT).replace('ς', 'σ');
   }
 
-  private static byte[] decode(Arguments a) {
+  private static Normalizer.Form form(Arguments a) {
     try {
-      return isHex(a) ? HexFormat.of().parseHex(a.text(0)) : Base64.getDecoder().decode(a.text(0));
+      return Normalizer.Form.valueOf(a.text(1, "NFC").toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException _) {
-      throw Builtins.invalid("invalid " + a.text(1) + " data: " + Values.describe(a.text(0)));
+      throw Builtins.invalid("invalid normalization form: " + Values.describe(a.text(1)));
     }
+  }
+
+  private static String normalize(Arguments a) {
+    a.context().chargeScratch(8L * a.text(0).length());
+    String normal = Normalizer.normalize(a.text(0), form(a));
+    Builtins.checkSize(a, normal.length());
+    return normal;
   }
 }

@@ -6,6 +6,8 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class StreamingResult implements SqlResult {
   private final @Nullable Cancellation cancellation;
 
   private @Nullable Object @Nullable [] first;
+  private boolean exports;
   private boolean exhausted;
   private boolean closed;
 
@@ -32,13 +35,16 @@ final class StreamingResult implements SqlResult {
     this.session = session;
     this.columns = columns;
     this.rows = rows;
+    for (ResultColumn column : columns) {
+      exports |= column.type().kind() == SqlType.Kind.OTHER;
+    }
     this.context = context;
     this.cancellation = cancellation;
   }
 
   /// Computes the first row, so that most errors are thrown by the execution itself.
   void start() {
-    first = rows.next();
+    first = exported(rows.next());
     exhausted = first == null;
 
     context.keepOpen();
@@ -72,7 +78,7 @@ final class StreamingResult implements SqlResult {
       Object[] row = null;
       try {
         session.interrupts.check();
-        row = exhausted ? null : rows.next();
+        row = exhausted ? null : exported(rows.next());
         exhausted = row == null;
         return row;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
@@ -84,6 +90,15 @@ final class StreamingResult implements SqlResult {
         }
       }
     }
+  }
+
+  private @Nullable Object @Nullable [] exported(@Nullable Object @Nullable [] row) {
+    if (!exports || row == null) {
+      return row;
+    }
+    @Nullable Object[] copy = row.clone();
+    Values.export(copy, context);
+    return copy;
   }
 
   StatementContext context() {

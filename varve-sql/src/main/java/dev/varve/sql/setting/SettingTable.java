@@ -45,6 +45,16 @@ public final class SettingTable {
   /// The number of candidates that a vector search keeps; 0 leaves it to the index.
   public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
 
+  /// The text forms of `bytea`.
+  public enum ByteaOutput {
+    HEX,
+    ESCAPE
+  }
+
+  /// The form in which `bytea` is written.
+  public static final Setting<ByteaOutput> BYTEA_OUTPUT =
+      add("bytea_output", ByteaOutput.HEX, oneOf(ByteaOutput.class));
+
   /// The least severe notices that the client receives.
   public static final Setting<Notice.Level> CLIENT_MIN_MESSAGES =
       add("client_min_messages", Notice.Level.NOTICE, oneOf(Notice.Level.class));
@@ -87,8 +97,6 @@ public final class SettingTable {
     fixed("IntervalStyle", "postgres", "postgres", REPORTED);
 
     fixed("extra_float_digits", "1", "[123]");
-
-    fixed("bytea_output", "hex", "hex");
 
     fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?", REPORTED);
     fixed("standard_conforming_strings", "on", "on|true", REPORTED);

@@ -280,4 +280,9 @@ public final class Settings implements TypeContext {
             + Names.quote(name)
             + Names.suggest(name, SettingTable.all().stream().map(Setting::name).toList()));
   }
+
+  @Override
+  public boolean escapesBytes() {
+    return get(SettingTable.BYTEA_OUTPUT) == SettingTable.ByteaOutput.ESCAPE;
+  }
 }

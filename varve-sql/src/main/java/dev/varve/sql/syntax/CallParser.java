@@ -29,12 +29,17 @@ final class CallParser {
       case "extract" -> closed(extract(at));
       case "position" -> closed(position(at));
       case "substring" -> closed(substring(at));
+      case "overlay" -> closed(overlay(at));
+      case "normalize" -> closed(normalize(at));
       case "trim" -> closed(trim(at));
       case "match" -> closed(match(at));
       case "row" ->
           closed(
               new Expr.Operation("row", in.at(")") ? List.of() : in.list(exprs::expression), at));
-      default -> ordinary(name, at);
+      default ->
+          SqlJsonParser.FUNCTIONS.contains(name)
+              ? new SqlJsonParser(in, exprs, queries, at).function(name)
+              : ordinary(name, at);
     };
   }
 
@@ -72,13 +77,67 @@ final class CallParser {
 
   private Expr substring(int at) {
     List<Expr> arguments = in.list(exprs::expression);
-    if (in.at("from") || in.at("for")) {
+    if (in.accept("similar")) {
+      arguments.add(exprs.expression());
+      in.expect("escape");
+      arguments.add(exprs.expression());
+    } else if (in.accept("for")) {
+      Expr count = exprs.expression();
       arguments.add(in.accept("from") ? exprs.expression() : new Expr.Literal(1L, at));
+      arguments.add(count);
+    } else {
+      fromAndFor(arguments);
+    }
+    return new Expr.Call("substring", arguments, at);
+  }
+
+  private void fromAndFor(List<Expr> arguments) {
+    if (in.accept("from")) {
+      arguments.add(exprs.expression());
       if (in.accept("for")) {
         arguments.add(exprs.expression());
       }
     }
-    return new Expr.Call("substring", arguments, at);
+  }
+
+  /// Parses the rest of `SIMILAR TO`.
+  Expr similar(Expr text, int at) {
+    in.expect("to");
+    List<Expr> pattern = new ArrayList<>(List.of(exprs.operand()));
+    if (in.accept("escape")) {
+      pattern.add(exprs.operand());
+    }
+    return new Expr.Operation(
+        "~", List.of(text, new Expr.Call("similar_to_escape", pattern, at)), at);
+  }
+
+  /// Parses `JSON` or `NORMALIZED` after `IS`.
+  Expr property(Expr operand, int at) {
+    if (in.accept("json")) {
+      return new SqlJsonParser(in, exprs, queries, at).isJson(operand);
+    }
+    String form = in.peek(1).is("normalized") ? in.next().text() : "nfc";
+    if (!in.accept("normalized")) {
+      throw in.expected("NULL, TRUE, FALSE, DISTINCT FROM, JSON or NORMALIZED");
+    }
+    return new Expr.Call("is_normalized", List.of(operand, new Expr.Literal(form, at)), at);
+  }
+
+  private Expr overlay(int at) {
+    List<Expr> arguments = in.list(exprs::expression);
+    if (in.accept("placing")) {
+      arguments.add(exprs.expression());
+      fromAndFor(arguments);
+    }
+    return new Expr.Call("overlay", arguments, at);
+  }
+
+  private Expr normalize(int at) {
+    List<Expr> arguments = new ArrayList<>(List.of(exprs.expression()));
+    if (in.accept(",")) {
+      arguments.add(new Expr.Literal(in.optionValue(), at));
+    }
+    return new Expr.Call("normalize", arguments, at);
   }
 
   private Expr trim(int at) {
@@ -132,6 +191,12 @@ final class CallParser {
       in.expect("(");
       order = closed(queries.orderBy());
     }
+    return aggregate(name, arguments, distinct, order, at);
+  }
+
+  /// Parses the `FILTER` and `OVER` clauses of a call.
+  Expr aggregate(
+      String name, List<Expr> arguments, boolean distinct, List<Query.Order> order, int at) {
     Expr filter = null;
     if (in.accept("filter", "(")) {
       in.expect("where");

@@ -89,6 +89,7 @@ final class ExprParser {
       case "is", "isnull", "notnull" -> IS;
       case "=", "<>", "<", "<=", ">", ">=" -> COMPARISON;
       case "between", "in", "like", "ilike" -> PREDICATE;
+      case "similar" -> in.peek(ahead + 1).is("to") ? PREDICATE : 0;
       case "not" -> ahead == 0 && precedence(1) == PREDICATE ? PREDICATE : 0;
 
       case "+", "-" -> SUM;
@@ -183,7 +184,7 @@ final class ExprParser {
     if (in.accept("distinct", "from")) {
       return not(!negated, operation("is", at, left, expression(COMPARISON)));
     }
-    throw in.expected("NULL, TRUE, FALSE or DISTINCT FROM");
+    return not(negated, calls.property(left, at));
   }
 
   private Expr comparison(Expr left, String operator, int at) {
@@ -204,6 +205,9 @@ final class ExprParser {
   }
 
   private Expr predicate(Expr left, String operator, int at) {
+    if (operator.equals("similar")) {
+      return calls.similar(left, at);
+    }
     if (operator.equals("in") && queries.atSubquery()) {
       return new Expr.Any(left, "=", queries.parenthesized(), at);
     }

@@ -55,6 +55,9 @@ final class Lexer {
       at++;
       return quoted(c == 'x' || c == 'X' ? Kind.HEX : Kind.STRING, start, c == 'e' || c == 'E');
     }
+    if (peek(1) == '&' && (c == 'u' || c == 'U') && (peek(2) == '\'' || peek(2) == '"')) {
+      return taken(QuotedText.unicode(sql, start));
+    }
     if (isDigit(c) || (c == '.' && isDigit(peek(1)))) {
       return number(start);
     }
@@ -129,47 +132,12 @@ final class Lexer {
   }
 
   private Token quoted(Kind kind, int start, boolean escapes) {
-    char quote = sql.charAt(at++);
-    int close = sql.indexOf(quote, at);
-    if (close >= 0 && !escapes && (close + 1 == sql.length() || sql.charAt(close + 1) != quote)) {
-      String plain = sql.substring(at, close);
-      at = close + 1;
-      return new Token(kind, plain, start, at);
-    }
-    StringBuilder text = new StringBuilder();
-    while (at < sql.length()) {
-      char c = sql.charAt(at++);
-      if (c == quote) {
-        if (peek(0) != quote) {
-          return new Token(kind, text.toString(), start, at);
-        }
-        at++;
-      } else if (escapes && c == '\\' && at < sql.length()) {
-        c = escape();
-      }
-      text.append(c);
-    }
-    return new Token(Kind.UNTERMINATED, quote == '\'' ? "string" : "quoted name", start, at);
+    return taken(QuotedText.read(kind, sql, start, at, escapes));
   }
 
-  private char escape() {
-    if (Character.digit(peek(0), 8) >= 0) {
-      return code(8, 3);
-    }
-    char c = sql.charAt(at++);
-    if ((c == 'u' || c == 'x') && Character.digit(peek(0), 16) >= 0) {
-      return code(16, c == 'u' ? 4 : 2);
-    }
-    int known = "nrtbf".indexOf(c);
-    return known < 0 ? c : "\n\r\t\b\f".charAt(known);
-  }
-
-  private char code(int radix, int maxDigits) {
-    int code = 0;
-    for (int i = 0; i < maxDigits && Character.digit(peek(0), radix) >= 0; i++) {
-      code = code * radix + Character.digit(sql.charAt(at++), radix);
-    }
-    return (char) code;
+  private Token taken(Token token) {
+    at = token.end();
+    return token;
   }
 
   private boolean skipBlockComment() {

@@ -12,6 +12,8 @@ record Token(Kind kind, String text, int start, int end) {
     SYMBOL,
     /// A string, name or comment without its closing mark; the text says which.
     UNTERMINATED,
+    /// A string or name with an invalid escape; the text is the message.
+    MALFORMED,
     END
   }
 

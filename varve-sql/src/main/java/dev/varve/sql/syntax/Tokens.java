@@ -384,6 +384,9 @@ final class Tokens {
   }
 
   SqlException expected(String what) {
+    if (current.kind() == Kind.MALFORMED) {
+      return error(SqlState.SYNTAX_ERROR, current.text());
+    }
     if (current.kind() == Kind.UNTERMINATED) {
       return error(SqlState.SYNTAX_ERROR, "unterminated " + current.text());
     }

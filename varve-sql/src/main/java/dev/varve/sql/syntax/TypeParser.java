@@ -8,6 +8,9 @@ import java.util.Set;
 final class TypeParser {
   private static final Set<String> CONTINUATIONS = Tokens.words("precision varying");
 
+  /// The types whose length is 1 by default, except before a literal.
+  private static final Set<String> FIXED_TEXT = Tokens.words("char character nchar");
+
   private TypeParser() {}
 
   static TypeName parse(Tokens in) {
@@ -16,6 +19,7 @@ final class TypeParser {
     }
     int at = in.position();
     String schema = null;
+    boolean keyword = in.peek().kind() == Kind.WORD && !in.peek(1).is(".");
     String name = in.name().text();
     while (in.accept(".")) {
       schema = name.equals("pg_catalog") ? null : name;
@@ -33,6 +37,13 @@ final class TypeParser {
     } else if (in.accept("with", "time")) {
       in.expect("zone");
       name += "tz";
+    }
+    if (schema == null && name.equals("char") && !keyword) {
+      name = "\"char\"";
+    } else if (arguments.isEmpty()
+        && FIXED_TEXT.contains(name)
+        && in.peek().kind() != Kind.STRING) {
+      arguments = List.of(1);
     }
     return new TypeName(schema, name, arguments, arraySuffix(in), at);
   }

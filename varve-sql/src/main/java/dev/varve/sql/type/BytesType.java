@@ -1,7 +1,5 @@
 package dev.varve.sql.type;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -56,14 +54,14 @@ final class BytesType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return text.startsWith("\\x")
-        ? HexFormat.of().parseHex(text, 2, text.length())
-        : text.getBytes(UTF_8);
+    return ByteText.parse(text);
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    return "\\x" + HexFormat.of().formatHex((byte[]) value);
+    return context.escapesBytes()
+        ? ByteText.toEscaped((byte[]) value, true)
+        : "\\x" + HexFormat.of().formatHex((byte[]) value);
   }
 
   @Override

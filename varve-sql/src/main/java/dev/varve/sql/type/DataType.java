@@ -156,6 +156,12 @@ public abstract class DataType {
     return value;
   }
 
+  /// Returns the object that applications receive for a value. The methods for text and for
+  /// PostgreSQL's binary form must accept it too.
+  public Object export(Object value, TypeContext context) {
+    return value;
+  }
+
   /// Compares two values, in the order of [#writeKey].
   public int compare(Object a, Object b) {
     return Arrays.compareUnsigned(toBytes(a), toBytes(b));

@@ -1,48 +1,139 @@
 package dev.varve.sql.type;
 
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON document, held and compared as compact text with members in their original order.
+/// A JSON document held as text. Documents are compared by their [compact][#compact] text.
 ///
-/// @param text valid, compact JSON; use [#parse] for any other text
-public record Json(String text) {
+/// @param text valid JSON; use [#parse] or [#verbatim] for any other text
+public record Json(String text) implements JsonValue {
   /// Validates a document and removes its insignificant whitespace.
   public static Json parse(String text) {
     return new Json(JsonText.compact(text));
   }
 
-  /// Converts a SQL value to JSON.
+  /// Validates a document and keeps its text, as a cast to `json` does.
+  public static Json verbatim(String text) {
+    return new Json(JsonText.validate(text));
+  }
+
+  /// Converts a SQL value to compact JSON.
   public static Json of(@Nullable Object value) {
     return switch (value) {
       case null -> new Json("null");
-      case Json json -> json;
+      case JsonValue json -> new Json(new Json(json.toString()).compact());
       case Double d when !Double.isFinite(d) -> of(d.toString());
       case Boolean _, Number _, float[] _ -> new Json(Values.toText(value));
-      default -> new Json(JsonText.quote(Values.toText(value)));
+      default -> new Json(appendQuoted(new StringBuilder(), Values.toText(value)).toString());
     };
   }
 
-  /// Returns an object's member, or null if there is none.
+  /// Appends a JSON string, and returns `out`.
+  public static StringBuilder appendQuoted(StringBuilder out, String value) {
+    out.append('"');
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c >= ' ' && c != '"' && c != '\\') {
+        out.append(c);
+      } else if ("\"\\\b\f\n\r\t".indexOf(c) >= 0) {
+        out.append('\\').append("\"\\bfnrt".charAt("\"\\\b\f\n\r\t".indexOf(c)));
+      } else {
+        out.append("\\u").append(HexFormat.of().toHexDigits(c));
+      }
+    }
+    return out.append('"');
+  }
+
+  /// Returns the text without insignificant whitespace and needless escapes.
+  public String compact() {
+    return JsonScanner.isCompact(text) ? text : JsonText.compact(text);
+  }
+
+  @Override
+  public Shape shape() {
+    return switch (text.charAt(JsonScanner.skipSeparators(text, 0))) {
+      case '{' -> Shape.OBJECT;
+      case '[' -> Shape.ARRAY;
+      case '"' -> Shape.STRING;
+      case 't', 'f' -> Shape.BOOLEAN;
+      case 'n' -> Shape.NULL;
+      default -> Shape.NUMBER;
+    };
+  }
+
+  /// Returns an object's last member of this name, or null if there is none.
+  @Override
   public @Nullable Json member(String name) {
-    List<Json> found = text.startsWith("{") ? JsonText.children(text, name) : List.of();
-    return found.isEmpty() ? null : found.getLast();
+    List<Json> children = children(Shape.OBJECT);
+    for (int i = children.size() - 2; i >= 0; i -= 2) {
+      if (children.get(i).string().equals(name)) {
+        return children.get(i + 1);
+      }
+    }
+    return null;
   }
 
   /// Returns a new map of an object's members, in order; it is empty for any other document.
   public Map<String, Json> members() {
-    return JsonText.members(text.startsWith("{") ? text : "{}");
+    Map<String, Json> members = new LinkedHashMap<>();
+    entries().forEach(member -> members.put(member.key(), (Json) member.value()));
+    return members;
   }
 
-  /// Returns an array's elements, or an empty list for any other document.
+  @Override
+  public List<Member> entries() {
+    List<Json> children = children(Shape.OBJECT);
+    List<Member> entries = new ArrayList<>();
+    for (int i = 0; i < children.size(); i += 2) {
+      entries.add(new Member(children.get(i).string(), children.get(i + 1)));
+    }
+    return entries;
+  }
+
+  @Override
   public List<Json> elements() {
-    return text.startsWith("[") ? JsonText.children(text, null) : List.of();
+    return children(Shape.ARRAY);
   }
 
-  /// Returns a string without its quotes, null for JSON null, and anything else as JSON text.
+  private List<Json> children(Shape container) {
+    int[] bounds = shape() == container ? JsonScanner.children(text) : new int[0];
+    return new AbstractList<>() {
+      @Override
+      public Json get(int index) {
+        return new Json(text.substring(bounds[2 * index], bounds[2 * index + 1]));
+      }
+
+      @Override
+      public int size() {
+        return bounds.length / 2;
+      }
+    };
+  }
+
+  @Override
   public @Nullable String unquoted() {
-    return text.equals("null") ? null : text.startsWith("\"") ? JsonText.unquote(text) : text;
+    return shape() == Shape.NULL ? null : shape() == Shape.STRING ? string() : text.strip();
+  }
+
+  private String string() {
+    return text.indexOf('\\') >= 0
+        ? JsonText.unquote(text)
+        : text.substring(text.indexOf('"') + 1, text.lastIndexOf('"'));
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Json json && compact().equals(json.compact());
+  }
+
+  @Override
+  public int hashCode() {
+    return compact().hashCode();
   }
 
   @Override

@@ -1,83 +1,90 @@
 package dev.varve.sql.type;
 
 import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.math.BigDecimal;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads and writes JSON text. Jackson is loaded only when this class is.
+/// Parses JSON text. Jackson is loaded only when this class is.
 final class JsonText {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(JsonValue.DEPTH_MAX + 1)
+                  .maxNumberLength(3 * SqlType.DIGITS_MAX)
+                  .maxNameLength(SqlType.VALUE_BYTES_MAX)
+                  .maxStringLength(SqlType.VALUE_BYTES_MAX)
+                  .build())
+          .build();
 
   private JsonText() {}
 
-  static String compact(String text) {
-    try (JsonParser parser = parser(text)) {
-      String compact = parser.nextToken() == null ? null : copy(parser);
-      if (compact == null || parser.nextToken() != null) {
-        throw new SqlException(
-            SqlState.INVALID_TEXT_REPRESENTATION, "invalid JSON: expected exactly one value");
+  static SqlException tooDeep() {
+    return new SqlException(
+        SqlState.STATEMENT_TOO_COMPLEX,
+        "JSON is nested more than " + JsonValue.DEPTH_MAX + " levels deep");
+  }
+
+  static SqlException tooLarge() {
+    return new SqlException(
+        SqlState.PROGRAM_LIMIT_EXCEEDED, "JSON exceeds the limit of 64 MiB for one value");
+  }
+
+  private static SqlException invalid(String reason) {
+    return new SqlException(SqlState.INVALID_TEXT_REPRESENTATION, "invalid JSON: " + reason);
+  }
+
+  /// Applies a reader to a text that must hold exactly one value.
+  private static <T> T read(String text, Function<JsonParser, T> reader) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      T value = parser.nextToken() == null ? null : reader.apply(parser);
+      if (value == null || parser.nextToken() != null) {
+        throw invalid("expected exactly one value");
       }
-      return compact;
+      return value;
     } catch (JacksonException e) {
-      throw new SqlException(
-          SqlState.INVALID_TEXT_REPRESENTATION, "invalid JSON: " + e.getOriginalMessage(), e);
+      throw invalid(e.getOriginalMessage());
     }
   }
 
-  /// Returns the members with this name, or all elements if the name is null.
-  static List<Json> children(String text, @Nullable String name) {
-    List<Json> children = new ArrayList<>();
-    try (JsonParser parser = parser(text)) {
-      parser.nextToken();
-      while (!parser.nextValue().isStructEnd()) {
-        if (name == null || name.equals(parser.currentName())) {
-          children.add(new Json(copy(parser)));
-        } else {
-          parser.skipChildren();
-        }
-      }
-    }
-    return children;
+  /// Returns the text if it is valid.
+  static String validate(String text) {
+    return read(
+        text,
+        parser -> {
+          int depth = nest(parser, 0);
+          while (depth > 0) {
+            parser.nextToken();
+            depth = nest(parser, depth);
+          }
+          return text;
+        });
   }
 
-  static Map<String, Json> members(String text) {
-    Map<String, Json> members = new LinkedHashMap<>();
-    try (JsonParser parser = parser(text)) {
-      parser.nextToken();
-      while (!parser.nextValue().isStructEnd()) {
-        members.put(parser.currentName(), new Json(copy(parser)));
-      }
+  /// Returns the depth after the current token.
+  private static int nest(JsonParser parser, int depth) {
+    JsonToken token = parser.currentToken();
+    if (token.isStructStart() && depth == JsonValue.DEPTH_MAX) {
+      throw tooDeep();
     }
-    return members;
+    return depth + (token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0);
   }
 
-  static String quote(String value) {
-    StringWriter out = new StringWriter();
-    try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-      generator.writeString(value);
-    }
-    return out.toString();
+  static String compact(String text) {
+    return read(text, JsonText::copy);
   }
 
   static String unquote(String text) {
-    try (JsonParser parser = parser(text)) {
-      parser.nextToken();
-      return parser.getString();
-    }
-  }
-
-  private static JsonParser parser(String text) {
-    return FACTORY.createParser(ObjectReadContext.empty(), text);
+    return read(text, JsonParser::getString);
   }
 
   /// Copies the current value. Numbers keep their digits.
@@ -86,15 +93,60 @@ final class JsonText {
     try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       int depth = 0;
       do {
-        JsonToken token = parser.currentToken();
-        if (token.isNumeric()) {
+        depth = nest(parser, depth);
+        if (parser.currentToken().isNumeric()) {
           generator.writeNumber(parser.getString());
         } else {
           generator.copyCurrentEvent(parser);
         }
-        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       } while (depth > 0 && parser.nextToken() != null);
     }
     return out.toString();
+  }
+
+  static Jsonb toJsonb(String text) {
+    return read(text, parser -> jsonb(parser, 0));
+  }
+
+  private static Jsonb jsonb(JsonParser parser, int outer) {
+    int depth = nest(parser, outer);
+    return switch (parser.currentToken()) {
+      case START_ARRAY -> {
+        JsonbBuilder array = JsonbBuilder.array();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(jsonb(parser, depth));
+        }
+        yield array.build();
+      }
+      case START_OBJECT -> {
+        JsonbBuilder object = JsonbBuilder.object();
+        while (parser.nextValue() != JsonToken.END_OBJECT) {
+          object.put(string(parser.currentName()), jsonb(parser, depth));
+        }
+        yield object.build();
+      }
+      case VALUE_STRING -> string(parser.getString());
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getString());
+      case VALUE_TRUE -> Jsonb.TRUE;
+      case VALUE_FALSE -> Jsonb.FALSE;
+      default -> Jsonb.NULL;
+    };
+  }
+
+  private static Jsonb string(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i)) && text.codePointAt(i++) <= Character.MAX_VALUE) {
+        throw invalid("a Unicode surrogate is not part of a pair");
+      }
+    }
+    return Jsonb.of(text);
+  }
+
+  private static Jsonb number(String digits) {
+    try {
+      return Jsonb.of(new BigDecimal(digits));
+    } catch (NumberFormatException _) {
+      throw Casts.outOfRange(SqlType.DECIMAL);
+    }
   }
 }

@@ -2,18 +2,19 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// `json`, with values of the class [Json], which compare as text.
+/// `json`, with values of the class [Json], which keep their text and compare by its compact form.
 final class JsonType extends DataType {
   JsonType() {
-    super(Kind.JSON, new Identity("json", 114, 199, -1), "json", "jsonb");
+    super(Kind.JSON, new Identity("json", 114, 199, -1), "json");
   }
 
   @Override
   public int compare(Object a, Object b) {
-    return Values.compareText(((Json) a).text(), ((Json) b).text());
+    return Values.compareText(((Json) a).compact(), ((Json) b).compact());
   }
 
   @Override
@@ -28,7 +29,7 @@ final class JsonType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return Json.parse(text);
+    return Json.verbatim(text);
   }
 
   @Override
@@ -39,6 +40,11 @@ final class JsonType extends DataType {
   @Override
   public Object fromBytes(byte[] bytes, int offset, int length) {
     return new Json(new String(bytes, offset, length, UTF_8));
+  }
+
+  @Override
+  public void writeKey(KeyWriter key, Object value) {
+    key.writeBytes(ValueCodec.utf8(((Json) value).compact()));
   }
 
   @Override

@@ -102,11 +102,7 @@ public record SqlType(
               "varchar",
               "character varying",
               "char varying",
-              "char",
-              "character",
               "nvarchar",
-              "bpchar",
-              "name",
               "string",
               "clob")
           .type();

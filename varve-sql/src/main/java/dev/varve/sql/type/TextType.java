@@ -49,15 +49,27 @@ final class TextType extends DataType {
 
   @Override
   public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
-    String text = (String) value;
+    return limited((String) value, type, explicit);
+  }
+
+  /// Applies a type's length. Spaces beyond it are cut off even without a cast.
+  static String limited(String text, SqlType type, boolean explicit) {
     int limit = type.precision();
     if (limit == 0 || text.length() <= limit || text.codePointCount(0, text.length()) <= limit) {
       return text;
     }
-    if (!explicit) {
+    int end = text.offsetByCodePoints(0, limit);
+    if (!explicit && text.chars().skip(end).anyMatch(c -> c != ' ')) {
       throw Casts.tooLong(type);
     }
-    return text.substring(0, text.offsetByCodePoints(0, limit));
+    return text.substring(0, end);
+  }
+
+  /// Returns a cast from or to another string type, by way of text. It is implicit only to `text`.
+  static Conversion viaText(SqlType source, SqlType target) {
+    return new Conversion(
+        target.kind() == Kind.TEXT,
+        (value, context) -> Casts.parse(source.definition().text(value, context), target, context));
   }
 
   @Override

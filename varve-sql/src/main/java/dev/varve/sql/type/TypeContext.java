@@ -20,6 +20,11 @@ public interface TypeContext {
     return Instant.now();
   }
 
+  /// Returns whether `bytea` is written with octal escapes instead of in hexadecimal.
+  default boolean escapesBytes() {
+    return false;
+  }
+
   /// Charges memory that is needed briefly, as for building a large value.
   default void chargeScratch(long bytes) {}
 

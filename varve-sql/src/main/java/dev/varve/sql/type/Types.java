@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.jsonpath.JsonPathType;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,11 @@ public final class Types {
   private static final List<SqlType> OTHERS =
       List.of(
           // In alphabetical order, one on each line.
+          NameType.BYTE,
+          CharType.CHAR,
+          JsonbType.JSONB,
+          JsonPathType.JSONPATH,
+          NameType.NAME,
           RowType.RECORD);
 
   private static final Map<String, DataType> BY_NAME = new TreeMap<>();

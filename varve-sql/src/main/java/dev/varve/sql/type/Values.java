@@ -46,13 +46,22 @@ public final class Values {
       case OffsetDateTime time -> of(time.toInstant());
       case ZonedDateTime time -> of(time.toInstant());
       case Duration _, Period _ -> Interval.parse(object.toString());
-      case Json json -> Json.parse(json.text());
+      case Json json -> Json.verbatim(json.text());
       case Character _, CharSequence _ -> object.toString();
       case Enum<?> constant -> constant.name();
       case Object[] _, long[] _, int[] _, short[] _, boolean[] _ ->
           JavaArrays.toValue(object, null);
       default -> throw unsupported(object);
     };
+  }
+
+  /// Replaces each value of a row with the object that applications receive for it.
+  public static void export(@Nullable Object[] row, TypeContext context) {
+    for (int i = 0; i < row.length; i++) {
+      if (row[i] instanceof Datum datum) {
+        row[i] = datum.type().definition().export(datum, context);
+      }
+    }
   }
 
   /// Returns the widest type whose values have this class.

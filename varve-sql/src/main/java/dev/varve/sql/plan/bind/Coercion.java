@@ -63,7 +63,7 @@ final class Coercion {
       throw new SqlException(
           SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);
     }
-    Scalar result = cast(value, type);
+    Scalar result = cast(TextOperands.beforeCast(value, type), type);
     if (result instanceof Scalar.Constant && type.kind() == SqlType.Kind.TEXT) {
       declaredText.add(result);
     }

@@ -151,19 +151,14 @@ final class ExprBinder {
               List.of(
                   compare(Op.GE, first, operands.get(1)), compare(Op.LE, first, operands.get(2))));
       case "in" -> comparisons().in(operands);
-      case "like", "ilike" ->
-          Scalars.test(
-              Op.of(operator),
-              text(first),
-              text(operands.get(1)),
-              operands.size() > 2 ? text(operands.get(2)) : BACKSLASH);
+      case "like", "ilike" -> like(Op.of(operator), bindAll(operands));
       case "+", "-", "*", "/", "%" ->
           operands.size() == 1
               ? signed(operator, bind(first))
               : arithmetic(operator, bindAll(operands));
       case "||" -> {
         List<Scalar> parts = bindAll(operands);
-        yield function(JsonCalls.merges(parts) ? "jsonb_concat" : operator, parts);
+        yield function(TextOperands.merges(parts) ? "jsonb_concat" : operator, parts);
       }
       case "fields" -> bind(first);
       case "=>", "variadic" ->
@@ -183,12 +178,7 @@ final class ExprBinder {
       case "+", "-", "*", "/", "%" -> arithmetic(symbol, new ArrayList<>(List.of(left, right)));
       case "~<~", "~<=~", "~>~", "~>=~" -> operator(symbol.replace("~", ""), left, right);
       case "!~", "!~*", "!~~", "!~~*" -> Scalars.not(operator(symbol.substring(1), left, right));
-      case "~~", "~~*" ->
-          Scalars.test(
-              symbol.endsWith("*") ? Op.ILIKE : Op.LIKE,
-              types.require(left, SqlType.TEXT, "an operand of LIKE"),
-              types.require(right, SqlType.TEXT, "an operand of LIKE"),
-              BACKSLASH);
+      case "~~", "~~*" -> like(symbol.endsWith("*") ? Op.ILIKE : Op.LIKE, List.of(left, right));
       default -> function(symbol, new ArrayList<>(List.of(left, right)));
     };
   }
@@ -203,13 +193,23 @@ final class ExprBinder {
     if (operands.stream().anyMatch(operand -> operand.type().kind() == SqlType.Kind.OTHER)) {
       return function(operator, operands);
     }
-    return operator.equals("-") && JsonCalls.isJson(operands.getFirst())
+    return operator.equals("-") && TextOperands.isJson(operands.getFirst())
         ? function("jsonb_delete", operands)
         : types.arithmetic(Op.of(operator), operands.getFirst(), operands.get(1));
   }
 
-  private Scalar text(Expr expr) {
-    return typed(expr, SqlType.TEXT, "an operand of LIKE");
+  private Scalar like(Op op, List<Scalar> operands) {
+    boolean bytes = operands.getFirst().type().kind() == SqlType.Kind.BYTES;
+    Scalar[] texts = {BACKSLASH, BACKSLASH, BACKSLASH};
+    for (int i = 0; i < operands.size(); i++) {
+      Scalar operand = bytes ? types.adopt(operands.get(i), SqlType.BYTES) : operands.get(i);
+      texts[i] =
+          types.require(
+              bytes || i == 0 ? TextOperands.forLike(operand) : operand,
+              SqlType.TEXT,
+              "an operand of LIKE");
+    }
+    return Scalars.test(op, texts);
   }
 
   private Scalar signed(String sign, Scalar operand) {
@@ -280,9 +280,6 @@ final class ExprBinder {
     }
     if (binder.functions.isAggregate(name)) {
       return new SetCallBinder(binder, scope, call).bind();
-    }
-    if (JsonCalls.isAggregate(name)) {
-      return bind(JsonCalls.aggregate(call));
     }
     boolean star =
         arguments.size() == 1

@@ -11,6 +11,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// The bound entries of a select list or of `RETURNING`, with `*` expanded.
 record SelectList(List<Scalar> values, List<String> names) {
@@ -46,7 +47,7 @@ record SelectList(List<Scalar> values, List<String> names) {
   private static String nameOf(Expr expr, String otherwise) {
     return switch (expr) {
       case Expr.ColumnName e -> e.name();
-      case Expr.Call e -> e.name();
+      case Expr.Call e -> e.name().toLowerCase(Locale.ROOT);
       case Expr.Cast e -> nameOf(e.operand(), e.type().name());
       case Expr.Operation e when e.operator().startsWith("array") -> "array";
       case Expr.Operation e when e.operator().equals("row") -> "row";

@@ -1,0 +1,178 @@
+package dev.varve.sql.function;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.sql.type.ByteText;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
+
+/// Functions on `bytea`. Positions count from 1, and the indexes of bits and bytes from 0.
+final class BytesFunctions {
+  private BytesFunctions() {}
+
+  static void addTo(Builtins f) {
+    f.add("length len octet_length(bytea) int", a -> (long) bytes(a, 0).length);
+    f.add("bit_length(bytea) int", a -> 8L * bytes(a, 0).length);
+    f.add("bit_count(bytea) bigint", a -> bitCount(bytes(a, 0)));
+    f.add("||(bytea, bytea) bytea", a -> concat(a, bytes(a, 0), bytes(a, 1)));
+    f.add("substr substring(bytea, int, int?) bytea", asText(TextFunctions::substring));
+    f.add("overlay(bytea, bytea, int, int?) bytea", asText(TextFunctions::overlay));
+    f.add("trim btrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, true, true)));
+    f.add("ltrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, true, false)));
+    f.add("rtrim(bytea, bytea) bytea", asText(a -> TextFunctions.trim(a, false, true)));
+    f.add("reverse(bytea) bytea", asText(TextFunctions::reverse));
+    f.add("strpos(bytea, bytea) int", asText(TextFunctions::position));
+    f.add("get_byte(bytea, int) int", a -> bytes(a, 0)[byteIndex(a, 1)] & 0xffL);
+    f.add("get_bit(bytea, bigint) int", a -> bytes(a, 0)[byteIndex(a, 8)] >> bit(a) & 1L);
+    f.add("set_byte(bytea, int, int) bytea", a -> changed(a, byteIndex(a, 1), 0xff, a.integer(2)));
+    f.add("set_bit(bytea, bigint, int) bytea", BytesFunctions::setBit);
+    f.add("md5(text) text", a -> md5(a.text(0).getBytes(UTF_8)));
+    f.add("md5(bytea) text", a -> md5(bytes(a, 0)));
+    for (int bits : new int[] {224, 256, 384, 512}) {
+      f.add("sha" + bits + "(bytea) bytea", a -> digest("SHA-" + bits, bytes(a, 0)));
+    }
+    f.add("crc32(bytea) bigint", a -> checksum(new CRC32(), a));
+    f.add("crc32c(bytea) bigint", a -> checksum(new CRC32C(), a));
+    f.add("encode(bytea, text) text", BytesFunctions::encode);
+    f.add("decode(text, text) bytea", BytesFunctions::decode);
+    f.add("convert_to(text, text) bytea", a -> Encodings.encode(a, a.text(0), a.text(1)));
+    f.add("convert_from(bytea, text) text", a -> Encodings.decode(bytes(a, 0), a.text(1)));
+    f.add(
+        "convert(bytea, text, text) bytea",
+        a -> Encodings.encode(a, Encodings.decode(bytes(a, 0), a.text(1)), a.text(2)));
+    f.add(
+        "length(bytea, text) int",
+        a -> Encodings.decode(bytes(a, 0), a.text(1)).codePoints().count());
+  }
+
+  private static byte[] bytes(Arguments a, int index) {
+    return (byte[]) a.get(index);
+  }
+
+  /// Runs a text function on bytes, with one character for each byte.
+  private static ScalarFunction.Body asText(ScalarFunction.Body body) {
+    return a -> {
+      a.context().chargeScratch(2 * Values.sizeOfAll(a.values()));
+      @Nullable Object[] values = a.values().clone();
+      for (int i = 0; i < values.length; i++) {
+        values[i] = values[i] instanceof byte[] bytes ? new String(bytes, ISO_8859_1) : values[i];
+      }
+      Object result = body.apply(new Arguments(a.context(), a.resultType(), values));
+      return result instanceof String text ? text.getBytes(ISO_8859_1) : result;
+    };
+  }
+
+  private static long bitCount(byte[] bytes) {
+    long count = 0;
+    for (byte b : bytes) {
+      count += Integer.bitCount(b & 0xff);
+    }
+    return count;
+  }
+
+  private static byte[] concat(Arguments a, byte[] left, byte[] right) {
+    Builtins.checkSize(a, (long) left.length + right.length);
+    byte[] both = Arrays.copyOf(left, left.length + right.length);
+    System.arraycopy(right, 0, both, left.length, right.length);
+    return both;
+  }
+
+  private static int byteIndex(Arguments a, int unitsPerByte) {
+    long units = (long) unitsPerByte * bytes(a, 0).length;
+    if (a.integer(1) < 0 || a.integer(1) >= units) {
+      throw new SqlException(
+          SqlState.ARRAY_SUBSCRIPT_ERROR,
+          "index " + a.integer(1) + " out of valid range, 0.." + (units - 1));
+    }
+    return (int) (a.integer(1) / unitsPerByte);
+  }
+
+  private static int bit(Arguments a) {
+    return (int) (a.integer(1) % 8);
+  }
+
+  private static byte[] setBit(Arguments a) {
+    int index = byteIndex(a, 8);
+    if (a.integer(2) >>> 1 != 0) {
+      throw Builtins.invalid("new bit must be 0 or 1");
+    }
+    return changed(a, index, 1 << bit(a), a.integer(2) << bit(a));
+  }
+
+  private static byte[] changed(Arguments a, int index, int mask, long bits) {
+    byte[] copy = bytes(a, 0).clone();
+    copy[index] = (byte) ((copy[index] & ~mask) | (bits & mask));
+    return copy;
+  }
+
+  private static String md5(byte[] bytes) {
+    return HexFormat.of().formatHex(digest("MD5", bytes));
+  }
+
+  private static byte[] digest(String algorithm, byte[] bytes) {
+    try {
+      return MessageDigest.getInstance(algorithm).digest(bytes);
+    } catch (NoSuchAlgorithmException e) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "this JVM does not provide " + algorithm, e);
+    }
+  }
+
+  private static long checksum(Checksum checksum, Arguments a) {
+    checksum.update(bytes(a, 0));
+    return checksum.getValue();
+  }
+
+  private static String encode(Arguments a) {
+    byte[] bytes = bytes(a, 0);
+    a.context().chargeScratch(4L * bytes.length);
+    return switch (a.text(1).toLowerCase(Locale.ROOT)) {
+      case "hex" -> HexFormat.of().formatHex(bytes);
+      case "escape" -> ByteText.toEscaped(bytes, false);
+      case "base64" ->
+          // Every full line of 57 bytes ends with a newline.
+          Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(bytes)
+              + (bytes.length > 0 && bytes.length % 57 == 0 ? "\n" : "");
+      default -> throw unknownFormat();
+    };
+  }
+
+  private static byte[] decode(Arguments a) {
+    String text = a.text(0);
+    return switch (a.text(1).toLowerCase(Locale.ROOT)) {
+      case "hex" -> ByteText.fromHex(text, 0);
+      case "escape" -> {
+        byte[] bytes = ByteText.fromEscaped(text);
+        if (bytes == null) {
+          throw new SqlException(
+              SqlState.INVALID_TEXT_REPRESENTATION, "invalid escape in " + Values.describe(text));
+        }
+        yield bytes;
+      }
+      case "base64" -> {
+        try {
+          yield Base64.getDecoder().decode(text.replaceAll("[ \t\r\n]", ""));
+        } catch (IllegalArgumentException _) {
+          throw Builtins.invalid("invalid base64 data: " + Values.describe(text));
+        }
+      }
+      default -> throw unknownFormat();
+    };
+  }
+
+  private static SqlException unknownFormat() {
+    return Builtins.invalid("the encoding must be 'hex', 'base64' or 'escape'");
+  }
+}

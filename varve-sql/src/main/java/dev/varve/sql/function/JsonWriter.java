@@ -1,0 +1,158 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.JsonValue;
+import dev.varve.sql.type.Jsonb;
+import dev.varve.sql.type.JsonbType;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Values;
+import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Writes SQL values as JSON text, with PostgreSQL's spacing.
+final class JsonWriter {
+  private static final Pattern WHOLE_HOURS = Pattern.compile("(:[\\d.]+[-+]\\d\\d)(?= |$)");
+
+  /// Dates and times are in ISO 8601, whatever the session's date style.
+  private record Iso(ZoneId zone) implements TypeContext {}
+
+  private final StringBuilder out = new StringBuilder();
+  private final FunctionContext context;
+  private @Nullable Set<String> keys;
+
+  JsonWriter(FunctionContext context) {
+    this.context = context;
+  }
+
+  /// Makes [#key] reject a key that it has written before.
+  JsonWriter uniqueKeys(boolean unique) {
+    keys = unique ? new HashSet<>() : null;
+    return this;
+  }
+
+  JsonWriter raw(String text) {
+    out.append(text);
+    return checked();
+  }
+
+  private JsonWriter checked() {
+    if (out.length() > SqlType.VALUE_BYTES_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "the result would exceed the limit of 64 MiB for one value");
+    }
+    context.chargeScratch(3L * out.length() + (keys == null ? 0 : 100L * keys.size()));
+    return this;
+  }
+
+  JsonWriter key(@Nullable Object key, SqlType type) {
+    Json.appendQuoted(out, checkKey(key, type));
+    return checked();
+  }
+
+  /// Returns the text of a key, which counts as written.
+  String checkKey(@Nullable Object key, SqlType type) {
+    if (key == null) {
+      throw new SqlException(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for object key");
+    }
+    if (key instanceof ArrayValue || key instanceof RowValue) {
+      throw Builtins.invalid("key value must be scalar, not array or composite");
+    }
+    String name = text(key, type);
+    if (keys != null && !keys.add(name)) {
+      throw duplicate(name);
+    }
+    return name;
+  }
+
+  static SqlException duplicate(String key) {
+    return new SqlException(
+        SqlState.DUPLICATE_JSON_OBJECT_KEY_VALUE,
+        "duplicate JSON object key value: " + Values.describe(key));
+  }
+
+  JsonWriter value(@Nullable Object value, SqlType type) {
+    return value(value, type, ",");
+  }
+
+  /// @param separator stands between the outermost elements or fields
+  JsonWriter value(@Nullable Object value, SqlType type, String separator) {
+    switch (value) {
+      case null -> out.append("null");
+      case Jsonb jsonb -> out.append(jsonb.text(false, context));
+      case Json _, float[] _ -> out.append(Values.toText(value));
+      case ArrayValue array -> dimension(array, 0, 0, separator);
+      case RowValue row -> row(row, separator);
+      default -> {
+        String text = text(value, type);
+        boolean number = type.isNumeric() && Character.isDigit(text.charAt(text.length() - 1));
+        if (number || value instanceof Boolean) {
+          out.append(text);
+        } else {
+          Json.appendQuoted(out, text);
+        }
+      }
+    }
+    return checked();
+  }
+
+  private String text(Object value, SqlType type) {
+    if (value instanceof Boolean) {
+      return value.toString();
+    }
+    if (!type.isDateTime()) {
+      return Values.output(value, type, context);
+    }
+    String text = Values.toText(value, type, new Iso(context.zone()));
+    return type.kind() == SqlType.Kind.DATE
+        ? text
+        : WHOLE_HOURS.matcher(text).replaceFirst("$1:00").replaceFirst(" ", "T");
+  }
+
+  /// Returns the position after the elements that it wrote.
+  private int dimension(ArrayValue array, int dimension, int first, String separator) {
+    int position = first;
+    out.append('[');
+    for (int i = 0; array.size() > 0 && i < array.length(dimension); i++) {
+      out.append(i == 0 ? "" : separator);
+      if (dimension + 1 < array.dimensions()) {
+        position = dimension(array, dimension + 1, position, ",");
+      } else {
+        value(array.get(position++), array.type().element());
+      }
+    }
+    out.append(']');
+    return position;
+  }
+
+  private void row(RowValue row, String separator) {
+    List<RowType.Field> fields = row.definition().fields();
+    out.append('{');
+    for (int i = 0; i < fields.size(); i++) {
+      Json.appendQuoted(out.append(i == 0 ? "" : separator), fields.get(i).name()).append(':');
+      value(row.fields()[i], fields.get(i).type());
+    }
+    out.append('}');
+  }
+
+  /// Returns the text as a value of the type `json` or `jsonb`.
+  JsonValue finish(SqlType type) {
+    String text = out.toString();
+    if (type.isSame(JsonbType.JSONB)) {
+      return (Jsonb) type.definition().parse(text, context);
+    }
+    // Only a long text can be nested too deeply.
+    return text.length() > 2 * JsonValue.DEPTH_MAX ? Json.verbatim(text) : new Json(text);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.varve.sql.plan.bind;
+
+import static dev.varve.sql.type.JsonbType.JSONB;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.Json;
+import dev.varve.sql.type.Jsonb;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+
+/// The rules for operands of JSON and text types that overloads and casts cannot express.
+final class TextOperands {
+  private TextOperands() {}
+
+  static boolean isJson(Scalar value) {
+    return value.type().kind() == SqlType.Kind.JSON || value.type().isSame(JSONB);
+  }
+
+  /// Returns whether `||` merges these documents, rather than concatenating their text.
+  static boolean merges(List<Scalar> operands) {
+    boolean binary = operands.stream().anyMatch(operand -> operand.type().isSame(JSONB));
+    return operands.stream().anyMatch(TextOperands::isJson)
+        && operands.stream().allMatch(operand -> isDocument(operand, binary));
+  }
+
+  /// Beside `json`, a literal counts only if it is an array or an object.
+  private static boolean isDocument(Scalar value, boolean binary) {
+    if (value instanceof Scalar.Constant(String text, SqlType _)) {
+      return text.matches("(?s)\\s*(\\{.*}|\\[.*])\\s*") || (binary && isValid(text));
+    }
+    return isJson(value) || Coercion.isUntyped(value);
+  }
+
+  private static boolean isValid(String text) {
+    try {
+      Json.verbatim(text);
+      return true;
+    } catch (SqlException _) {
+      return false;
+    }
+  }
+
+  /// Makes JSON's null cast to SQL's, where the target is a number or a boolean.
+  static Scalar beforeCast(Scalar value, SqlType target) {
+    return value.type().isSame(JSONB)
+            && (target.isNumeric() || target.kind() == SqlType.Kind.BOOLEAN)
+        ? call("not_json_null", value, JSONB, a -> a.get(0).equals(Jsonb.NULL) ? null : a.get(0))
+        : value;
+  }
+
+  /// Returns the text that `LIKE` sees: `char(n)` with its padding, and a character for each byte.
+  static Scalar forLike(Scalar value) {
+    if (value.type().kind() == SqlType.Kind.BYTES) {
+      return call(
+          "characters", value, SqlType.TEXT, a -> new String((byte[]) a.get(0), ISO_8859_1));
+    }
+    return value.type().isSame(CharType.CHAR)
+        ? call("padded", value, SqlType.TEXT, a -> a.get(0).toString())
+        : value;
+  }
+
+  private static Scalar call(String name, Scalar value, SqlType result, ScalarFunction.Body body) {
+    return new Scalar.Call(
+        name, BoundFunction.of(result, List.of(value.type()), body), List.of(value));
+  }
+}

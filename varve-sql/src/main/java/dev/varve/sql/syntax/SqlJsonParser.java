@@ -1,0 +1,270 @@
+package dev.varve.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the SQL/JSON forms into calls of functions whose names are in upper case. Their clauses
+/// become literal arguments.
+final class SqlJsonParser {
+  static final Set<String> FUNCTIONS =
+      Tokens.words(
+          "json json_serialize json_object json_array json_objectagg json_arrayagg json_exists"
+              + " json_value json_query");
+
+  /// What a query yields instead of a missing value or an error.
+  private record Fallback(boolean raises, Expr value) {}
+
+  private final Tokens in;
+  private final ExprParser exprs;
+  private final QueryParser queries;
+  private final int at;
+
+  SqlJsonParser(Tokens in, ExprParser exprs, QueryParser queries, int at) {
+    this.in = in;
+    this.exprs = exprs;
+    this.queries = queries;
+    this.at = at;
+  }
+
+  /// Parses what follows `IS JSON`.
+  Expr isJson(Expr operand) {
+    boolean typed = in.at("value") || in.at("scalar") || in.at("array") || in.at("object");
+    return call("IS_JSON", operand, literal(typed ? in.next().text() : "value"), literal(unique()));
+  }
+
+  /// Parses the arguments and the closing parenthesis of one of the [#FUNCTIONS].
+  Expr function(String name) {
+    return switch (name) {
+      case "json" -> closed(call("JSON", formatted(exprs.expression()), literal(unique())));
+      case "json_serialize" -> {
+        Expr document = call("JSON", formatted(exprs.expression()), literal(false));
+        yield closed(converted(document, returning("text")));
+      }
+      case "json_object" -> object();
+      case "json_array" -> array();
+      case "json_objectagg", "json_arrayagg" -> aggregate(name.equals("json_objectagg"));
+      default -> {
+        Expr document = formatted(exprs.expression());
+        in.expect(",");
+        List<Expr> input = List.of(document, exprs.expression(), passing());
+        yield closed(
+            name.equals("json_exists")
+                ? exists(input)
+                : query(
+                    name.equals("json_value"),
+                    input,
+                    returning(name.equals("json_value") ? "text" : "jsonb")));
+      }
+    };
+  }
+
+  private Expr closed(Expr result) {
+    in.expect(")");
+    return result;
+  }
+
+  private Expr call(String name, Expr... arguments) {
+    return new Expr.Call(name, List.of(arguments), at);
+  }
+
+  private Expr literal(@Nullable Object value) {
+    return new Expr.Literal(value, at);
+  }
+
+  private TypeName type(String name) {
+    return new TypeName(name, List.of(), at);
+  }
+
+  private boolean format() {
+    boolean json = in.accept("format", "json");
+    if (json && in.accept("encoding") && !in.accept("utf8")) {
+      throw in.unsupported("a JSON encoding other than UTF8");
+    }
+    return json;
+  }
+
+  private Expr formatted(Expr value) {
+    return format() ? call("FORMAT_JSON", value) : value;
+  }
+
+  private boolean unique() {
+    boolean unique = in.accept("with", "unique");
+    if (unique || in.accept("without", "unique")) {
+      in.accept("keys");
+    }
+    return unique;
+  }
+
+  private boolean absentOnNull(boolean byDefault) {
+    boolean absent = in.accept("absent", "on");
+    if (!absent && !in.accept("null", "on")) {
+      return byDefault;
+    }
+    in.expect("null");
+    return absent;
+  }
+
+  private TypeName returning(String byDefault) {
+    if (!in.accept("returning")) {
+      return type(byDefault);
+    }
+    TypeName type = exprs.type();
+    format();
+    return type;
+  }
+
+  private static boolean isJsonb(TypeName type) {
+    return type.name().equals("jsonb");
+  }
+
+  private Expr converted(Expr json, TypeName type) {
+    return type.name().equals("bytea")
+        ? call("convert_to", new Expr.Cast(json, type("text"), at), literal("UTF8"))
+        : new Expr.Cast(json, type, at);
+  }
+
+  private boolean atEndOfList() {
+    return in.at(")") || in.at("returning");
+  }
+
+  private boolean acceptSeparator() {
+    return in.acceptAny(":", "value");
+  }
+
+  private Expr value() {
+    if (!acceptSeparator()) {
+      throw in.expected("\":\" or VALUE");
+    }
+    return formatted(exprs.expression());
+  }
+
+  private Expr object() {
+    List<Expr> pairs = new ArrayList<>();
+    if (!atEndOfList()) {
+      do {
+        pairs.add(exprs.expression());
+        if (pairs.size() == 1 && (in.at(",") || in.at(")"))) {
+          // The function that takes one or two arrays of text.
+          pairs.addAll(in.accept(",") ? List.of(exprs.expression()) : List.of());
+          return closed(new Expr.Call("json_object", pairs, at));
+        }
+        pairs.add(value());
+      } while (in.accept(","));
+    }
+    pairs.addAll(0, List.of(literal(absentOnNull(false)), literal(unique())));
+    return constructor("OBJECT", pairs);
+  }
+
+  private Expr array() {
+    if (in.at("select") || in.at("with") || in.at("values")) {
+      Expr rows = new Expr.Subquery(queries.query(), at);
+      return constructor("ARRAY", List.of(new Expr.Operation("array query", List.of(rows), at)));
+    }
+    List<Expr> elements =
+        atEndOfList() ? new ArrayList<>() : in.list(() -> formatted(exprs.expression()));
+    elements.addFirst(literal(absentOnNull(true)));
+    return constructor("ARRAY", elements);
+  }
+
+  private Expr constructor(String kind, List<Expr> arguments) {
+    Expr json = new Expr.Call("JSON_" + kind, arguments, at);
+    return closed(converted(json, returning("json")));
+  }
+
+  private Expr aggregate(boolean object) {
+    List<Expr> arguments =
+        object ? List.of(exprs.expression(), value()) : List.of(formatted(exprs.expression()));
+    List<Query.Order> order = queries.orderBy();
+    String strict = absentOnNull(!object) ? "_strict" : "";
+    String name = (object ? "_object_agg" + (unique() ? "_unique" : "") : "_agg") + strict;
+    TypeName type = returning("json");
+    in.expect(")");
+    return converted(
+        exprs.calls.aggregate(
+            (isJsonb(type) ? "jsonb" : "json") + name, arguments, false, order, at),
+        type);
+  }
+
+  private Expr passing() {
+    List<Expr> pairs = new ArrayList<>();
+    if (in.accept("passing")) {
+      do {
+        Expr value = formatted(exprs.expression());
+        in.expect("as");
+        pairs.addAll(List.of(literal(in.label().text()), value));
+      } while (in.accept(","));
+    }
+    return new Expr.Call("jsonb_build_object", pairs, at);
+  }
+
+  private Expr exists(List<Expr> input) {
+    String onError = "false";
+    if (in.at("true") || in.at("false") || in.at("unknown") || in.at("error")) {
+      onError = in.next().text();
+      in.expect("on", "error");
+    }
+    return call("JSON_EXISTS", input.get(0), input.get(1), input.get(2), literal(onError));
+  }
+
+  /// Parses the clauses after `RETURNING`.
+  private Expr query(boolean scalar, List<Expr> input, TypeName type) {
+    String form = scalar ? "scalar" : form();
+    Fallback none = new Fallback(false, literal(null));
+    Fallback first = fallback(scalar);
+    boolean empty = first != null && in.accept("empty");
+    Fallback onEmpty = empty ? first : none;
+    Fallback onError = empty ? fallback(scalar) : first;
+    if (onError == null) {
+      onError = none;
+    } else {
+      in.expect("error");
+    }
+    List<Expr> arguments = new ArrayList<>(input);
+    arguments.add(literal(form));
+    for (Fallback each : List.of(onEmpty, onError)) {
+      arguments.addAll(List.of(literal(each.raises), new Expr.Cast(each.value, type, at)));
+    }
+    return new Expr.Call(scalar ? "JSON_VALUE" : "JSON_QUERY", arguments, at);
+  }
+
+  /// Parses the clauses for wrappers and quotes.
+  private String form() {
+    String form = "plain";
+    if (in.at("with") || in.at("without")) {
+      if (in.next().is("with")) {
+        form = in.at("conditional") ? "conditional" : "wrapped";
+        in.acceptAny("conditional", "unconditional");
+      }
+      in.accept("array");
+      in.expect("wrapper");
+    }
+    if (in.at("omit") && !form.equals("plain")) {
+      throw in.expected("no OMIT QUOTES after WITH WRAPPER");
+    }
+    boolean omit = in.accept("omit", "quotes");
+    if ((omit || in.accept("keep", "quotes")) && in.accept("on", "scalar")) {
+      in.expect("string");
+    }
+    return omit ? "unquoted" : form;
+  }
+
+  /// Parses a clause up to its `ON`, or returns null if there is none.
+  private @Nullable Fallback fallback(boolean scalar) {
+    boolean raises = in.at("error");
+    Expr value;
+    if (in.acceptAny("null", "error")) {
+      value = literal(null);
+    } else if (in.accept("default")) {
+      value = exprs.expression();
+    } else if (!scalar && in.accept("empty")) {
+      value = literal(in.at("object") ? "{}" : "[]");
+      in.acceptAny("object", "array");
+    } else {
+      return null;
+    }
+    in.expect("on");
+    return new Fallback(raises, value);
+  }
+}

@@ -1,0 +1,74 @@
+package dev.varve.sql.type;
+
+import java.util.stream.IntStream;
+
+/// Finds the parts of valid JSON text, and keeps their spelling.
+final class JsonScanner {
+  private JsonScanner() {}
+
+  /// Returns the start and end of each element, or of each key and each value, of a container.
+  static int[] children(String text) {
+    IntStream.Builder bounds = IntStream.builder();
+    int at = skipSeparators(text, skipSeparators(text, 0) + 1);
+    while (text.charAt(at) != ']' && text.charAt(at) != '}') {
+      int end = endOfValue(text, at);
+      bounds.add(at).add(end);
+      at = skipSeparators(text, end);
+    }
+    return bounds.build().toArray();
+  }
+
+  static int skipSeparators(String text, int from) {
+    int at = from;
+    while (isSeparator(text.charAt(at))) {
+      at++;
+    }
+    return at;
+  }
+
+  private static boolean isSeparator(char c) {
+    return c <= ' ' || c == ',' || c == ':';
+  }
+
+  private static int endOfValue(String text, int start) {
+    int at = start;
+    for (int depth = 0; ; at++) {
+      char c = text.charAt(at);
+      if (depth == 0 && at > start && (isSeparator(c) || c == ']' || c == '}')) {
+        return at;
+      }
+      if (c == '"') {
+        at = closingQuote(text, at);
+      }
+      depth += c == '[' || c == '{' ? 1 : c == ']' || c == '}' ? -1 : 0;
+    }
+  }
+
+  private static int closingQuote(String text, int opening) {
+    int at = opening + 1;
+    while (text.charAt(at) != '"') {
+      at += text.charAt(at) == '\\' ? 2 : 1;
+    }
+    return at;
+  }
+
+  /// Returns whether compacting certainly leaves the text as it is.
+  static boolean isCompact(String text) {
+    boolean quoted = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '\\' ? "u/".indexOf(text.charAt(++i)) >= 0 : c <= ' ' && !quoted) {
+        return false;
+      }
+      quoted ^= c == '"';
+    }
+    return true;
+  }
+
+  /// Estimates the memory for converting any text to `jsonb`.
+  static long parseBytes(String text) {
+    return text.length() < 1 << 14
+        ? 0
+        : 5L * text.length() + 40 * text.chars().filter(c -> c == ',').count();
+  }
+}

@@ -1,0 +1,5 @@
+/// The SQL/JSON path language.
+@NullMarked
+package dev.varve.sql.type.jsonpath;
+
+import org.jspecify.annotations.NullMarked;

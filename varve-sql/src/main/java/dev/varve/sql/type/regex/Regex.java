@@ -1,0 +1,82 @@
+package dev.varve.sql.type.regex;
+
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
+
+/// A compiled regular expression. Positions are indexes of `char`s.
+///
+/// @threads safe
+public abstract sealed class Regex permits PosixRegex, JavaRegex {
+  /// The statement on whose behalf a pattern is compiled or matched.
+  public interface Guard {
+    /// Throws if the work must stop.
+    void checkCancelled();
+
+    /// Charges memory that is needed briefly, or throws.
+    void chargeScratch(long bytes);
+  }
+
+  private record Recent(String pattern, Flags flags, Regex regex) {}
+
+  private static final AtomicReferenceArray<@Nullable Recent> RECENT =
+      new AtomicReferenceArray<>(32);
+
+  Regex() {}
+
+  /// Compiles a pattern, or returns a recent result. A pattern that is valid only in Java's syntax
+  /// has Java's meaning.
+  public static Regex compile(String pattern, Flags flags, Guard guard) {
+    int slot = Math.floorMod(pattern.hashCode() + (flags.ignoreCase() ? 1 : 0), RECENT.length());
+    Recent recent = RECENT.get(slot);
+    if (recent != null && recent.pattern.equals(pattern) && recent.flags.equals(flags)) {
+      return recent.regex;
+    }
+    guard.chargeScratch(160L * pattern.length());
+    Regex regex = parse(pattern, flags, guard);
+    if (pattern.length() < 1000 && regex.isSmall()) {
+      RECENT.set(slot, new Recent(pattern, flags, regex));
+    }
+    return regex;
+  }
+
+  /// Throws if a pattern is not in PostgreSQL's syntax.
+  public static void check(String pattern, Flags flags) {
+    try {
+      new RegexParser(pattern, flags).parse();
+    } catch (PatternText.Malformed e) {
+      throw PatternText.invalid(e.reason);
+    }
+  }
+
+  private static Regex parse(String pattern, Flags flags, Guard guard) {
+    try {
+      return new PosixRegex(new RegexParser(pattern, flags), guard);
+    } catch (PatternText.Malformed e) {
+      if (flags.syntax() != Flags.Syntax.ADVANCED) {
+        throw PatternText.invalid(e.reason);
+      }
+      try {
+        return new JavaRegex(pattern, flags);
+      } catch (PatternSyntaxException _) {
+        throw PatternText.invalid(e.reason);
+      }
+    }
+  }
+
+  /// Returns whether this object may stay in memory without being charged.
+  abstract boolean isSmall();
+
+  /// Returns the number of capturing groups.
+  public abstract int groups();
+
+  /// Returns whether any part of the text matches.
+  public abstract boolean test(String text, Guard guard);
+
+  /// Finds the first match that starts at `from` or later.
+  ///
+  /// @param groups whether the positions of the groups are wanted
+  /// @return the start and end of the match and then of each wanted group, with -1 for a group that
+  ///   took no part; or null
+  public abstract int @Nullable [] find(String text, int from, boolean groups, Guard guard);
+}
