@@ -58,7 +58,7 @@ record Copy(
             + requireNonNull(copy.table()).sql()
             + " ("
             + list(columns.stream().map(ResultColumn::name))
-            + ") VALUES ("
+            + ") OVERRIDING SYSTEM VALUE VALUES ("
             + "?, ".repeat(columns.size() - 1)
             + "?)";
     // This checks the privilege before the client sends any data.

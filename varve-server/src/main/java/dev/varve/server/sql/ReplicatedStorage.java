@@ -33,6 +33,11 @@ final class ReplicatedStorage implements Storage {
     return store;
   }
 
+  @Override
+  public boolean isLocal() {
+    return false;
+  }
+
   /// Returns whether this node has led without a break. Once false, it stays false.
   boolean isCurrent() {
     if (!ended && !mayRun(cluster, term)) {

@@ -282,6 +282,8 @@ public final class SqlClient implements Caller, AutoCloseable {
         switch (ddl) {
           case Ddl.CreateTable create -> List.of(create.name());
           case Ddl.CreateView create -> List.of(create.name());
+          case Ddl.CreateSequence create -> List.of(create.name());
+          case Ddl.AlterSequence alter -> List.of(alter.name());
           case Ddl.CreateIndex create -> List.of(create.table());
           case Ddl.Alter alter -> List.of(alter.name());
           case Ddl.Drop drop -> drop.names();

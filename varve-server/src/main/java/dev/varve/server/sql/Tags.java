@@ -24,6 +24,7 @@ public final class Tags {
       case Statement.Savepoint _ -> "SAVEPOINT";
       case Statement.Release _ -> "RELEASE";
       case Statement.SetTransaction _, Statement.SetOption _ -> "SET";
+      case Statement.SetConstraints _ -> "SET CONSTRAINTS";
       case Statement.Reset _ -> "RESET";
       case Statement.Show _ -> "SHOW";
       case Statement.Copy _ -> "COPY";
@@ -40,6 +41,8 @@ public final class Tags {
       case Statement.LockTable _ -> "LOCK TABLE";
       case Ddl.CreateTable _ -> "CREATE TABLE";
       case Ddl.CreateView _ -> "CREATE VIEW";
+      case Ddl.CreateSequence _ -> "CREATE SEQUENCE";
+      case Ddl.AlterSequence _ -> "ALTER SEQUENCE";
       case Ddl.CreateIndex _ -> "CREATE INDEX";
       case Ddl.Drop drop -> "DROP " + drop.kind().sql();
       case Ddl.Alter alter -> "ALTER " + alter.kind().sql();

@@ -48,7 +48,9 @@ public final class InformationSchema {
         TABLE
             + "column_name #ordinal_position column_default is_nullable data_type"
             + " #character_maximum_length #numeric_precision #numeric_scale is_identity"
-            + " column_type udt_schema udt_name domain_schema domain_name",
+            + " column_type udt_schema udt_name domain_schema domain_name"
+            + " identity_generation identity_start identity_increment identity_maximum"
+            + " identity_minimum identity_cycle is_generated generation_expression",
         InformationSchema::columns);
     define(
         "indexes",
@@ -56,7 +58,9 @@ public final class InformationSchema {
         InformationSchema::indexes);
     define(
         "table_constraints",
-        CONSTRAINT + TABLE + "constraint_type",
+        CONSTRAINT
+            + TABLE
+            + "constraint_type is_deferrable initially_deferred enforced nulls_distinct",
         InformationSchema::constraints);
     define(
         "key_column_usage",
@@ -66,12 +70,15 @@ public final class InformationSchema {
         "referential_constraints",
         CONSTRAINT
             + "unique_constraint_catalog unique_constraint_schema unique_constraint_name"
-            + " update_rule delete_rule",
+            + " update_rule delete_rule match_option",
         InformationSchema::references);
     define(
-        "check_constraints",
-        CONSTRAINT + "check_clause",
-        rows -> rows.tables.forEach(t -> t.checks().forEach(c -> rows.add(t, c.name(), c.sql()))));
+        "sequences",
+        "sequence_catalog sequence_schema sequence_name data_type #numeric_precision"
+            + " #numeric_precision_radix #numeric_scale start_value minimum_value maximum_value"
+            + " increment cycle_option",
+        InformationSchema::sequences);
+    define("check_constraints", CONSTRAINT + "check_clause", InformationSchema::checks);
   }
 
   private final Schema schema;
@@ -165,6 +172,10 @@ public final class InformationSchema {
       SqlType type = c.type().base();
       Entry named = schema.catalog().find(UserTypes.id(type));
       Entry domain = c.type().domain() == null ? null : schema.entry(UserTypes.id(c.type()));
+      Sequence identity =
+          c.isIdentity() && c.sequenceId() != 0
+              ? (Sequence) schema.entry(c.sequenceId()).definition()
+              : null;
       boolean text = type.precision() > 0 && type.kind() == SqlType.Kind.TEXT;
       boolean decimal = type.precision() > 0 && type.isNumeric();
       add(
@@ -180,12 +191,22 @@ public final class InformationSchema {
           text ? type.precision() : null,
           decimal ? type.precision() : null,
           decimal ? type.scale() : null,
-          yes(c.autoIncrement()),
+          yes(c.isIdentity()),
           UserTypes.declaration(schema, c.type()),
           named == null ? Namespace.PG_CATALOG.name() : schema.namespace(named).name(),
           PgType.of(type).typeName(),
           domain == null ? null : schema.namespace(domain).name(),
-          domain == null ? null : domain.name());
+          domain == null ? null : domain.name(),
+          !c.isIdentity()
+              ? null
+              : c.generation() == Column.Generation.ALWAYS ? "ALWAYS" : "BY DEFAULT",
+          identity == null ? null : "" + identity.start(),
+          identity == null ? null : "" + identity.increment(),
+          identity == null ? null : "" + identity.max(),
+          identity == null ? null : "" + identity.min(),
+          yes(identity != null && identity.cycle()),
+          c.generatedSql() == null ? "NEVER" : "ALWAYS",
+          c.generatedSql());
     }
   }
 
@@ -199,29 +220,87 @@ public final class InformationSchema {
             i.kind(),
             String.join(", ", TableSql.partNames(t, i)),
             yes(i.unique()),
-            yes(i.primary()),
+            yes(i.origin() == Index.Origin.PRIMARY_KEY),
             yes(i.ready()));
+      }
+    }
+  }
+
+  private void sequences() {
+    for (Sequence s : schema.all(Sequence.class)) {
+      if (!s.isIdentity(schema)) {
+        add(
+            s,
+            s.name(),
+            s.type().name(),
+            Long.bitCount(Sequence.maxOf(s.type())) + 1,
+            2,
+            0,
+            "" + s.start(),
+            "" + s.min(),
+            "" + s.max(),
+            "" + s.increment(),
+            yes(s.cycle()));
       }
     }
   }
 
   private void constraints() {
     for (Table t : tables) {
-      t.readableIndexes().stream()
-          .filter(Index::isConstraint)
-          .forEach(
-              i ->
-                  add(
-                      t,
-                      i.name(),
-                      CATALOG,
-                      schema.schemaName(t),
-                      t.name(),
-                      i.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE"));
+      for (Index i : t.finishedIndexes()) {
+        if (i.origin() == Index.Origin.PRIMARY_KEY) {
+          constraint(t, i.name(), "PRIMARY KEY", i.deferral(), Validity.VALID, null);
+        } else if (i.isConstraint()) {
+          constraint(
+              t,
+              i.name(),
+              "UNIQUE",
+              i.deferral(),
+              Validity.VALID,
+              yes(!i.shape().nullsNotDistinct()));
+        }
+      }
       t.foreignKeys()
-          .forEach(k -> add(t, k.name(), CATALOG, schema.schemaName(t), t.name(), "FOREIGN KEY"));
-      t.checks().forEach(c -> add(t, c.name(), CATALOG, schema.schemaName(t), t.name(), "CHECK"));
+          .forEach(k -> constraint(t, k.name(), "FOREIGN KEY", k.deferral(), k.validity(), null));
+      checksOf(t)
+          .forEach(
+              c -> constraint(t, c.name(), "CHECK", Deferral.NOT_DEFERRABLE, c.validity(), null));
     }
+  }
+
+  private void constraint(
+      Table table,
+      String name,
+      String type,
+      Deferral deferral,
+      Validity validity,
+      @Nullable String nullsDistinct) {
+    add(
+        table,
+        name,
+        CATALOG,
+        schema.schemaName(table),
+        table.name(),
+        type,
+        yes(deferral.deferrable()),
+        yes(deferral == Deferral.DEFERRED),
+        yes(validity.enforced()),
+        nullsDistinct);
+  }
+
+  /// The standard counts `NOT NULL` as a check.
+  private static List<Check> checksOf(Table table) {
+    List<Check> checks = new ArrayList<>(table.checks());
+    for (Column column : table.columns()) {
+      if (column.notNullName() != null) {
+        checks.add(new Check(column.notNullName(), column.name() + " IS NOT NULL"));
+      }
+    }
+    return checks;
+  }
+
+  private void checks() {
+    tables.forEach(t -> checksOf(t).forEach(c -> add(t, c.name(), c.sql())));
   }
 
   private void keyColumns() {
@@ -259,7 +338,8 @@ public final class InformationSchema {
             schema.schemaName(schema.table(k.parentId())),
             schema.table(k.parentId()).index(k.parentIndexId()).name(),
             k.onUpdate().sql(),
-            k.onDelete().sql());
+            k.onDelete().sql(),
+            k.matchFull() ? "FULL" : "NONE");
       }
     }
   }

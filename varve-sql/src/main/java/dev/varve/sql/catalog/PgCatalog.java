@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,22 +66,45 @@ public final class PgCatalog {
     define(
         "pg_attribute",
         "#attrelid attname #attnum #atttypid #attlen #atttypmod ?attnotnull ?atthasdef attidentity"
-            + " attgenerated= ?attisdropped=false #attcollation=0 attstorage=p attcompression="
+            + " attgenerated ?attisdropped=false #attcollation=0 attstorage=p attcompression="
             + " #attstattarget=-1 #attndims=0 attacl=null attoptions=null",
         rows -> rows.relations().forEach(rows::attributes));
     define("pg_attrdef", "#adrelid #adnum adbin", rows -> rows.relations().forEach(rows::defaults));
     define(
         "pg_index",
         "#indexrelid #indrelid #indnatts #indnkeyatts ?indisunique ?indisprimary ?indisvalid indkey"
-            + " indoption ?indimmediate=true ?indisclustered=false ?indisreplident=false"
-            + " ?indnullsnotdistinct=false indexprs=null indpred=null",
+            + " indoption ?indimmediate ?indnullsnotdistinct indexprs indpred"
+            + " ?indisclustered=false ?indisreplident=false",
         rows -> rows.relations().forEach(rows::index));
     define(
         "pg_constraint",
         "#oid conname contype #conrelid #conindid conkey #confrelid confkey confupdtype confdeltype"
-            + " #connamespace #contypid #conparentid=0 ?condeferrable=false ?condeferred=false"
-            + " ?convalidated=true",
+            + " #connamespace #contypid ?condeferrable ?condeferred ?convalidated ?conenforced"
+            + " confmatchtype confdelsetcols #conparentid=0",
         rows -> rows.objects.constraints.forEach(rows::constraint));
+    define(
+        "pg_sequence",
+        "#seqrelid #seqtypid +seqstart +seqincrement +seqmax +seqmin +seqcache ?seqcycle",
+        rows ->
+            rows.objects
+                .schema
+                .all(Sequence.class)
+                .forEach(
+                    s ->
+                        rows.add(
+                            Oids.of(s.id()),
+                            PgType.of(s.type()).oid(),
+                            s.start(),
+                            s.increment(),
+                            s.max(),
+                            s.min(),
+                            s.cache(),
+                            s.cycle())));
+    define(
+        "pg_sequences",
+        "schemaname sequencename sequenceowner data_type +start_value +min_value +max_value"
+            + " +increment_by ?cycle +cache_size +last_value",
+        rows -> rows.relations().forEach(rows::sequence));
     define(
         "pg_tables",
         "schemaname tablename tableowner",
@@ -152,17 +178,23 @@ public final class PgCatalog {
 
   private final PgObjects objects;
   private final Settings settings;
+  private final IntFunction<@Nullable Long> lastValues;
   private final List<@Nullable Object> constants;
   private final List<Object[]> rows = new ArrayList<>();
 
-  private PgCatalog(PgObjects objects, Settings settings, List<@Nullable Object> constants) {
+  private PgCatalog(
+      PgObjects objects,
+      Settings settings,
+      IntFunction<@Nullable Long> lastValues,
+      List<@Nullable Object> constants) {
     this.objects = objects;
     this.settings = settings;
+    this.lastValues = lastValues;
     this.constants = constants;
   }
 
-  /// Columns are text, integers if marked with `#`, reals with `~` or booleans if marked with `?`.
-  /// Those with `=value` are constant, and come last.
+  /// Columns are text, or integers if marked with `#`, bigints with `+`, reals with `~`, booleans
+  /// with `?`. Those with `=value` are constant, and come last.
   private static void define(String name, String header, Consumer<PgCatalog> fill) {
     List<Column> columns = new ArrayList<>();
     List<@Nullable Object> constants = new ArrayList<>();
@@ -170,10 +202,12 @@ public final class PgCatalog {
       SqlType type =
           column.startsWith("#")
               ? SqlType.INTEGER
-              : column.startsWith("?")
-                  ? SqlType.BOOLEAN
-                  : column.startsWith("~") ? SqlType.REAL : SqlType.TEXT;
-      String[] parts = column.replaceFirst("^[#?~]", "").split("=", 2);
+              : column.startsWith("+")
+                  ? SqlType.BIGINT
+                  : column.startsWith("?")
+                      ? SqlType.BOOLEAN
+                      : column.startsWith("~") ? SqlType.REAL : SqlType.TEXT;
+      String[] parts = column.replaceFirst("^[#+?~]", "").split("=", 2);
       columns.add(new Column(parts[0], type, columns.size()));
       if (parts.length == 2) {
         constants.add(parts[1].equals("null") ? null : Casts.convert(parts[1], type));
@@ -198,10 +232,12 @@ public final class PgCatalog {
     return definition == null ? null : definition.table();
   }
 
-  /// Computes the rows of a table.
-  public static List<Object[]> rows(Schema schema, Settings settings, Table table) {
+  /// Computes the rows of a table. `lastValues` gives that of a sequence, by its id.
+  public static List<Object[]> rows(
+      Schema schema, Settings settings, IntFunction<@Nullable Long> lastValues, Table table) {
     Definition definition = requireNonNull(DEFINITIONS.get(table.name()));
-    PgCatalog result = new PgCatalog(schema.pgObjects(), settings, definition.constants());
+    PgCatalog result =
+        new PgCatalog(schema.pgObjects(), settings, lastValues, definition.constants());
     definition.fill().accept(result);
     return result.rows;
   }
@@ -303,7 +339,9 @@ public final class PgCatalog {
               (held.contains(Privilege.OWNER)
                       ? (entry.kind() == EntryKind.SCHEMA
                           ? EnumSet.of(Privilege.USAGE, Privilege.CREATE)
-                          : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES))
+                          : entry.kind() == EntryKind.SEQUENCE
+                              ? EnumSet.of(Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE)
+                              : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES))
                       : held)
                   .forEach(each -> item.append(each.letter));
               items.add(item + "/" + objects.role(objects.owner(entry)));
@@ -322,36 +360,70 @@ public final class PgCatalog {
           type.oid(),
           type.length(),
           PgType.modifier(column.type()),
-          column.notNull(),
-          column.defaultSql() != null,
-          column.autoIncrement() ? "d" : "");
+          column.rejectsNull(),
+          column.defaultSql() != null || column.generatedSql() != null,
+          !column.isIdentity() ? "" : column.generation() == Column.Generation.ALWAYS ? "a" : "d",
+          column.generatedSql() == null
+              ? ""
+              : column.generation() == Column.Generation.STORED ? "s" : "v");
     }
   }
 
   private void defaults(PgObjects.Relation relation) {
-    for (int i = 0; relation.index() == null && i < relation.columns().size(); i++) {
-      if (relation.columns().get(i).defaultSql() != null) {
-        add(relation.oid(), i + 1, relation.columns().get(i).defaultSql());
+    for (int i = 0; i < relation.columns().size(); i++) {
+      Column column = relation.columns().get(i);
+      String sql = column.generatedSql() != null ? column.generatedSql() : column.defaultSql();
+      if (sql != null) {
+        add(relation.oid(), i + 1, sql);
       }
+    }
+  }
+
+  private void sequence(PgObjects.Relation relation) {
+    if (relation.entry().definition() instanceof Sequence s) {
+      add(
+          schemaName(relation),
+          s.name(),
+          ownerName(relation),
+          s.type().name(),
+          s.start(),
+          s.min(),
+          s.max(),
+          s.increment(),
+          s.cycle(),
+          s.cache(),
+          lastValues.apply(s.id()));
     }
   }
 
   private void index(PgObjects.Relation relation) {
     Index index = relation.index();
-    if (index != null) {
-      add(
-          relation.oid(),
-          PgObjects.oid(requireNonNull(relation.table())),
-          index.columns().size(),
-          index.columns().size(),
-          index.unique(),
-          index.primary(),
-          index.ready(),
-          numbers(index.columns(), " "),
-          index.descending().stream()
-              .map(down -> down ? "3" : "0")
-              .collect(Collectors.joining(" ")));
+    if (index == null) {
+      return;
     }
+    IndexShape shape = index.shape();
+    add(
+        relation.oid(),
+        PgObjects.oid(requireNonNull(relation.table())),
+        relation.columns().size(),
+        index.columns().size(),
+        index.unique(),
+        index.origin() == Index.Origin.PRIMARY_KEY,
+        index.ready(),
+        numbers(Stream.concat(index.columns().stream(), shape.included().stream()).toList(), " "),
+        IntStream.range(0, index.columns().size())
+            .mapToObj(
+                i -> "" + ((index.descending().get(i) ? 1 : 0) + (index.nullsFirst(i) ? 2 : 0)))
+            .collect(Collectors.joining(" ")),
+        !index.deferral().deferrable(),
+        shape.nullsNotDistinct(),
+        shape.expressions().isEmpty()
+            ? null
+            : new TreeMap<>(shape.expressions())
+                .values().stream()
+                    .map(IndexShape.Expression::sql)
+                    .collect(Collectors.joining(", ")),
+        shape.predicate() == null ? null : "(" + shape.predicate() + ")");
   }
 
   private void constraint(PgObjects.Constraint constraint) {
@@ -371,12 +443,20 @@ public final class PgCatalog {
         key == null ? " " : letter(key.onUpdate()),
         key == null ? " " : letter(key.onDelete()),
         Oids.of(constraint.entry().namespace()),
-        constraint.entry().kind().isRelation() ? 0 : Oids.ofType(constraint.entry().id()));
+        constraint.entry().kind().isRelation() ? 0 : Oids.ofType(constraint.entry().id()),
+        constraint.deferral().deferrable(),
+        constraint.deferral() == Deferral.DEFERRED,
+        constraint.validity() == Validity.VALID,
+        constraint.validity().enforced(),
+        key == null ? " " : key.matchFull() ? "f" : "s",
+        key == null || key.resetOnDelete().isEmpty()
+            ? null
+            : "{" + numbers(key.resetOnDelete(), ",") + "}");
   }
 
   private static String numbers(List<Integer> positions, String separator) {
     return positions.stream()
-        .map(i -> Integer.toString(i + 1))
+        .map(i -> Integer.toString(i == Index.EXPRESSION ? 0 : i + 1))
         .collect(Collectors.joining(separator));
   }
 

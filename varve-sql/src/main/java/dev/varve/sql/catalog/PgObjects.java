@@ -1,5 +1,6 @@
 package dev.varve.sql.catalog;
 
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Parser;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ public final class PgObjects {
       List<Integer> columns,
       long index,
       @Nullable ForeignKey key,
+      Deferral deferral,
+      Validity validity,
       String definition) {}
 
   /// A row of `pg_description`.
@@ -123,7 +126,16 @@ public final class PgObjects {
 
   private void addConstraints(Domain domain) {
     for (Check check : domain.checks()) {
-      add(check.name(), "c", domain, List.of(), 0, null, "CHECK (" + check.sql() + ")");
+      add(
+          check.name(),
+          "c",
+          domain,
+          List.of(),
+          0,
+          null,
+          Deferral.NOT_DEFERRABLE,
+          check.validity(),
+          "CHECK (" + check.sql() + ")");
     }
   }
 
@@ -137,12 +149,43 @@ public final class PgObjects {
             index.columns(),
             oid(index),
             null,
+            index.deferral(),
+            Validity.VALID,
             TableSql.key(table, index));
       }
     }
-    table
-        .checks()
-        .forEach(check -> add(check.name(), "c", table, List.of(), 0, null, TableSql.check(check)));
+    for (Check check : table.checks()) {
+      List<Integer> columns =
+          Identifiers.names(check.sql()).stream()
+              .map(table::columnIndex)
+              .filter(i -> i >= 0)
+              .toList();
+      add(
+          check.name(),
+          "c",
+          table,
+          columns,
+          0,
+          null,
+          Deferral.NOT_DEFERRABLE,
+          check.validity(),
+          TableSql.check(check));
+    }
+    for (int i = 0; i < table.columns().size(); i++) {
+      Column column = table.columns().get(i);
+      if (column.notNullName() != null) {
+        add(
+            column.notNullName(),
+            "n",
+            table,
+            List.of(i),
+            0,
+            null,
+            Deferral.NOT_DEFERRABLE,
+            column.notNull() ? Validity.VALID : Validity.NOT_VALID,
+            TableSql.notNull(column));
+      }
+    }
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = schema.table(key.parentId());
       Index index = parent.index(key.parentIndexId());
@@ -153,6 +196,8 @@ public final class PgObjects {
           key.columns(),
           oid(index),
           key,
+          key.deferral(),
+          key.validity(),
           TableSql.foreignKey(table, key, parent, schema.displayName(schema.entry(parent.id()))));
     }
   }
@@ -164,6 +209,8 @@ public final class PgObjects {
       List<Integer> columns,
       long index,
       @Nullable ForeignKey key,
+      Deferral deferral,
+      Validity validity,
       String definition) {
     Entry entry = schema.entry(owner.id());
     describe(
@@ -180,6 +227,8 @@ public final class PgObjects {
             columns,
             index,
             key,
+            deferral,
+            validity,
             definition));
   }
 

@@ -8,7 +8,7 @@ public enum Privilege {
   DELETE('d'),
   TRUNCATE('D'),
   REFERENCES('x'),
-  /// On a schema: the right to name its objects.
+  /// On a schema: the right to name its objects. On a sequence: `nextval` and `currval`.
   USAGE('U'),
   /// On a schema: the right to create objects in it.
   CREATE('C'),

@@ -53,6 +53,14 @@ public record Table(
     this(id, name, space, columns, slots, indexes, checks, foreignKeys, null);
   }
 
+  @Override
+  public List<Dependency> dependencies() {
+    return columns.stream()
+        .filter(column -> column.sequenceId() != 0)
+        .map(column -> Dependency.on(column.sequenceId()))
+        .toList();
+  }
+
   /// Returns the position of the `TIMESERIES` column, or -1.
   public int timeColumn() {
     for (int i = 0; series != null && i < columns.size(); i++) {

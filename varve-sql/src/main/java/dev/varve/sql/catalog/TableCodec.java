@@ -66,11 +66,11 @@ public final class TableCodec {
         in.optionalRecord(9, s -> new TimeSeries(s.integer(1), s.number(2), s.number(3))));
   }
 
-  private static void writeSpace(Writer out, Space space) {
+  static void writeSpace(Writer out, Space space) {
     out.number(1, space.id()).number(2, space.engine().code()).flag(3, space.columnar());
   }
 
-  private static Space readSpace(Reader in) {
+  static Space readSpace(Reader in) {
     return new Space(in.integer(1), EngineKind.ofCode(in.integer(2)), in.flag(3));
   }
 

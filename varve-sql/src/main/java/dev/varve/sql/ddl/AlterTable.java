@@ -132,8 +132,11 @@ final class AlterTable {
       case Ddl.SetDefault set ->
           edit(draft -> new ColumnDefinitions(draft).setDefault(set.column(), set.value()));
       case Ddl.SetExpression set -> setExpression(set);
-      case Ddl.AddIdentity _, Ddl.AlterIdentity _, Ddl.DropIdentity _ ->
-          throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "an identity cannot be altered");
+      case Ddl.AddIdentity add ->
+          edit(draft -> new IdentityColumns(draft).addTo(add.column(), add.identity()));
+      case Ddl.AlterIdentity alter -> edit(draft -> new IdentityColumns(draft).alter(alter));
+      case Ddl.DropIdentity drop ->
+          new IdentityColumns(draft()).drop(drop.column(), drop.ifExists());
       case Ddl.SetNotNull set -> constraints().setNotNull(set.column(), set.notNull());
       case Ddl.AddConstraint add -> constraints().add(add.constraint());
       case Ddl.DropConstraint drop -> constraints().drop(drop);

@@ -4,8 +4,11 @@ import static dev.varve.sql.ddl.DdlContext.at;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
@@ -49,11 +52,21 @@ record ColumnDefinitions(TableDraft draft) {
           .at(name.position());
     }
     if (source == null || source.text().equalsIgnoreCase("null")) {
-      draft.change(name, c -> c.withDefault(null));
+      draft.change(name, c -> c.withDefault(null).withSequence(0, c.isIdentity()));
       return;
     }
-    String sql = draft.ddl.functions().withPluginNotes(source.text());
-    draft.change(name, c -> c.withDefault(sql));
+    Name sequence = Identifiers.nextValueOf(source.text());
+    Entry entry =
+        sequence == null
+            ? null
+            : at(source.position(), () -> draft.ddl.schema().relation(sequence));
+    int id = entry != null && entry.kind() == EntryKind.SEQUENCE ? entry.id() : 0;
+    String sql =
+        id == 0
+            ? draft.ddl.functions().withPluginNotes(source.text())
+            : new SequenceDefinitions(draft.ddl).nextValueSql(id);
+    draft.change(
+        name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));
     at(source.position(), () -> checkDefault(draft.column(name)));
   }
 

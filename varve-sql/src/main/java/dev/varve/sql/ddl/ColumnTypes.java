@@ -43,6 +43,7 @@ final class ColumnTypes {
     ColumnDefinitions columns = new ColumnDefinitions(draft);
     for (int position : changed) {
       Column column = draft.columns.get(position);
+      new IdentityColumns(draft).retype(column);
       if (column.defaultSql() != null) {
         columns.checkDefault(column);
       } else if (column.generatedSql() != null) {
@@ -107,7 +108,10 @@ final class ColumnTypes {
       conversions.put(position, at(set.using().position(), () -> old.compile(sql)));
       from = requireNonNull(conversions.get(position)).type();
     }
-    if (!Casts.canCast(from, type) || (column.isIdentity() && !type.isInteger())) {
+    if (column.isIdentity()) {
+      IdentityColumns.requireInteger(name, type);
+    }
+    if (!Casts.canCast(from, type)) {
       throw error(
               SqlState.DATATYPE_MISMATCH,
               "column",

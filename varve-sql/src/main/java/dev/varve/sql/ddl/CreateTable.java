@@ -123,13 +123,10 @@ final class CreateTable {
       if (source.generatedSql() != null && like.included().contains("generated")) {
         draft.change(name, c -> c.withGeneration(source.generation(), source.generatedSql()));
       } else if (source.isIdentity() && like.included().contains("identity")) {
-        new IdentityColumns(draft).add(name, new Ddl.AutoIncrement(1));
+        new IdentityColumns(draft).copy(name, source);
       } else if (source.defaultSql() != null && like.included().contains("defaults")) {
         draft.change(
-            name,
-            c ->
-                c.withDefault(source.defaultSql())
-                    .withSequence(source.sequenceId(), source.autoIncrement()));
+            name, c -> c.withDefault(source.defaultSql()).withSequence(source.sequenceId(), false));
       }
     }
   }

@@ -75,6 +75,9 @@ record DdlContext(
     Entry old = schema().catalog().find(entry.id());
     requireLastingDependencies(entry);
     editor.set(schema().with(old == null ? entry : Comments.carriedOver(old, entry)));
+    if (old != null) {
+      new SequenceDefinitions(this).followRename(old, entry);
+    }
   }
 
   /// The end of a session must not take anything permanent with it, and other sessions' changes

@@ -2,8 +2,8 @@ package dev.varve.sql.ddl;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
@@ -12,7 +12,6 @@ import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +51,9 @@ public final class DdlExecutor {
       case Ddl.Grant grant -> new GrantChange(ddl).apply(grant);
       case Ddl.Drop drop -> drop(drop);
       case Ddl.Alter alter -> alter(alter);
-      case Ddl.Truncate truncate -> truncate(truncate);
+      case Ddl.Truncate truncate -> new Truncation(ddl).run(truncate);
+      case Ddl.CreateSequence create -> new SequenceDefinitions(ddl).create(create);
+      case Ddl.AlterSequence alter -> new SequenceDefinitions(ddl).alter(alter);
       // Every commit updates the statistics, so only the name is left to check.
       case Ddl.Analyze analyze ->
           Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name));
@@ -144,44 +145,15 @@ public final class DdlExecutor {
     if (alter.kind() == Ddl.ObjectKind.MATERIALIZED_VIEW
         || (entry != null && entry.source() != null)) {
       new QueryTables(ddl).alter(name, alter.changes());
+    } else if (alter.kind() == Ddl.ObjectKind.SEQUENCE
+        || (entry != null && entry.kind() == EntryKind.SEQUENCE)) {
+      new SequenceDefinitions(ddl).rename(name, alter.changes());
     } else if (alter.kind() == Ddl.ObjectKind.TABLE && ddl.schema().findIndexOwner(name) == null) {
       new AlterTable(ddl, ddl.lock(name).id()).apply(alter.changes());
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())
           .applyToIndex(name, alter.changes());
     }
-  }
-
-  private void truncate(Ddl.Truncate statement) {
-    List<Table> tables =
-        new ArrayList<>(statement.tables().stream().map(ddl::lock).distinct().toList());
-    for (int i = 0; statement.cascade() && i < tables.size(); i++) {
-      for (Schema.Reference reference : ddl.schema().referencesTo(tables.get(i))) {
-        Name child =
-            new Name(
-                ddl.schema().schemaName(reference.child()),
-                reference.child().name(),
-                statement.tables().getFirst().position());
-        if (!tables.contains(reference.child())) {
-          Privileges.check(ddl.statement(), new Ddl.Truncate(List.of(child), false, false));
-          tables.add(ddl.lock(child));
-        }
-      }
-    }
-    for (Table table : tables) {
-      for (Schema.Reference reference : ddl.schema().referencesTo(table)) {
-        if (!tables.contains(reference.child())) {
-          throw DdlContext.dependency(
-              "table " + Names.quote(reference.child().name()),
-              table.name(),
-              "truncate both in one statement, or use CASCADE");
-        }
-      }
-    }
-    tables.forEach(
-        table ->
-            new TableDraft(ddl, table)
-                .saveEmpty(table.space().engine(), statement.restartIdentity()));
   }
 
   private Table indexOwner(Name name) {

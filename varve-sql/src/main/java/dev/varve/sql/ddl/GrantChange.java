@@ -20,8 +20,8 @@ record GrantChange(DdlContext ddl) {
       EnumSet.of(EntryKind.TABLE, EntryKind.VIEW, EntryKind.MATERIALIZED_VIEW);
 
   void apply(Ddl.Grant grant) {
-    Set<Privilege> privileges = privileges(grant);
     for (Entry entry : objects(grant)) {
+      Set<Privilege> privileges = privileges(grant, entry);
       Privileges.requireOwner(ddl.statement(), entry);
       Grants grants = entry.grants();
       for (Name user : grant.users()) {
@@ -48,12 +48,19 @@ record GrantChange(DdlContext ddl) {
         Privileges.requireOwner(ddl.statement(), schema.entry(namespace.id()));
         schema.catalog().dependents(namespace.id()).keySet().stream()
             .map(schema::entry)
-            .filter(member -> TABLES.contains(member.kind()))
+            .filter(
+                member ->
+                    grant.onSequences()
+                        ? member.kind() == EntryKind.SEQUENCE
+                        : TABLES.contains(member.kind()))
             .forEach(objects::add);
       }
     }
     for (Name name : grant.relations()) {
       objects.add(schema.relation(name));
+      if (grant.onSequences()) {
+        DdlContext.requireKind(objects.getLast(), name, EntryKind.SEQUENCE);
+      }
       if (objects.getLast().id() == 0) {
         throw DdlContext.error(
             SqlState.WRONG_OBJECT_TYPE, "table", name, "is readable by every user");
@@ -62,11 +69,13 @@ record GrantChange(DdlContext ddl) {
     return objects;
   }
 
-  private static Set<Privilege> privileges(Ddl.Grant grant) {
+  private static Set<Privilege> privileges(Ddl.Grant grant, Entry entry) {
     Set<Privilege> possible =
         grant.onSchema()
             ? EnumSet.of(Privilege.USAGE, Privilege.CREATE)
-            : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES);
+            : entry.kind() == EntryKind.SEQUENCE
+                ? EnumSet.of(Privilege.USAGE, Privilege.SELECT, Privilege.UPDATE)
+                : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES);
     Set<Privilege> named = EnumSet.noneOf(Privilege.class);
     for (Name name : grant.privileges()) {
       named.add(

@@ -74,7 +74,7 @@ public final class Prepared {
     schema = context.schema();
     reader = reader(context);
     explain = statement instanceof Statement.Explain e ? e : null;
-    Optimizer optimizer = new Optimizer(context);
+    Optimizer optimizer = new Optimizer(context, binder.functions());
     Statement inner =
         statement instanceof Statement.Declare declare
             ? declare.query()

@@ -34,6 +34,7 @@ final class Builtins {
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
+    SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);
     ArrayFunctions.addTo(this);
@@ -51,7 +52,7 @@ final class Builtins {
         a -> present(a).min(Values::compare).orElse(null),
         VARIADIC,
         ACCEPTS_NULL);
-    add("last_insert_id lastval() bigint", a -> a.context().lastInsertId(), STABLE);
+    add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE);
 
     add("current_database current_catalog() text", _ -> InformationSchema.CATALOG);
     return table;

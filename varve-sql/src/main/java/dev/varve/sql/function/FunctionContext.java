@@ -5,6 +5,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
 import java.time.Instant;
 
@@ -33,6 +35,11 @@ public interface FunctionContext extends TypeContext {
 
   /// Returns the session's user.
   Caller caller();
+
+  /// Returns the positions of sequences.
+  default SequenceAccess sequences() {
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "sequences cannot be used here");
+  }
 
   /// Returns the session's settings.
   default Settings settings() {

@@ -27,7 +27,10 @@ interface GeneratedKeys {
     return table -> {
       List<Integer> generated =
           IntStream.of(table.allColumns())
-              .filter(i -> table.columns().get(i).autoIncrement())
+              .filter(
+                  i ->
+                      table.columns().get(i).autoIncrement()
+                          || table.columns().get(i).sequenceId() != 0)
               .boxed()
               .toList();
       Index primary = table.primaryKey();

@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.type.SqlType;
 import java.sql.Connection;
@@ -33,7 +34,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
           + " #PSEUDO_COLUMN";
 
   private static final List<String> TABLE_TYPES =
-      List.of("MATERIALIZED VIEW", "TABLE", "TEMPORARY TABLE", "TEMPORARY VIEW", "VIEW");
+      List.of(
+          "MATERIALIZED VIEW", "SEQUENCE", "TABLE", "TEMPORARY TABLE", "TEMPORARY VIEW", "VIEW");
 
   private record Relation(String schema, String name, String type, Entry entry) {
     List<Column> columns() {
@@ -130,7 +132,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               rule(key.onDelete()),
               key.name(),
               index.name(),
-              importedKeyNotDeferrable);
+              switch (key.deferral()) {
+                case NOT_DEFERRABLE -> importedKeyNotDeferrable;
+                case IMMEDIATE -> importedKeyInitiallyImmediate;
+                case DEFERRED -> importedKeyInitiallyDeferred;
+              });
         }
       }
     }
@@ -144,7 +150,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       throws SQLException {
     List<Part> parts = new ArrayList<>();
     for (Table table : tables(schema, name)) {
-      for (Index index : table.readableIndexes().stream().filter(wanted).toList()) {
+      for (Index index : table.finishedIndexes().stream().filter(wanted).toList()) {
+        List<String> names = TableSql.partNames(table, index);
         for (int i = 0; i < index.columns().size(); i++) {
           parts.add(
               new Part(
@@ -152,7 +159,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                   table.name(),
                   index,
                   i + 1,
-                  table.columns().get(index.columns().get(i))));
+                  new Column(names.get(i), index.type(table, i), i)));
         }
       }
     }
@@ -211,7 +218,9 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                 + "TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME SELF_REFERENCING_COL_NAME"
                 + " REF_GENERATION");
     for (Relation r : relations(schema, table)) {
-      if (types == null || Arrays.asList(types).contains(r.type())) {
+      // Programs that ask for every type expect tables and views, not the sequences of serial
+      // columns.
+      if (types == null ? !r.type().equals("SEQUENCE") : Arrays.asList(types).contains(r.type())) {
         rows.add(CATALOG, r.schema(), r.name(), r.type(), r.entry().comments().get(Entry.SELF));
       }
     }
@@ -229,7 +238,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                 + " #CHAR_OCTET_LENGTH #ORDINAL_POSITION IS_NULLABLE SCOPE_CATALOG SCOPE_SCHEMA"
                 + " SCOPE_TABLE #SOURCE_DATA_TYPE IS_AUTOINCREMENT IS_GENERATEDCOLUMN");
     for (Relation r : relations(schema, table)) {
-      for (int i = 0; i < r.columns().size(); i++) {
+      for (int i = 0; i < r.columns().size() && !r.type().equals("SEQUENCE"); i++) {
         Column c = r.columns().get(i);
         if (like(column, c.name())) {
           rows.add(
@@ -255,8 +264,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               null,
               null,
               null,
-              yes(c.autoIncrement()),
-              "NO");
+              yes(c.autoIncrement() || c.sequenceId() != 0),
+              yes(c.generatedSql() != null));
         }
       }
     }
@@ -266,7 +275,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   @Override
   public ResultSet getPrimaryKeys(String catalog, String schema, String table) throws SQLException {
     MetaRows rows = new MetaRows(TABLE + "COLUMN_NAME #KEY_SEQ PK_NAME");
-    for (Part p : indexParts(schema, table, Index::primary)) {
+    for (Part p : indexParts(schema, table, index -> index.origin() == Index.Origin.PRIMARY_KEY)) {
       rows.add(CATALOG, p.schema(), p.table(), p.column().name(), p.number(), p.index().name());
     }
     return rows.result(connection, "COLUMN_NAME");
@@ -277,7 +286,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       String catalog, String schema, String table, int scope, boolean nullable)
       throws SQLException {
     MetaRows rows = new MetaRows(ROW_COLUMNS);
-    for (Part p : indexParts(schema, table, Index::primary)) {
+    for (Part p : indexParts(schema, table, index -> index.origin() == Index.Origin.PRIMARY_KEY)) {
       SqlType type = p.column().type();
       rows.add(
           bestRowSession,
@@ -314,7 +323,10 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
           index.primary() ? tableIndexClustered : tableIndexOther,
           p.number(),
           p.column().name(),
-          index.isOrdered() ? direction : null);
+          index.isOrdered() ? direction : null,
+          null,
+          null,
+          index.shape().predicate());
     }
     return rows.result(connection, "NON_UNIQUE", "TYPE", "INDEX_NAME");
   }

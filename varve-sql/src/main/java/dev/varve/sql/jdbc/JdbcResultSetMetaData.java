@@ -98,7 +98,8 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
     String name = getColumnName(index);
     Table table = Errors.call(session::schema).findTable(column(index).tableId());
     return table != null
-        && table.columns().stream().anyMatch(c -> c.autoIncrement() && c.name().equals(name));
+        && table.columns().stream()
+            .anyMatch(c -> (c.autoIncrement() || c.sequenceId() != 0) && c.name().equals(name));
   }
 
   @Override

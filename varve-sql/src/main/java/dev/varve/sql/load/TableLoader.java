@@ -204,7 +204,7 @@ public final class TableLoader {
     }
     Command insert =
         session.prepare(
-            "INSERT INTO %s %s VALUES (?%s)"
+            "INSERT INTO %s %s OVERRIDING SYSTEM VALUE VALUES (?%s)"
                 .formatted(
                     Names.quote(target.name()), list(names), ", ?".repeat(columns.size() - 1)));
     session.begin();

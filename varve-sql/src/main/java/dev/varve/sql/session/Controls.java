@@ -35,6 +35,7 @@ record Controls(Session session) {
       case Statement.SetTransaction set when set.session() -> settings().execute(set);
       case Statement.SetTransaction set -> set(set, "SET TRANSACTION");
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
+      case Statement.SetConstraints set -> setConstraints(set);
       case Statement.Reset reset -> set(reset, null);
       case Statement.Copy _ -> throw needsServer("COPY");
       case Statement.Prepare prepare -> session.commands.named.prepare(prepare, session::plan);
@@ -90,8 +91,25 @@ record Controls(Session session) {
     settings().execute(statement);
   }
 
+  private void setConstraints(Statement.SetConstraints set) {
+    if (session.transactions.current() == null) {
+      warn(
+          SqlState.NO_ACTIVE_SQL_TRANSACTION,
+          "SET CONSTRAINTS has no effect outside a transaction");
+    }
+    session.transactions.run(
+        0,
+        context -> {
+          context.setConstraints(set.names(), set.deferred());
+          return true;
+        });
+  }
+
   /// Plans are never stale, so `DISCARD PLANS` has nothing to do.
   private void discard(String what) {
+    if (what.equals("all") || what.equals("sequences")) {
+      session.interrupts.discardSequences();
+    }
     if (!what.equals("all")) {
       return;
     }
@@ -147,7 +165,7 @@ record Controls(Session session) {
   private SqlResult describe(Statement.Show show) {
     View view = show.table() == null ? null : session.schema().findView(show.table());
     List<Column> columns = view != null ? view.columns() : table(show).columns();
-    Index primary = view != null ? null : table(show).primaryKey();
+    Index primary = view != null ? null : table(show).declaredPrimaryKey();
     List<Object[]> rows = new ArrayList<>();
     for (Column c : columns) {
       String key = primary != null && primary.columns().contains(rows.size()) ? "PRIMARY" : null;

@@ -71,14 +71,14 @@ record CatalogRecords(Keyspace keyspace) {
   }
 
   void putCounters(WriteBatch batch, SpaceState state, long rows) {
+    putCounters(batch, state.space, rows, state.lastRowId.get(), state.lastAutoIncrement.get());
+  }
+
+  void putCounters(WriteBatch batch, Space space, long rows, long lastRowId, long lastNumber) {
     batch.put(
         keyspace,
-        key('c', state.space.id()),
-        ByteBuffer.allocate(24)
-            .putLong(rows)
-            .putLong(state.lastRowId.get())
-            .putLong(state.lastAutoIncrement.get())
-            .array());
+        key('c', space.id()),
+        ByteBuffer.allocate(24).putLong(rows).putLong(lastRowId).putLong(lastNumber).array());
   }
 
   void deleteCounters(WriteBatch batch, Space space) {

@@ -24,6 +24,7 @@ public final class Interrupts implements LockOwner {
   private long start;
 
   private Caller caller = Caller.EMBEDDED;
+  final SessionSequences sequences = new SessionSequences();
   final SessionSchema names = new SessionSchema();
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
@@ -107,6 +108,11 @@ public final class Interrupts implements LockOwner {
   /// Returns the session's view of a catalog.
   public Schema schema(Catalog catalog) {
     return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller.user());
+  }
+
+  /// Forgets the values that `currval` and `lastval` return.
+  public void discardSequences() {
+    sequences.clear();
   }
 
   boolean tracksReads() {

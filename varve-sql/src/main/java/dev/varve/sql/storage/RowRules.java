@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
@@ -10,6 +11,7 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -54,6 +56,7 @@ public final class RowRules {
   private final Expression[] defaults;
 
   private final int[] generated;
+  private final int[] numbered;
   private final IndexKeys[] indexes;
 
   /// The enforced checks in order of name, which decides the one that a row is reported to violate.
@@ -69,13 +72,17 @@ public final class RowRules {
       String sql =
           columns[i].generatedSql() != null ? columns[i].generatedSql() : columns[i].defaultSql();
       defaults[i] =
-          sql == null
+          sql == null || columns[i].sequenceId() != 0
               ? (_, _) -> null
               : compiler.compile(
                   sql, columns[i].generatedSql() == null ? List.of() : table.columns());
     }
     generated =
         IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
+    numbered =
+        IntStream.range(0, columns.length)
+            .filter(i -> columns[i].sequenceId() != 0 && followsValues(columns[i]))
+            .toArray();
     checks =
         table.checks().stream()
             .filter(check -> check.validity().enforced())
@@ -120,7 +127,9 @@ public final class RowRules {
     boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
       Column column = columns[i];
-      if (column.autoIncrement()) {
+      if (column.sequenceId() != 0) {
+        row[i] = number(context, column, row[i], purpose);
+      } else if (column.autoIncrement()) {
         row[i] = count(context, rows, column, row[i], purpose);
       } else if (column.generatedSql() != null) {
         row[i] = null;
@@ -150,6 +159,46 @@ public final class RowRules {
     }
   }
 
+  /// Returns whether a column's sequence takes the place of a null, and continues after a greater
+  /// value. PostgreSQL does neither.
+  private static boolean followsValues(Column column) {
+    return column.autoIncrement() && column.generation() != Column.Generation.ALWAYS;
+  }
+
+  /// Takes a value from a column's sequence, unless one is given.
+  private @Nullable Object number(
+      StatementContext context, Column column, @Nullable Object given, Purpose purpose) {
+    Sequences sequences = new Sequences(context);
+    boolean follows = purpose == Purpose.INSERT && followsValues(column);
+    if (given != TableWriter.DEFAULT && (given != null || !follows)) {
+      Object value = convert(given, column);
+      if (follows && value instanceof Long id) {
+        sequences.raise(column.sequenceId(), id);
+      }
+      return value;
+    }
+    if (!column.autoIncrement()
+        && !sequences.allows(column.sequenceId(), Privilege.USAGE, Privilege.UPDATE)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for sequence " + context.schema().entry(column.sequenceId()).name());
+    }
+    long next = sequences.nextForRow(column.sequenceId());
+    if (column.autoIncrement()) {
+      context.generatedId = next;
+    }
+    return convert(next, column);
+  }
+
+  /// Raises the sequences of the columns that an update changes.
+  void follow(StatementContext context, Object[] old, @Nullable Object[] row) {
+    for (int i : numbered) {
+      if (row[i] instanceof Long id && !id.equals(old[i])) {
+        new Sequences(context).raise(columns[i].sequenceId(), id);
+      }
+    }
+  }
+
   /// Takes a value from the table's counter, or raises the counter to a given value.
   private @Nullable Object count(
       StatementContext context,
@@ -163,6 +212,7 @@ public final class RowRules {
           rows.space.lastAutoIncrement.updateAndGet(
               last -> Arithmetic.integers('+', last, 1, column.type()));
       value = context.generatedId;
+      context.transaction.interrupts.sequences.advanced(0, context.generatedId);
     }
     value = convert(value, column);
     if (value instanceof Long id) {

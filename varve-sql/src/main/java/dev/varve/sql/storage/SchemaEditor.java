@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import java.util.function.BiConsumer;
@@ -108,6 +109,16 @@ public final class SchemaEditor {
     SpaceState state = transaction.state(rows);
     state.lastAutoIncrement.accumulateAndGet(last, Math::max);
     transaction.saveCounters(transaction.writes(state));
+  }
+
+  /// Gives a sequence with a new space its first position.
+  public void start(Sequence sequence, long last, boolean called) {
+    new Sequences(context).start(sequence, last, called);
+  }
+
+  /// Ensures that the future values of an ascending sequence are greater than `last`.
+  public void raiseSequence(int id, long last) {
+    new Sequences(context).raise(id, last);
   }
 
   /// Returns whether an index kind is registered.

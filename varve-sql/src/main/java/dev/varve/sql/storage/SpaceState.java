@@ -31,6 +31,7 @@ final class SpaceState {
   private volatile byte @Nullable [] ceiling;
 
   volatile @Nullable RowRules rules;
+  volatile @Nullable SequenceCounter sequence;
 
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();

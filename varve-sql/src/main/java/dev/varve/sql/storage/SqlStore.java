@@ -151,6 +151,9 @@ public final class SqlStore {
   public void close() {
     retention.close();
     derivedIndexes.close(true);
+    if (storage.isLocal()) {
+      new SequenceRecords(this).releaseReserved();
+    }
   }
 
   /// Deletes the rows of time series that exceed a limit, now and until [#close].
@@ -176,6 +179,16 @@ public final class SqlStore {
     }
     lastDurable = storage.commit(batch.markFreesSpace(), false);
     return true;
+  }
+
+  /// Applies a write that belongs to no transaction and that no snapshot reads.
+  synchronized void commitAside(WriteBatch batch) {
+    lastDurable = storage.commit(batch, false);
+  }
+
+  /// Returns a future that completes when all applied commits are durable.
+  synchronized CompletableFuture<Void> lastDurable() {
+    return lastDurable;
   }
 
   IndexKind indexKind(Index index) {
@@ -287,6 +300,9 @@ public final class SqlStore {
     for (WriteSet writes : transaction.counted()) {
       catalog.putCounters(batch, writes.space, writes.space.rows + writes.rowDelta);
     }
+    List<SequenceCounter.Stored> positions =
+        new SequenceRecords(this)
+            .put(batch, transaction.sequences, changed == null ? schema : changed);
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
       ExpiryClock.carryOver(this, batch, changes);
@@ -309,6 +325,7 @@ public final class SqlStore {
               storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
       lastDurable = durable;
       unsynced.applied(number, durable);
+      SequenceRecords.applied(positions);
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }

@@ -73,6 +73,10 @@ public final class SqlTransaction implements AutoCloseable {
 
   final SqlMemory.Account memory;
   final DeferredChecks deferred = new DeferredChecks();
+
+  /// The sequences whose positions the commit stores.
+  final List<SequenceCounter> sequences = new ArrayList<>(0);
+
   private final TransactionLocks locks = new TransactionLocks(this);
 
   /// The number of open results that may still read this transaction's writes.

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -131,6 +132,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return lastInsertId;
   }
 
+  @Override
+  public SequenceAccess sequences() {
+    return new Sequences(this);
+  }
+
   /// Returns the last auto-increment value generated, by this statement or an earlier one.
   public long generatedId() {
     return generatedId;
@@ -216,7 +222,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       RowCodec codec = new RowCodec();
       List<byte[]> rows =
           (table.name().startsWith(PgCatalog.PREFIX)
-                  ? PgCatalog.rows(schema, settings(), table)
+                  ? PgCatalog.rows(schema, settings(), sequences()::lastValue, table)
                   : InformationSchema.rows(schema, table))
               .stream().map(row -> codec.encode(table, row)).toList();
       return cursor(table, new Entries.Listed(rows, row -> row), columns);

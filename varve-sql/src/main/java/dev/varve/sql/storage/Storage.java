@@ -31,6 +31,11 @@ public interface Storage {
     };
   }
 
+  /// Returns whether a commit depends on no other node, so that closing may wait for one.
+  default boolean isLocal() {
+    return true;
+  }
+
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
   ///

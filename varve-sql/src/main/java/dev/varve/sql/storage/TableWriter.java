@@ -150,6 +150,7 @@ public final class TableWriter {
 
   void change(Node node, Object[] old, @Nullable Object[] row) {
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
+    rows.rules.follow(context, old, row);
     boolean moves =
         table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
     for (IndexKeys keys : rows.rules.immediateKeys) {

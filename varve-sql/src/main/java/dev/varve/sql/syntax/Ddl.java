@@ -136,6 +136,12 @@ public sealed interface Ddl extends Statement {
     }
   }
 
+  /// `CREATE SEQUENCE`.
+  record CreateSequence(Name name, boolean ifNotExists, SequenceOptions options) implements Ddl {}
+
+  /// `ALTER SEQUENCE` with options.
+  record AlterSequence(Name name, boolean ifExists, SequenceOptions options) implements Ddl {}
+
   /// `CREATE VIEW`.
   record CreateView(
       Name name,
@@ -182,12 +188,14 @@ public sealed interface Ddl extends Statement {
   /// `GRANT` or `REVOKE`.
   ///
   /// @param privileges in lower case; empty for `ALL`
-  /// @param schemas the schemas themselves if `onSchema` is set, otherwise all tables in them
+  /// @param schemas the schemas themselves if `onSchema` is set, otherwise all tables or sequences
+  ///   in them
   /// @param users the empty name stands for `PUBLIC`
   record Grant(
       boolean revoke,
       List<Name> privileges,
       boolean onSchema,
+      boolean onSequences,
       List<Name> schemas,
       List<Name> relations,
       List<Name> users)

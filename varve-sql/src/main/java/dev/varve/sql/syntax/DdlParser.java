@@ -21,6 +21,9 @@ final class DdlParser {
       Ddl.ObjectKind kind = new CatalogParser(in, queries).kind();
       boolean ifExists = in.accept("if", "exists");
       Name name = tables.relation();
+      if (kind == Ddl.ObjectKind.SEQUENCE && !in.at("rename")) {
+        return new Ddl.AlterSequence(name, ifExists, new SequenceParser(in, queries.exprs).all());
+      }
       AlterTableParser changes = new AlterTableParser(in, queries);
       boolean viewOptions = in.peek(1).is("(") && in.peek(2).text().startsWith("security_");
       return new Ddl.Alter(
@@ -44,6 +47,11 @@ final class DdlParser {
   Ddl create() {
     if (in.accept("table")) {
       return tables.create();
+    }
+    if (in.accept("sequence")) {
+      boolean ifNotExists = tables.ifNotExists();
+      return new Ddl.CreateSequence(
+          in.tableName(), ifNotExists, new SequenceParser(in, queries.exprs).all());
     }
     boolean unique = in.accept("unique");
     String kind = in.peek(1).is("index") ? in.name().text() : "btree";

@@ -44,26 +44,47 @@ record DmlParser(Tokens in, QueryParser queries) {
     Name table = in.tableName();
     Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
     List<Name> columns = queries.atSubquery() ? List.of() : in.optionalNames();
+    Statement.Overriding overriding = overriding();
     Query source =
         in.accept("default", "values")
             ? new Query(new Query.ValueRows(List.of(List.of()), table.position()))
             : queries.query();
     return new Statement.Insert(
-        with, target, columns, source, in.accept("on") ? onConflict() : null, returning());
+        with,
+        target,
+        columns,
+        overriding,
+        source,
+        in.accept("on") ? onConflict() : null,
+        returning());
+  }
+
+  private Statement.Overriding overriding() {
+    if (!in.accept("overriding")) {
+      return Statement.Overriding.NONE;
+    }
+    boolean user = in.accept("user");
+    if (!user) {
+      in.expect("system");
+    }
+    in.expect("value");
+    return user ? Statement.Overriding.USER : Statement.Overriding.SYSTEM;
   }
 
   private Statement.OnConflict onConflict() {
     int at = in.position();
     in.expect("conflict");
-    List<Name> columns = in.optionalNames();
-    Name constraint = columns.isEmpty() && in.accept("on", "constraint") ? in.name() : null;
+    List<Ddl.IndexColumn> key =
+        in.at("(") ? in.parenthesized(new IndexParser(in, queries)::part) : List.of();
+    Expr keyCondition = key.isEmpty() ? null : queries.clause("where");
+    Name constraint = key.isEmpty() && in.accept("on", "constraint") ? in.name() : null;
     in.expect("do");
     if (in.accept("nothing")) {
-      return new Statement.OnConflict(columns, constraint, List.of(), null, at);
+      return new Statement.OnConflict(key, keyCondition, constraint, List.of(), null, at);
     }
     in.expect("update");
     return new Statement.OnConflict(
-        columns, constraint, assignments(), queries.clause("where"), at);
+        key, keyCondition, constraint, assignments(), queries.clause("where"), at);
   }
 
   private Statement.Dml merge(List<Query.CommonTable> with) {
@@ -110,6 +131,7 @@ record DmlParser(Tokens in, QueryParser queries) {
     if (match == Statement.Match.SOURCE_ONLY) {
       in.expect("insert");
       List<Name> columns = in.optionalNames();
+      Statement.Overriding overriding = overriding();
       int at = in.position();
       List<Expr> row = List.of();
       if (!in.accept("default", "values")) {
@@ -120,6 +142,7 @@ record DmlParser(Tokens in, QueryParser queries) {
           List.of(),
           target,
           columns,
+          overriding,
           new Query(new Query.ValueRows(List.of(row), at)),
           null,
           NOTHING);

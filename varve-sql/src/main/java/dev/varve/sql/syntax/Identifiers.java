@@ -2,11 +2,13 @@ package dev.varve.sql.syntax;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites names in stored SQL text.
 public final class Identifiers {
@@ -51,6 +53,36 @@ public final class Identifiers {
     }
     IndexParser.skipCall(in);
     return in.peek().kind() == Token.Kind.END;
+  }
+
+  /// Returns the sequence if an expression is just a call of `nextval` with its name, or null.
+  public static @Nullable Name nextValueOf(String expression) {
+    if (!(Parser.parseExpression(expression) instanceof Expr.Call call)
+        || !call.name().equals("nextval")
+        || call.arguments().size() != 1) {
+      return null;
+    }
+    Expr argument = call.arguments().getFirst();
+    if (argument instanceof Expr.Call lookup && lookup.name().equals("regclass")) {
+      argument = lookup.arguments().getFirst();
+    } else if (argument instanceof Expr.Cast cast && cast.type().name().equals("regclass")) {
+      argument = cast.operand();
+    }
+    return argument instanceof Expr.Literal(String name, _) ? Name.parse(name) : null;
+  }
+
+  /// Returns the names in an expression that may be those of columns, once each and in order.
+  public static Set<String> names(String expression) {
+    Set<String> names = new LinkedHashSet<>();
+    Tokens in = new Tokens(expression, 0, _ -> {});
+    for (boolean isType = false; in.peek().kind() != Token.Kind.END; ) {
+      if (in.atName() && !isType && !in.peek(1).is("(") && in.peek(1).kind() != Token.Kind.STRING) {
+        names.add(in.peek().text());
+      }
+      Token token = in.next();
+      isType = token.is("::") || token.is("as");
+    }
+    return names;
   }
 
   /// Removes a table's name from before its columns.

@@ -28,6 +28,15 @@ final class SequenceParser {
     return new SequenceOptions(Map.copyOf(numbers), cycle, type, owner, name);
   }
 
+  /// Reads the options of `CREATE SEQUENCE` or `ALTER SEQUENCE`.
+  SequenceOptions all() {
+    boolean more = true;
+    while (more) {
+      more = option();
+    }
+    return options();
+  }
+
   /// Reads the optional list after `AS IDENTITY`, in which commas are allowed.
   SequenceOptions identityOptions() {
     for (boolean open = in.accept("("); open && !in.accept(")"); in.accept(",")) {

@@ -47,12 +47,15 @@ record ServerParser(Tokens in, QueryParser queries) {
     boolean onSchema = in.at("schema") && !in.peek(1).is("to") && !in.peek(1).is("from");
     List<Name> schemas = List.of();
     List<Name> relations = List.of();
-    if (onSchema || in.accept("all", "tables")) {
+    boolean sequences =
+        (in.at("sequence") && !in.peek(1).is("to") && !in.peek(1).is("from"))
+            || (in.at("all") && in.peek(1).is("sequences"));
+    if (onSchema || in.accept("all", "tables") || in.accept("all", "sequences")) {
       in.accept("in");
       in.expect("schema");
       schemas = in.list(in::name);
     } else {
-      in.accept("table");
+      in.accept(sequences ? "sequence" : "table");
       relations = in.list(in::tableName);
     }
     in.expect(revoke ? "from" : "to");
@@ -60,7 +63,7 @@ record ServerParser(Tokens in, QueryParser queries) {
     if (in.at("with")) {
       throw in.unsupported("WITH GRANT OPTION");
     }
-    return new Ddl.Grant(revoke, privileges, onSchema, schemas, relations, users);
+    return new Ddl.Grant(revoke, privileges, onSchema, sequences, schemas, relations, users);
   }
 
   private Statement copy() {

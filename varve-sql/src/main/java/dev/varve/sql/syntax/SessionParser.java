@@ -71,6 +71,14 @@ record SessionParser(Tokens in) {
   }
 
   private Statement set() {
+    if (in.accept("constraints")) {
+      List<Name> names = in.accept("all") ? List.of() : in.list(in::tableName);
+      boolean deferred = in.accept("deferred");
+      if (!deferred) {
+        in.expect("immediate");
+      }
+      return new Statement.SetConstraints(names, deferred);
+    }
     if (in.accept("session", "characteristics")) {
       in.expect("as", "transaction");
       return new Statement.SetTransaction(modes("default_"), true);

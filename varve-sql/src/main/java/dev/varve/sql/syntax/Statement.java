@@ -40,14 +40,23 @@ public sealed interface Statement
       List<Query.CommonTable> with,
       Query.Named target,
       List<Name> columns,
+      Overriding overriding,
       Query source,
       @Nullable OnConflict onConflict,
       Returning returning)
       implements Dml {}
 
+  /// `OVERRIDING ... VALUE`.
+  enum Overriding {
+    NONE,
+    SYSTEM,
+    USER
+  }
+
   /// `ON CONFLICT`; without assignments it means `DO NOTHING`.
   record OnConflict(
-      List<Name> columns,
+      List<Ddl.IndexColumn> key,
+      @Nullable Expr keyCondition,
       @Nullable Name constraint,
       List<Assignment> assignments,
       @Nullable Expr where,
@@ -119,6 +128,9 @@ public sealed interface Statement
 
   /// `ROLLBACK [TO SAVEPOINT name | AND CHAIN]`.
   record Rollback(@Nullable Name savepoint, boolean chain) implements Control {}
+
+  /// `SET CONSTRAINTS`; without names it means `ALL`.
+  record SetConstraints(List<Name> names, boolean deferred) implements Control {}
 
   /// `SAVEPOINT name`.
   record Savepoint(Name name) implements Control {}

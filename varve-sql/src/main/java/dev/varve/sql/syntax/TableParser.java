@@ -41,11 +41,7 @@ final class TableParser {
   }
 
   boolean ifNotExists() {
-    if (!in.accept("if", "not")) {
-      return false;
-    }
-    in.expect("exists");
-    return true;
+    return CatalogParser.ifNotExists(in);
   }
 
   boolean cascade() {

@@ -48,6 +48,7 @@ final class Tokens {
   private int depth;
   private int height;
   private int parameterCount;
+  private int lastParameter = -1;
 
   /// Counts the columns, parameters and queries so far.
   private int references;
@@ -315,7 +316,7 @@ final class Tokens {
 
   /// Returns the text that was consumed from an offset on.
   Ddl.Source sourceFrom(int start) {
-    if (parameterCount > 0) {
+    if (lastParameter >= start) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "a schema definition cannot have parameters")
           .at(start);
     }
@@ -328,6 +329,7 @@ final class Tokens {
         () -> {
           parser.run();
           parameterCount = 0;
+          lastParameter = -1;
         });
   }
 
@@ -342,6 +344,7 @@ final class Tokens {
           "parameters are numbered from 1 to " + Parser.MAX_PARAMETERS);
     }
     parameterCount = Math.max(parameterCount, number);
+    lastParameter = position();
     return new Expr.Parameter(number - 1, next().start());
   }
 

@@ -126,6 +126,11 @@ public final class Binder {
     }
   }
 
+  /// Returns the functions that names are resolved in.
+  public FunctionRegistry functions() {
+    return functions;
+  }
+
   /// Returns the estimated size of the plan.
   public long bytes() {
     return bytes;

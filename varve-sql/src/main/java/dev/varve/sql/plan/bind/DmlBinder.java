@@ -3,7 +3,6 @@ package dev.varve.sql.plan.bind;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.JoinType;
@@ -137,7 +136,7 @@ final class DmlBinder {
       List<Expr> row = ((Query.ValueRows) insert.source().body()).rows().getFirst();
       List<Integer> ordinals = insertColumns(insert, row.size());
       for (int i = 0; i < row.size(); i++) {
-        values.add(value(row.get(i), ordinals.get(i), visible));
+        values.add(inserted(insert, row.get(i), ordinals.get(i), visible));
       }
       change = new Command.Insert(target, ordinals, List.of(), null);
     } else if (clause.action() instanceof Statement.Update update) {
@@ -193,6 +192,10 @@ final class DmlBinder {
             .toList());
     for (Statement.Assignment each : assignments) {
       int ordinal = ordinals(List.of(each.column())).getFirst();
+      if (!(each.value() instanceof Expr.Default)) {
+        GeneratedColumns.requireUpdatable(
+            target.table().columns().get(ordinal), each.column().position());
+      }
       if (!each.path().isEmpty()) {
         target.columns().get(ordinal).markUsed();
         Scalar part = new ExprBinder(binder, visible).bind(each.value());
@@ -202,6 +205,15 @@ final class DmlBinder {
       }
     }
     return row;
+  }
+
+  private Scalar inserted(Statement.Insert insert, Expr expr, int ordinal, Scope visible) {
+    Scalar value = value(expr, ordinal, visible);
+    return expr instanceof Expr.Default
+            || GeneratedColumns.takesInserted(
+                target.table().columns().get(ordinal), insert.overriding(), expr.position())
+        ? value
+        : DEFAULT;
   }
 
   private Scalar value(Expr expr, int ordinal, Scope visible) {
@@ -264,17 +276,25 @@ final class DmlBinder {
   private Command insert(Statement.Insert insert) {
     Query query = insert.source();
     Command.Upsert upsert = insert.onConflict() == null ? null : upsert(insert.onConflict());
-    if (query.body() instanceof Query.ValueRows values && query.equals(new Query(values))) {
-      List<Integer> ordinals = insertColumns(insert, values.rows().getFirst().size());
-      Rel.Rows rows = valueRows(values, ordinals);
+    if (query.body() instanceof Query.ValueRows listed && query.equals(new Query(listed))) {
+      List<Integer> ordinals = insertColumns(insert, listed.rows().getFirst().size());
+      Rel.Rows rows = valueRows(listed, ordinals);
       return command(rows, new Command.Insert(target, ordinals, rows.columns(), upsert));
     }
     Relation rows = binder.queries().bind(query, outer);
     List<Integer> ordinals = insertColumns(insert, rows.columns().size());
+    int at = insert.target().name().position();
+    List<Integer> taken = new ArrayList<>();
+    List<Var> values = new ArrayList<>();
     for (int i = 0; i < ordinals.size(); i++) {
-      checkAssignable(rows.definition(i), ordinals.get(i), insert.target().name().position());
+      checkAssignable(rows.definition(i), ordinals.get(i), at);
+      if (GeneratedColumns.takesInserted(
+          target.table().columns().get(ordinals.get(i)), insert.overriding(), at)) {
+        taken.add(ordinals.get(i));
+        values.add(rows.columns().get(i));
+      }
     }
-    return command(rows.plan(), new Command.Insert(target, ordinals, rows.columns(), upsert));
+    return command(rows.plan(), new Command.Insert(target, taken, values, upsert));
   }
 
   private List<Integer> insertColumns(Statement.Insert insert, int width) {
@@ -310,7 +330,7 @@ final class DmlBinder {
               row.size(), ordinals, row.isEmpty() ? values.position() : row.getFirst().position());
           List<Scalar> bound = new ArrayList<>(row.size());
           for (int i = 0; i < row.size(); i++) {
-            bound.add(value(row.get(i), ordinals.get(i), outer));
+            bound.add(inserted((Statement.Insert) statement, row.get(i), ordinals.get(i), outer));
           }
           return bound;
         };
@@ -354,30 +374,10 @@ final class DmlBinder {
             : newRow(clause.assignments(), visible).stream().map(named::overStoredRow).toList();
     rowSources.values().forEach(source -> named.overStoredRow(source.query()));
     return new Command.Upsert(
-        arbiter(clause),
+        Arbiters.of(clause, binder, named, new Scope(null, targetFields)),
         proposed,
         row,
         named.overStoredRow(
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where()))));
-  }
-
-  private List<Index> arbiter(Statement.OnConflict clause) {
-    Name constraint = clause.constraint();
-    if (constraint == null && clause.columns().isEmpty()) {
-      return target.table().indexes().stream().filter(Index::unique).toList();
-    }
-    Set<Integer> columns = Set.copyOf(ordinals(clause.columns()));
-    for (Index index : target.table().readableIndexes()) {
-      if (index.unique()
-          && (constraint == null
-              ? columns.equals(Set.copyOf(index.columns()))
-              : index.name().equals(constraint.text()))) {
-        return List.of(index);
-      }
-    }
-    throw new SqlException(
-            SqlState.INVALID_COLUMN_REFERENCE,
-            "no primary key or unique constraint matches the ON CONFLICT target")
-        .at(clause.position());
   }
 }

@@ -3,6 +3,8 @@ package dev.varve.sql.plan.bind;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.StoredQuery.Form;
 import dev.varve.sql.catalog.Table;
@@ -37,6 +39,7 @@ record RelationBinder(Binder binder) {
         switch (entry.definition()) {
           case View view -> view(entry, view, name.position());
           case Table table -> scan(table, from.alias().text());
+          case Sequence sequence -> position(sequence);
           default -> throw wrongKind(entry, name, "read");
         };
     if (entry.id() != 0) {
@@ -67,6 +70,15 @@ record RelationBinder(Binder binder) {
             "%s is a %s, not a table, and cannot be %s"
                 .formatted(Names.quote(entry.name()), entry.kind().noun(), action))
         .at(name.position());
+  }
+
+  private Relation position(Sequence sequence) {
+    String sql = "SELECT last_value, 0::bigint AS log_cnt, is_called FROM pg_get_sequence_data(%d)";
+    return binder
+        .queries()
+        .bind(
+            (Query) Parser.parse(sql.replace("%d", "" + Oids.of(sequence.id()))).statement(),
+            Scope.empty());
   }
 
   private static Relation scan(Table table, String alias) {

@@ -23,9 +23,11 @@ final class Estimates {
 
   final IdentityHashMap<Table, Long> tableRows = new IdentityHashMap<>(4);
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
+  final ComputedIndexes computed;
   private final StatementContext context;
 
-  Estimates(StatementContext context) {
+  Estimates(StatementContext context, ComputedIndexes computed) {
+    this.computed = computed;
     this.context = context;
   }
 
@@ -72,7 +74,7 @@ final class Estimates {
     return value instanceof Var column
         && column.table() != null
         && column.table().readableIndexes().stream()
-            .anyMatch(i -> i.unique() && i.columns().equals(List.of(column.ordinal())));
+            .anyMatch(i -> i.isKey() && i.columns().equals(List.of(column.ordinal())));
   }
 
   /// Estimates the number of different values.

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.AggregateFunction;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Op;
@@ -38,9 +39,9 @@ public final class Optimizer {
   private final JoinPlanner joins;
 
   /// Creates an optimizer for one statement.
-  public Optimizer(StatementContext context) {
+  public Optimizer(StatementContext context, FunctionRegistry functions) {
     this.context = context;
-    estimates = new Estimates(context);
+    estimates = new Estimates(context, new ComputedIndexes(context, functions));
     joins = new JoinPlanner(this, estimates);
   }
 

@@ -1,11 +1,13 @@
 package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A condition in the form `column op values`, where the values are known before the scan starts.
@@ -47,6 +49,23 @@ record Restriction(Var column, Op op, List<Scalar> values, @Nullable Scalar sour
   /// The null matches nothing. It keeps the planner from taking the list for a single value.
   private static List<Scalar> elementsOf(Scalar array) {
     return List.of(new Scalar.Apply(Op.ELEMENTS, List.of(array), array.type()), Scalars.NULL);
+  }
+
+  /// Returns the restrictions that a condition places on an expression, for which `column` stands.
+  static List<Restriction> on(Scalar expression, Var column, Scalar condition, List<Var> columns) {
+    if (!Scalars.any(condition, expression::equals)) {
+      return List.of();
+    }
+    return of(
+            Scalars.replace(condition, Map.of(expression, column)),
+            Rels.concat(columns, List.of(column)))
+        .stream()
+        .filter(found -> found.column == column)
+        .map(
+            found ->
+                new Restriction(
+                    column, found.op, found.values, found.source == null ? null : condition))
+        .toList();
   }
 
   static boolean isKnown(Scalar value, List<Var> columns) {

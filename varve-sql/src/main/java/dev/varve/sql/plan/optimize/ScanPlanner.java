@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Implication;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -11,6 +12,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.storage.StatementContext;
@@ -42,6 +44,9 @@ final class ScanPlanner {
   private final List<Restriction> restrictions = new ArrayList<>();
   private final double tableRows;
   private final double resultRows;
+
+  /// The key of the partial or expression index that is being planned.
+  private List<Var> computedKey = List.of();
 
   ScanPlanner(
       StatementContext context,
@@ -152,7 +157,30 @@ final class ScanPlanner {
     for (Index index : scan.table().accessPaths()) {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
+    for (Index index : scan.table().indexes()) {
+      if (index.ready() && index.isComputed()) {
+        best = goal.cheaper(best, computed(index));
+      }
+    }
     return best;
+  }
+
+  /// Plans with a column that stands for each expression of the key, if the index has all rows that
+  /// the conditions allow.
+  private @Nullable Candidate computed(Index index) {
+    IndexExpressions bound = estimates.computed.of(scan, index);
+    if (!Implication.holds(conditions, bound.predicate())) {
+      return null;
+    }
+    List<Var> key = new ArrayList<>();
+    for (Scalar part : bound.key()) {
+      key.add(part instanceof Var column ? column : new Var("expression", part.type()));
+      for (int i = 0; !(part instanceof Var) && i < conditions.size(); i++) {
+        restrictions.addAll(Restriction.on(part, key.getLast(), conditions.get(i), scan.columns()));
+      }
+    }
+    computedKey = key;
+    return range(index);
   }
 
   /// Reads each branch of an `OR` through its own index, without the rows of earlier branches.
@@ -245,10 +273,12 @@ final class ScanPlanner {
     Access.Bound high = bound(index, prefix.size(), Op.LT, Op.LE, used);
     int direction = direction(index);
     List<Access.Zone> zones = index.space().columnar() ? zones(column(index, 0)) : List.of();
-    if (used.isEmpty() && direction == 0 && zones.isEmpty()) {
+    boolean partial = index.shape().predicate() != null;
+    if (used.isEmpty() && direction == 0 && zones.isEmpty() && !partial) {
       return null;
     }
     double rows = unique ? seeks : scannedRows(used) * (zones.isEmpty() ? 1 : ZONE_SELECTIVITY);
+    rows = partial ? Math.max(1, rows * BOUND_SELECTIVITY) : rows;
     boolean covering = index.holdsRows();
     boolean optional =
         !covering
@@ -338,7 +368,9 @@ final class ScanPlanner {
   }
 
   private Var column(Index index, int position) {
-    return scan.columns().get(index.columns().get(position));
+    return index.isComputed()
+        ? computedKey.get(position)
+        : scan.columns().get(index.columns().get(position));
   }
 
   private List<Scalar> without(List<Restriction> used) {
@@ -366,7 +398,9 @@ final class ScanPlanner {
     for (int i = 0; i < Math.min(wanted.size(), stored.size()); i++) {
       SortKey key = wanted.get(i);
       int needed = key.descending() == stored.get(i).descending() ? 1 : -1;
-      boolean nullsMisplaced = key.nullsFirst() != key.descending() && key.column().nullable();
+      boolean nullsMisplaced =
+          (key.nullsFirst() == stored.get(i).nullsFirst()) != (needed > 0)
+              && key.column().nullable();
       if (key.column() != stored.get(i).column()
           || nullsMisplaced
           || (i > 0 && needed != direction)) {
@@ -380,8 +414,7 @@ final class ScanPlanner {
   private List<SortKey> order(Index index) {
     return IntStream.range(0, index.columns().size())
         .mapToObj(
-            i ->
-                new SortKey(column(index, i), index.descending().get(i), index.descending().get(i)))
+            i -> new SortKey(column(index, i), index.descending().get(i), index.nullsFirst(i)))
         .filter(key -> !isFixed(key.column()))
         .toList();
   }

@@ -1,0 +1,55 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs `TRUNCATE`, which gives each table new, empty spaces.
+record Truncation(DdlContext ddl) {
+  void run(Ddl.Truncate statement) {
+    List<Table> tables =
+        new ArrayList<>(statement.tables().stream().map(ddl::lock).distinct().toList());
+    for (int i = 0; i < tables.size(); i++) {
+      for (Schema.Reference reference : ddl.schema().referencesTo(tables.get(i))) {
+        if (!tables.contains(reference.child())) {
+          tables.add(cascade(statement, reference.child(), tables.get(i)));
+        }
+      }
+    }
+    for (Table table : tables) {
+      TableDraft draft = new TableDraft(ddl, table);
+      draft.saveEmpty(table.space().engine(), statement.restartIdentity());
+      if (statement.restartIdentity()) {
+        new IdentityColumns(draft).restartAll();
+      }
+    }
+  }
+
+  private Table cascade(Ddl.Truncate statement, Table child, Table parent) {
+    if (!statement.cascade()) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot truncate a table referenced in a foreign key constraint")
+          .withDetail(
+              "Table "
+                  + Names.quote(child.name())
+                  + " references "
+                  + Names.quote(parent.name())
+                  + ".")
+          .withHint("Truncate both in one statement, or use CASCADE.");
+    }
+    Name name =
+        new Name(
+            ddl.schema().schemaName(child), child.name(), statement.tables().getFirst().position());
+    Privileges.check(ddl.statement(), new Ddl.Truncate(List.of(name), false, false));
+    ddl.statement().notice(Notice.of("truncate cascades to table " + Names.quote(child.name())));
+    return ddl.lock(name);
+  }
+}

@@ -1,0 +1,132 @@
+package dev.varve.sql.function;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
+import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `nextval` and the other functions on sequences. They take a name or an object identifier.
+final class SequenceFunctions {
+  private SequenceFunctions() {}
+
+  static void addTo(Builtins table) {
+    for (String type : List.of("text", "bigint")) {
+      table.add(
+          "nextval(%s) bigint".formatted(type),
+          a -> access(a).next(find(a, Privilege.USAGE, Privilege.UPDATE).id()),
+          VOLATILE);
+      table.add(
+          "currval(%s) bigint".formatted(type),
+          a -> current(a, find(a, Privilege.USAGE, Privilege.SELECT)),
+          VOLATILE);
+      table.add(
+          "setval(%s, bigint, boolean?) bigint".formatted(type), SequenceFunctions::set, VOLATILE);
+      table.add(
+          "pg_sequence_last_value(%s) bigint".formatted(type),
+          a -> access(a).lastValue(entry(a).id()),
+          VOLATILE);
+      table.add(
+          "pg_get_sequence_data(%s) bigint".formatted(type),
+          TableFunction.rows(
+                  "last_value bigint, is_called boolean",
+                  a -> Collections.singletonList(data(a)).iterator())
+              .estimating(_ -> 1),
+          VOLATILE);
+    }
+    table.add("lastval() bigint", SequenceFunctions::last, VOLATILE);
+    table.add("pg_get_serial_sequence(text, text) text", SequenceFunctions::serialSequence, STABLE);
+  }
+
+  private static SequenceAccess access(Arguments a) {
+    return a.context().sequences();
+  }
+
+  private static Entry entry(Arguments a) {
+    Schema schema = a.context().schema();
+    Entry entry =
+        a.get(0) instanceof Long oid
+            ? schema.catalog().find(Oids.of(Oids.id(oid)) == oid ? Oids.id(oid) : 0)
+            : schema.relation(Name.parse(a.text(0)));
+    if (entry == null || !schema.isVisible(entry)) {
+      throw new SqlException(
+          SqlState.UNDEFINED_TABLE, "relation with OID " + a.get(0) + " does not exist");
+    }
+    if (entry.kind() != EntryKind.SEQUENCE) {
+      throw new SqlException(
+          SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " is not a sequence");
+    }
+    return entry;
+  }
+
+  private static Entry find(Arguments a, Privilege... any) {
+    return require(a, entry(a), any);
+  }
+
+  private static Entry require(Arguments a, Entry entry, Privilege... any) {
+    if (!access(a).allows(entry.id(), any)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for sequence " + entry.name());
+    }
+    return entry;
+  }
+
+  private static long current(Arguments a, Entry entry) {
+    Long value = access(a).current(entry.id());
+    if (value == null) {
+      throw new SqlException(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "currval of sequence "
+              + Names.quote(entry.name())
+              + " is not yet defined in this session");
+    }
+    return value;
+  }
+
+  /// A user who may insert into a serial column may know its value, so this needs no privilege.
+  private static Object last(Arguments a) {
+    Long value = access(a).current(access(a).lastUsed());
+    return value != null ? value : a.context().lastInsertId();
+  }
+
+  private static Object set(Arguments a) {
+    boolean called = a.count() < 3 || (Boolean) a.get(2);
+    access(a)
+        .set(find(a, Privilege.UPDATE).id(), new SequenceAccess.Position(a.integer(1), called));
+    return a.integer(1);
+  }
+
+  private static Object[] data(Arguments a) {
+    SequenceAccess.Position position = access(a).position(find(a, Privilege.SELECT).id());
+    return new Object[] {position.last(), position.called()};
+  }
+
+  private static @Nullable Object serialSequence(Arguments a) {
+    Schema schema = a.context().schema();
+    Table table = schema.table(Name.parse(a.text(0)));
+    int position = table.columnIndex(a.text(1));
+    if (position < 0) {
+      throw new SqlException(
+          SqlState.UNDEFINED_COLUMN,
+          "column "
+              + Names.quote(a.text(1))
+              + " of relation "
+              + Names.quote(table.name())
+              + " does not exist");
+    }
+    Sequence sequence = Sequence.ownedBy(schema, table, table.columns().get(position));
+    return sequence == null ? null : schema.qualifiedName(schema.entry(sequence.id()));
+  }
+}

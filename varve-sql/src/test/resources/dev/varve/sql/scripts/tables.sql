@@ -1,0 +1,83 @@
+## several actions run in PostgreSQL's order
+CREATE TABLE t (a int, b text DEFAULT '5' CONSTRAINT short CHECK (length(b) < 3)) WITH (fillfactor = 70, autovacuum_enabled = off) => ok
+INSERT INTO t VALUES (1, '20'), (3, '40') => ok 2
+ALTER TABLE ONLY t ADD PRIMARY KEY (id), ADD COLUMN id serial, ADD CONSTRAINT short CHECK (a < 99), DROP CONSTRAINT short => ok
+ALTER TABLE t ALTER a TYPE text USING b || '!', ALTER b TYPE int USING a * 2, ALTER b SET DEFAULT 0, ALTER b DROP DEFAULT, DROP CONSTRAINT short => ok
+INSERT INTO t (a) VALUES ('new') => ok 1
+SELECT * FROM t ORDER BY id => 20!|2|1; 40!|6|2; new|0|3
+ALTER TABLE t ALTER b TYPE date => error 42804
+ALTER TABLE t ALTER b TYPE int USING b / 0 => error 22012
+ALTER TABLE t ALTER id TYPE int USING 1 => error 23505
+ALTER TABLE t ADD COLUMN IF NOT EXISTS a int, DROP COLUMN IF EXISTS z, DROP CONSTRAINT IF EXISTS z => ok
+ALTER TABLE IF EXISTS nothing ADD a int => ok
+ALTER TABLE t ADD u uuid NOT NULL DEFAULT gen_random_uuid(), ADD fixed int NOT NULL DEFAULT 3 => ok
+SELECT count(DISTINCT u), sum(fixed) FROM t => 3|9
+ALTER TABLE t ADD missing int NOT NULL => error 23502
+ALTER TABLE t ALTER a SET STATISTICS 500, ALTER a SET STORAGE MAIN, CLUSTER ON t_pkey, SET (fillfactor = 90), RESET (fillfactor), REPLICA IDENTITY FULL => ok
+ALTER TABLE t ALTER z SET STATISTICS 500 => error 42703
+ALTER TABLE t CLUSTER ON nothing => error 42704
+ALTER TABLE t DROP CONSTRAINT t_pkey => ok
+INSERT INTO t (id) VALUES (1) => ok 1
+## indexes and their constraints
+CREATE TABLE t (a int, b int, c int UNIQUE PRIMARY KEY, UNIQUE (b) INCLUDE (a)) => ok
+CREATE UNIQUE INDEX ON t (a) => ok
+CREATE INDEX ON t (a, a, abs(b), (b + 1)) => ok
+SELECT relname FROM pg_class WHERE relname LIKE 't\_%' ORDER BY 1 => t_a_a1_abs_expr_idx; t_a_idx; t_b_a_key; t_pkey
+DROP INDEX t_b_a_key => error 2BP01
+ALTER INDEX t_b_a_key RENAME TO one_b => ok
+ALTER INDEX one_b SET (fillfactor = 80) => ok
+ALTER TABLE t DROP CONSTRAINT one_b => ok
+INSERT INTO t VALUES (1, 1, 1), (NULL, 1, 2) => ok 2
+ALTER TABLE t DROP CONSTRAINT t_pkey, ADD CONSTRAINT main PRIMARY KEY USING INDEX t_a_idx => error 23502
+UPDATE t SET a = c => ok 2
+ALTER TABLE t DROP CONSTRAINT t_pkey, ADD CONSTRAINT main PRIMARY KEY USING INDEX t_a_idx => ok
+INSERT INTO t VALUES (1, 0, 0) => @detail error 23505 t||main|Key (a)=(1) already exists.
+CREATE UNIQUE INDEX later ON t (c) => ok
+ALTER TABLE t ADD UNIQUE USING INDEX later DEFERRABLE => ok
+UPDATE t SET c = 3 - c => ok 2
+UPDATE t SET c = 1 => error 23505
+CREATE UNIQUE INDEX partial ON t (b) WHERE a > 1 => ok
+ALTER TABLE t ADD UNIQUE USING INDEX partial => error 42809
+CREATE TABLE a_table_with_a_name_that_is_rather_long_indeed (and_a_column_whose_name_is_also_long int UNIQUE) => ok
+SELECT relname FROM pg_class WHERE relname LIKE 'a\_table%key' => a_table_with_a_name_that_is_r_and_a_column_whose_name_is_al_key
+## LIKE
+CREATE TABLE source (id serial PRIMARY KEY, n int DEFAULT 4 CHECK (n > 0), twice int GENERATED ALWAYS AS (n * 2) STORED) => ok
+CREATE UNIQUE INDEX ON source (abs(n)) WHERE n > 1 => ok
+CREATE TABLE bare (first text, LIKE source, last text) => ok
+INSERT INTO bare (id, n) VALUES (1, -1), (1, NULL) RETURNING * => NULL|1|-1|NULL|NULL; NULL|1|NULL|NULL|NULL
+INSERT INTO bare DEFAULT VALUES => error 23502
+CREATE TABLE complete (first text, LIKE source INCLUDING ALL EXCLUDING CONSTRAINTS) => ok
+INSERT INTO complete (n) VALUES (DEFAULT), (-4) RETURNING * => NULL|1|4|8; NULL|2|-4|-8
+INSERT INTO complete DEFAULT VALUES => @detail error 23505 complete||complete_abs_idx|Key (abs(n))=(4) already exists.
+CREATE TABLE twice (id int, LIKE source) => error 42701
+## tables without columns
+CREATE TABLE t () => ok
+INSERT INTO t DEFAULT VALUES => ok 1
+ALTER TABLE t ADD a int DEFAULT 2 => ok
+SELECT * FROM t => 2
+ALTER TABLE t DROP a => ok
+SELECT count(*) FROM t => 1
+DELETE FROM t => ok 1
+## generated columns
+CREATE TABLE t (total numeric(6,1) GENERATED ALWAYS AS (price * n) STORED CHECK (total < 100), price numeric, n int, label text GENERATED ALWAYS AS (n::text || 'x')) => ok
+INSERT INTO t (price, n) VALUES (1.25, 3), (NULL, 1) RETURNING * => 3.8|1.25|3|3x; NULL|NULL|1|1x
+INSERT INTO t VALUES (DEFAULT, 50, 2) => error 23514
+INSERT INTO t VALUES (1, 1, 1) => error 428C9
+UPDATE t SET label = 'a' => error 428C9
+CREATE UNIQUE INDEX ON t (total) => ok
+UPDATE t SET n = n + 1, total = DEFAULT RETURNING total, label => 5.0|4x; NULL|2x
+INSERT INTO t (price, n) VALUES (5, 1) ON CONFLICT (total) DO UPDATE SET n = excluded.total + 1 RETURNING * => 7.5|1.25|6|6x
+ALTER TABLE t RENAME n TO amount => ok
+ALTER TABLE t ADD half int GENERATED ALWAYS AS (amount / 2) VIRTUAL NOT NULL => ok
+ALTER TABLE t ALTER total SET EXPRESSION AS (amount * 10) => ok
+SELECT * FROM t ORDER BY total => 20.0|NULL|2|2x|1; 60.0|1.25|6|6x|3
+ALTER TABLE t ALTER amount TYPE bigint => error 0A000
+ALTER TABLE t ALTER total SET DEFAULT 1 => error 42601
+ALTER TABLE t DROP amount => error 2BP01
+ALTER TABLE t ALTER total DROP EXPRESSION => ok
+ALTER TABLE t DROP amount CASCADE => ok
+SELECT * FROM t ORDER BY total => 20.0|NULL; 60.0|1.25
+CREATE TABLE bad (a int, b int GENERATED ALWAYS AS (c) STORED, c int GENERATED ALWAYS AS (a) STORED) => error 42P17
+CREATE TABLE bad (a float GENERATED ALWAYS AS (random()) STORED) => error 42P17
+CREATE TABLE bad (a timestamptz, b date GENERATED ALWAYS AS (a::date) STORED) => error 42P17
+CREATE TABLE bad (a int, b int DEFAULT 1 GENERATED ALWAYS AS (a) STORED) => error 42601
