@@ -1,13 +1,10 @@
 package dev.varve.server.auth;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.text.Normalizer;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -19,7 +16,7 @@ record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[] serve
   private static final HexFormat HEX = HexFormat.of();
 
   static ScramVerifier create(byte[] password, byte[] salt, int iterations) {
-    Mac mac = mac(normalize(password));
+    Mac mac = mac(SaslPrep.apply(password));
     mac.update(salt);
     byte[] block = mac.doFinal(new byte[] {0, 0, 0, 1});
     byte[] salted = block.clone();
@@ -29,22 +26,6 @@ record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[] serve
     }
     return new ScramVerifier(
         iterations, salt, sha256(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
-  }
-
-  /// Applies SASLprep. As in PostgreSQL, a password that it rejects is used as it is.
-  private static byte[] normalize(byte[] password) {
-    String text =
-        Normalizer.normalize(
-            new String(password, UTF_8)
-                .replaceAll("[\\p{Zs}\\u200B]", " ")
-                .replaceAll(
-                    "\\u00AD|\\u034F|[\\u1806\\u2060\\uFEFF]|[\\x{180B}-\\x{180D}\\x{200C}\\x{200D}\\x{FE00}-\\x{FE0F}]",
-                    ""),
-            Normalizer.Form.NFKC);
-    // SASLprep knows only Unicode 3.2, which has no emoji.
-    boolean prohibited =
-        Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}\\uFFFD\\x{1F000}-\\x{1FFFF}]").matcher(text).find();
-    return prohibited || text.isEmpty() ? password : text.getBytes(UTF_8);
   }
 
   /// Parses text that matches [#PATTERN].

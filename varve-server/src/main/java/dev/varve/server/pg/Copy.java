@@ -3,6 +3,7 @@ package dev.varve.server.pg;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.sql.SqlClient;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
@@ -10,82 +11,81 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Runs `COPY` as a query, or as one insert for each row, in the caller's transaction.
 record Copy(
     SqlClient client, MessageReader in, MessageWriter out, long rowBytesMax, LongConsumer memory) {
   /// Returns the number of rows.
   long run(Statement.Copy copy) throws IOException {
-    CopyOptions options = CopyOptions.of(copy.options());
     try {
-      return copy.in() ? load(copy, options) : unload(copy, options);
+      return copy.in() ? load(copy) : unload(copy);
     } catch (SqlException e) {
-      // Its position is in the generated statement.
-      throw new SqlException(e.state(), e.reason(), e.getCause());
+      // Its position is in a generated statement.
+      throw e.reworded(e.reason());
     }
   }
 
   private Command query(Statement.Copy copy) {
+    if (copy.query() != null) {
+      return client.prepare(copy.query().text());
+    }
+    Name table = requireNonNull(copy.table());
+    String from = " FROM " + table.sql();
+    List<String> names = copy.columns().stream().map(Name::text).toList();
+    if (Set.copyOf(names).size() < names.size() && copy.in()) {
+      throw new SqlException(SqlState.DUPLICATE_COLUMN, "COPY lists a column twice");
+    }
+    if (names.isEmpty()) {
+      names =
+          client.columnsOf(table).stream()
+              .filter(column -> column.generatedSql() == null)
+              .map(Column::name)
+              .toList();
+    }
     return client.prepare(
-        copy.query() != null
-            ? copy.query().text()
-            : "SELECT "
-                + (copy.columns().isEmpty() ? "*" : list(copy.columns().stream().map(Name::text)))
-                + " FROM "
-                + requireNonNull(copy.table()).sql());
+        names.stream().map(Parser::quote).collect(Collectors.joining(", ", "SELECT ", from)));
   }
 
-  private static String list(Stream<String> names) {
-    return names.map(Parser::quote).collect(Collectors.joining(", "));
-  }
-
-  private long unload(Statement.Copy copy, CopyOptions options) throws IOException {
-    try (SqlResult result = client.execute(query(copy), new Object[0])) {
+  private long unload(Statement.Copy copy) throws IOException {
+    Command query = query(copy);
+    if (!query.returnsRows()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "the statement of a COPY must have RETURNING");
+    }
+    CopyOptions options = CopyOptions.of(copy, client.describe(query, List.of()).columns());
+    try (SqlResult result = client.execute(query, new Object[0])) {
       respond('H', options, result.columns().size());
       return new CopyWriter(out, options, client.settings()).write(result);
     }
   }
 
-  private long load(Statement.Copy copy, CopyOptions options) throws IOException {
+  private long load(Statement.Copy copy) throws IOException {
     List<ResultColumn> columns = client.describe(query(copy), List.of()).columns();
-    String into =
-        "INSERT INTO "
-            + requireNonNull(copy.table()).sql()
-            + " ("
-            + list(columns.stream().map(ResultColumn::name))
-            + ") OVERRIDING SYSTEM VALUE VALUES ("
-            + "?, ".repeat(columns.size() - 1)
-            + "?)";
-    // This checks the privilege before the client sends any data.
-    client.execute(client.prepare("EXPLAIN " + into), new Object[columns.size()]).close();
-    Command insert = client.prepare(into);
+    CopyOptions options = CopyOptions.of(copy, columns);
+    CopyLoad rows = new CopyLoad(client, copy, columns);
+    client.suspendChecks(true);
     respond('G', options, columns.size());
     out.flush();
     CopyReader reader =
-        new CopyReader(
-            in,
-            options,
-            columns.stream().map(ResultColumn::type).toList(),
-            rowBytesMax,
-            memory,
-            client.settings());
+        new CopyReader(in, options, columns, rowBytesMax, memory, client.settings());
+    long count = 0;
     try {
-      long count = 0;
-      for (Object[] row = reader.next(); row != null; row = reader.next(), count++) {
-        client.execute(insert, row).close();
+      for (Object[] row = reader.next(); row != null; row = reader.next()) {
+        count += rows.add(row);
       }
-      return count;
     } catch (SqlException e) {
-      throw new SqlException(
-          e.state(), e.reason() + " (COPY line " + reader.line + ")", e.getCause());
+      throw e.reworded(e.reason() + " (COPY line " + reader.line + ")");
     } finally {
       reader.release();
     }
+    client.suspendChecks(false);
+    return count;
   }
 
   private void respond(char type, CopyOptions options, int columns) {

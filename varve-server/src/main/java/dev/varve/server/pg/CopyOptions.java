@@ -3,20 +3,45 @@ package dev.varve.server.pg;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The options of a `COPY`.
+///
+/// @param defaultText the field that stands for a column's default, if any
+/// @param matchesHeader whether the header must name the columns
+/// @param forceQuote the positions of the columns that have this option, as for the next two
 record CopyOptions(
-    Format format, byte delimiter, byte quote, byte escape, byte[] nullText, boolean header) {
+    Format format,
+    byte delimiter,
+    byte quote,
+    byte escape,
+    byte[] nullText,
+    byte @Nullable [] defaultText,
+    boolean header,
+    boolean matchesHeader,
+    Charset encoding,
+    BitSet forceQuote,
+    BitSet forceNull,
+    BitSet forceNotNull) {
   enum Format {
     TEXT,
     CSV,
@@ -27,10 +52,23 @@ record CopyOptions(
 
   /// `freeze` is a hint to PostgreSQL's vacuum, which `pgbench` sends.
   private static final List<String> NAMES =
-      List.of("format", "delimiter", "quote", "escape", "null", "header", "encoding", "freeze");
+      List.of(
+          "format",
+          "delimiter",
+          "quote",
+          "escape",
+          "null",
+          "header",
+          "encoding",
+          "freeze",
+          "default",
+          "force_quote",
+          "force_null",
+          "force_not_null");
 
-  static CopyOptions of(Map<String, String> options) {
-    for (String name : options.keySet()) {
+  static CopyOptions of(Statement.Copy copy, List<ResultColumn> columns) {
+    Map<String, String> options = copy.options();
+    for (String name : Rels.concat(options.keySet(), copy.columnOptions().keySet())) {
       if (!NAMES.contains(name)) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -39,39 +77,103 @@ record CopyOptions(
                 + " is not supported"
                 + Names.suggest(name, NAMES));
       }
+      require(
+          name.startsWith("force_") != options.containsKey(name),
+          name + (options.containsKey(name) ? " takes a list of columns" : " takes one value"));
     }
     String name = options.getOrDefault("format", "text").toUpperCase(Locale.ROOT);
     require(name.matches("TEXT|CSV|BINARY"), "the format must be text, csv or binary");
-    require(
-        options.getOrDefault("encoding", "utf8").matches("(?i)utf-?8"),
-        "the encoding must be UTF8");
     Format format = Format.valueOf(name);
     boolean csv = format == Format.CSV;
-    require(
-        csv || !(options.containsKey("quote") || options.containsKey("escape")),
-        "QUOTE and ESCAPE need the format csv");
+    if (!csv
+        && (options.containsKey("quote")
+            || options.containsKey("escape")
+            || !copy.columnOptions().isEmpty())) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "COPY: QUOTE, ESCAPE and FORCE need the format csv");
+    }
     require(
         format != Format.BINARY
-            || Collections.disjoint(options.keySet(), Set.of("delimiter", "null", "header")),
-        "the format binary takes no DELIMITER, NULL or HEADER");
+            || Collections.disjoint(
+                options.keySet(), Set.of("delimiter", "null", "header", "default")),
+        "the format binary takes no DELIMITER, NULL, DEFAULT or HEADER");
     byte delimiter = character(options, "delimiter", (byte) (csv ? ',' : '\t'));
     byte quote = character(options, "quote", (byte) '"');
     String nullText = options.getOrDefault("null", csv ? "" : "\\N");
     require(
         csv ? delimiter != quote : !Character.toString(delimiter).matches("[\\\\.a-z0-9]"),
         "this delimiter would be ambiguous");
+    String defaultText = options.get("default");
     require(
-        nullText
+        (nullText + (defaultText == null ? "" : defaultText))
             .chars()
             .noneMatch(c -> c == delimiter || c == '\n' || c == '\r' || (csv && c == quote)),
-        "NULL cannot contain the delimiter, the quote or a line break");
+        "NULL and DEFAULT cannot contain the delimiter, the quote or a line break");
+    require(!nullText.equals(defaultText), "NULL and DEFAULT must differ");
+    String header = options.getOrDefault("header", "false");
+    boolean matches = header.equalsIgnoreCase("match");
+    require(copy.in() || !(matches || defaultText != null), "DEFAULT and MATCH need COPY FROM");
+    Charset encoding = encoding(options.getOrDefault("encoding", "utf8"));
+    require(format != Format.BINARY || encoding.equals(UTF_8), "the format binary needs UTF8");
     return new CopyOptions(
         format,
         delimiter,
         quote,
         character(options, "escape", quote),
-        nullText.getBytes(UTF_8),
-        (Boolean) Casts.convert(options.getOrDefault("header", "false"), SqlType.BOOLEAN));
+        nullText.getBytes(encoding),
+        defaultText == null ? null : defaultText.getBytes(encoding),
+        matches || (Boolean) Casts.convert(header, SqlType.BOOLEAN),
+        matches,
+        encoding,
+        positions(copy, "force_quote", columns),
+        positions(copy, "force_null", columns),
+        positions(copy, "force_not_null", columns));
+  }
+
+  private static Charset encoding(String name) {
+    return switch (name.toLowerCase(Locale.ROOT).replaceAll("[-_]", "")) {
+      case "utf8", "unicode", "sqlascii" -> UTF_8;
+      case "latin1", "iso88591" -> ISO_8859_1;
+      case "win1252", "windows1252" -> Charset.forName("windows-1252");
+      default ->
+          throw new SqlException(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "COPY: the encoding must be UTF8, LATIN1 or WIN1252");
+    };
+  }
+
+  /// Converts the text of a field, and rejects a character that one of the encodings lacks.
+  static byte[] recode(byte[] text, int length, Charset from, Charset to) {
+    try {
+      ByteBuffer converted =
+          to.newEncoder().encode(from.newDecoder().decode(ByteBuffer.wrap(text, 0, length)));
+      return Arrays.copyOf(converted.array(), converted.limit());
+    } catch (CharacterCodingException e) {
+      throw new SqlException(
+          SqlState.UNTRANSLATABLE_CHARACTER, "text in " + from + " has no equivalent in " + to, e);
+    }
+  }
+
+  private static BitSet positions(Statement.Copy copy, String option, List<ResultColumn> columns) {
+    BitSet positions = new BitSet();
+    List<Name> names = copy.columnOptions().get(option);
+    if (names == null) {
+      return positions;
+    }
+    require(
+        copy.in() != option.equals("force_quote"),
+        option + " needs COPY " + (copy.in() ? "TO" : "FROM"));
+    List<String> copied = columns.stream().map(ResultColumn::name).toList();
+    positions.set(0, names.isEmpty() ? copied.size() : 0);
+    for (Name name : names) {
+      if (!copied.contains(name.text())) {
+        throw new SqlException(
+            SqlState.INVALID_COLUMN_REFERENCE,
+            option + " names " + Names.quote(name.text()) + ", which is not copied");
+      }
+      positions.set(copied.indexOf(name.text()));
+    }
+    return positions;
   }
 
   private static byte character(Map<String, String> options, String name, byte absent) {

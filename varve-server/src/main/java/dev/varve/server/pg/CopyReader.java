@@ -1,6 +1,10 @@
 package dev.varve.server.pg;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -14,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the rows of `COPY FROM STDIN`, whose messages may end anywhere.
 final class CopyReader {
+  /// Stands for a column's default in a row.
+  static final Object DEFAULT = new Object();
+
   private static final int END = -1;
   private static final int NONE = -2;
   private static final int BUFFER_BYTES = 256;
 
   private final MessageReader in;
   private final CopyOptions options;
-  private final List<SqlType> types;
+  private final List<ResultColumn> columns;
   private final long rowBytesMax;
   private final LongConsumer memory;
   private final TypeContext context;
@@ -30,27 +37,30 @@ final class CopyReader {
   private int ahead = NONE;
   private boolean ended;
 
+  /// Whether lines end in a lone carriage return. The first line decides.
+  private boolean endsInReturn;
+
   /// The number of the current row, counting a header.
   long line;
 
   CopyReader(
       MessageReader in,
       CopyOptions options,
-      List<SqlType> types,
+      List<ResultColumn> columns,
       long rowBytesMax,
       LongConsumer memory,
       TypeContext context) {
     this.context = context;
     this.in = in;
     this.options = options;
-    this.types = types;
+    this.columns = columns;
     this.rowBytesMax = Math.min(rowBytesMax, 1 << 29);
     this.memory = memory;
   }
 
   /// Returns the next row, or null once the client has ended the data.
   @Nullable Object @Nullable [] next() throws IOException {
-    @Nullable Object[] row = new Object[types.size()];
+    @Nullable Object[] row = new Object[columns.size()];
     if (line == 0 && options.header()) {
       var _ = textRow(null);
     }
@@ -104,7 +114,7 @@ final class CopyReader {
     field[length++] = (byte) value;
   }
 
-  /// Reads a line into `row`, or skips it if that is null. Returns false at the end.
+  /// Reads a line into `row`, or the header if that is null. Returns false at the end.
   private boolean textRow(@Nullable Object @Nullable [] row) throws IOException {
     line++;
     rowBytes = 0;
@@ -115,24 +125,22 @@ final class CopyReader {
       length = 0;
       boolean quoted = options.format() == CopyOptions.Format.CSV ? csvField() : textField();
       int after = read();
-      if (after == '\r' && peek() == '\n') {
-        var _ = read();
+      if (after == '\r' || after == '\n') {
+        endLine(after);
       }
       boolean last = after != options.delimiter();
       if (column == 0 && last && !quoted && length == 2 && field[0] == '\\' && field[1] == '.') {
         return false;
       }
+      if ((row != null || options.matchesHeader()) && last != (column == columns.size() - 1)) {
+        throw malformed(
+            "expected " + columns.size() + " columns, found " + (last ? column + 1 : "more"));
+      }
       if (row != null) {
-        if (last != (column == row.length - 1)) {
-          throw malformed(
-              "expected " + row.length + " columns, found " + (last ? column + 1 : "more"));
-        }
-        row[column] =
-            !quoted
-                    && Arrays.equals(
-                        field, 0, length, options.nullText(), 0, options.nullText().length)
-                ? null
-                : decode(column);
+        row[column] = value(column, quoted);
+      } else if (options.matchesHeader()
+          && !decode(SqlType.TEXT).equals(columns.get(column).name())) {
+        throw malformed("the header must name " + Names.quote(columns.get(column).name()));
       }
       if (last) {
         return true;
@@ -140,11 +148,43 @@ final class CopyReader {
     }
   }
 
-  private Object decode(int column) {
+  private void endLine(int first) throws IOException {
+    boolean pair = first == '\r' && peek() == '\n';
+    if (pair) {
+      var _ = read();
+    }
+    boolean loneReturn = first == '\r' && !pair;
+    if (line == 1) {
+      endsInReturn = loneReturn;
+    } else if (loneReturn != endsInReturn) {
+      throw malformed(
+              (loneReturn ? "a carriage return" : "a line feed") + " is inside a line of the data")
+          .withHint("Quote the field in CSV, or write \\r and \\n in the text format.");
+    }
+  }
+
+  private @Nullable Object value(int column, boolean quoted) {
+    boolean mayBeNull =
+        quoted ? options.forceNull().get(column) : !options.forceNotNull().get(column);
+    if (mayBeNull && fieldIs(options.nullText())) {
+      return null;
+    }
+    return !quoted && fieldIs(options.defaultText()) ? DEFAULT : decode(columns.get(column).type());
+  }
+
+  private boolean fieldIs(byte @Nullable [] marker) {
+    return marker != null && Arrays.equals(field, 0, length, marker, 0, marker.length);
+  }
+
+  private Object decode(SqlType type) {
     if (options.format() == CopyOptions.Format.TEXT) {
       unescape();
     }
-    return TextFormat.decode(field, 0, length, types.get(column), context);
+    if (options.encoding().equals(UTF_8)) {
+      return TextFormat.decode(field, 0, length, type, context);
+    }
+    byte[] text = CopyOptions.recode(field, length, options.encoding(), UTF_8);
+    return TextFormat.decode(text, 0, text.length, type, context);
   }
 
   private boolean endsField(int next) {
@@ -234,7 +274,8 @@ final class CopyReader {
       row[i] =
           size == -1
               ? null
-              : BinaryFormat.decode(fill(size).array(), 0, size, PgType.of(types.get(i)), context);
+              : BinaryFormat.decode(
+                  fill(size).array(), 0, size, PgType.of(columns.get(i).type()), context);
     }
     return true;
   }

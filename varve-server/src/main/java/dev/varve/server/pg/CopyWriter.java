@@ -1,7 +1,10 @@
 package dev.varve.server.pg;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +22,7 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
     boolean binary = options.format() == CopyOptions.Format.BINARY;
     RowFormat format = RowFormat.of(columns, binary);
     if (options.header()) {
-      textRow(columns.stream().map(ResultColumn::name).toArray(), columns);
+      textRow(columns.stream().map(ResultColumn::name).toArray(), null);
     }
     long count = 0;
     for (Object[] row = result.next(); row != null; row = result.next(), count++) {
@@ -45,17 +48,25 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
         : out.begin('d');
   }
 
-  private void textRow(@Nullable Object[] row, List<ResultColumn> columns) {
+  /// @param columns null for the header
+  private void textRow(@Nullable Object[] row, @Nullable List<ResultColumn> columns) {
     out.begin('d');
     for (int i = 0; i < row.length; i++) {
       Object value = row[i];
       TextFormat.reserve(out, value);
       if (value == null) {
         out.bytes(options.nullText());
-      } else if (options.format() == CopyOptions.Format.CSV) {
-        csv(TextFormat.encode(value, columns.get(i).type(), context));
       } else {
-        escaped(TextFormat.encode(value, columns.get(i).type(), context));
+        SqlType type = columns == null ? SqlType.TEXT : columns.get(i).type();
+        byte[] text = TextFormat.encode(value, type, context);
+        if (!options.encoding().equals(UTF_8)) {
+          text = CopyOptions.recode(text, text.length, UTF_8, options.encoding());
+        }
+        if (options.format() == CopyOptions.Format.CSV) {
+          csv(text, columns != null && options.forceQuote().get(i), row.length == 1);
+        } else {
+          escaped(text);
+        }
       }
       out.int8(i == row.length - 1 ? '\n' : options.delimiter());
     }
@@ -73,8 +84,11 @@ record CopyWriter(MessageWriter out, CopyOptions options, TypeContext context) {
     }
   }
 
-  private void csv(byte[] text) {
-    boolean quotes = Arrays.equals(text, options.nullText()) || Arrays.equals(text, END_MARKER);
+  private void csv(byte[] text, boolean forced, boolean alone) {
+    boolean quotes =
+        forced
+            || Arrays.equals(text, options.nullText())
+            || (alone && Arrays.equals(text, END_MARKER));
     for (byte next : text) {
       quotes |=
           next == options.delimiter() || next == options.quote() || next == '\n' || next == '\r';

@@ -1,6 +1,7 @@
 package dev.varve.server.sql;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -327,6 +328,18 @@ public final class SqlClient implements Caller, AutoCloseable {
       session.endImplicit(false);
       session.abort();
     }
+  }
+
+  /// Suspends or resumes the checks at the end of each statement; a rollback also resumes them.
+  public void suspendChecks(boolean suspend) {
+    session().suspendChecks(suspend);
+  }
+
+  /// Returns the columns of a table or view.
+  public List<Column> columnsOf(Name relation) {
+    authorize();
+    unconfirmed = true;
+    return session().schema().relation(relation).definition().columns();
   }
 
   /// Returns the statement that `PREPARE` gave this name, or null.

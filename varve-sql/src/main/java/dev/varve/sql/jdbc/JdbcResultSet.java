@@ -330,8 +330,8 @@ final class JdbcResultSet extends LabelledResultSet {
   }
 
   @Override
-  public NClob getNClob(int index) throws SQLException {
-    throw Errors.unsupported("this form of getNClob");
+  public @Nullable NClob getNClob(int index) throws SQLException {
+    return getObject(index, NClob.class);
   }
 
   @Override

@@ -40,8 +40,6 @@ import java.util.Map;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.LongConsumer;
-import javax.sql.rowset.serial.SerialBlob;
-import javax.sql.rowset.serial.SerialClob;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between SQL values and the classes that JDBC uses.
@@ -231,8 +229,8 @@ final class JdbcValues {
       case "java.time.Duration" -> duration((Interval) Casts.convert(value, SqlType.INTERVAL));
       case "java.io.InputStream" -> new ByteArrayInputStream(binary(value));
       case "java.io.Reader" -> new StringReader(Values.toText(value, type));
-      case "java.sql.Blob" -> Lobs.blob(binary(value));
-      case "java.sql.Clob" -> Lobs.clob(Values.toText(value, type));
+      case "java.sql.Blob" -> new BytesBlob(binary(value));
+      case "java.sql.Clob", "java.sql.NClob" -> new TextClob(Values.toText(value, type));
       default ->
           throw Errors.of(
               SqlState.CANNOT_COERCE, "cannot convert " + type + " to " + target.getTypeName());
@@ -279,16 +277,5 @@ final class JdbcValues {
           SqlState.CANNOT_COERCE, "an interval with months has no fixed duration");
     }
     return Duration.ofDays(interval.days()).plus(interval.micros(), ChronoUnit.MICROS);
-  }
-
-  /// The only use of the module `java.sql.rowset`, which small runtimes may omit.
-  private static final class Lobs {
-    static Object blob(byte[] bytes) throws SQLException {
-      return new SerialBlob(bytes);
-    }
-
-    static Object clob(String text) throws SQLException {
-      return new SerialClob(text.toCharArray());
-    }
   }
 }

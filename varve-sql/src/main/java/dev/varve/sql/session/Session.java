@@ -390,6 +390,20 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  /// Suspends or resumes the checks at the end of each statement, so that the rows of a bulk load
+  /// can refer to later ones. Resuming runs the checks that are due. It needs an open transaction.
+  public synchronized void suspendChecks(boolean suspend) {
+    guarded(
+        "",
+        new Cancellation(0),
+        () ->
+            run(
+                context -> {
+                  context.suspendChecks(suspend);
+                  return suspend;
+                }));
+  }
+
   /// Commits the open transaction, if any. The transaction ends even if this fails.
   public synchronized void commit() {
     requireOpen();

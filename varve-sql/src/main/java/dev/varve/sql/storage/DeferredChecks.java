@@ -56,6 +56,9 @@ final class DeferredChecks {
 
   private int lastPassed;
 
+  /// Whether several statements count as one, so that no check is due when one of them ends.
+  boolean suspended;
+
   /// Notes a check of a constraint of `table` that also reads `other`. The check throws if the
   /// latest state violates the constraint.
   void add(
@@ -69,6 +72,9 @@ final class DeferredChecks {
   }
 
   private boolean isDeferred(Pending check) {
+    if (check.deferral == Deferral.NOT_DEFERRABLE) {
+      return false;
+    }
     for (Mode mode : modes.reversed()) {
       if (mode.name() == null
           || (mode.tableId() == check.table.id() && mode.name().equals(check.name))) {
@@ -89,7 +95,7 @@ final class DeferredChecks {
 
   /// Runs the checks that are due when a statement ends.
   void checkImmediate(StatementContext context) {
-    for (; examined < pending.size(); examined++) {
+    for (; !suspended && examined < pending.size(); examined++) {
       if (!isDeferred(pending.get(examined))) {
         run(context, pending.get(examined));
       }

@@ -211,7 +211,7 @@ final class ForeignKeys {
     missing.clear();
     for (Required required : unchecked) {
       ForeignKey key = required.reference().key();
-      if (!key.deferral().deferrable()) {
+      if (!key.deferral().deferrable() && !context.transaction.deferred.suspended) {
         check(required);
       } else if (!required.keys().isEmpty()) {
         TableRows own = rows;

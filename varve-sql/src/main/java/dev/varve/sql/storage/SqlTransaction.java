@@ -240,6 +240,7 @@ public final class SqlTransaction implements AutoCloseable {
   public void rollbackTo(Mark mark) {
     requireOpen();
     undo(mark);
+    deferred.suspended = false;
     unlockAfter(mark.locks());
     locks.rollbackTo(mark.others());
     store.lockWaits.released(interrupts);

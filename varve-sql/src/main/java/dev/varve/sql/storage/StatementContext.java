@@ -385,6 +385,12 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     transaction.deferred.set(this, names, defer);
   }
 
+  /// Suspends the checks of constraints at the end of each statement, or resumes them with this
+  /// one.
+  public void suspendChecks(boolean suspend) {
+    transaction.deferred.suspended = suspend;
+  }
+
   /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
   public void advance() {
     settle();

@@ -124,6 +124,9 @@ public final class Parser {
       boolean analyze = parenthesized || in.accept("analyze");
       return new Statement.Explain(queryOrDml(false), analyze);
     }
+    if (in.accept("copy")) {
+      return new CopyParser(in, queries, () -> queryOrDml(false)).statement();
+    }
     Statement statement = new CatalogParser(in, queries).statement();
     statement = statement == null ? new DdlParser(in, queries).statement() : statement;
     statement = statement == null ? new SessionParser(in).statement() : statement;

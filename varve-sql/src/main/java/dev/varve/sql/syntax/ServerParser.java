@@ -1,21 +1,15 @@
 package dev.varve.sql.syntax;
 
-import dev.varve.sql.type.SqlState;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the statements that matter only to clients of a server: privileges, `COPY` and the reset
-/// of a connection.
+/// Parses the statements that matter only to clients of a server: privileges and the reset of a
+/// connection.
 record ServerParser(Tokens in, QueryParser queries) {
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Statement statement() {
     if (in.at("grant") || in.at("revoke")) {
       return grant(in.next().is("revoke"));
-    }
-    if (in.accept("copy")) {
-      return copy();
     }
     if (in.at("listen") || in.at("notify")) {
       throw in.unsupported("LISTEN or NOTIFY");
@@ -64,52 +58,5 @@ record ServerParser(Tokens in, QueryParser queries) {
       throw in.unsupported("WITH GRANT OPTION");
     }
     return new Ddl.Grant(revoke, privileges, onSchema, sequences, schemas, relations, users);
-  }
-
-  private Statement copy() {
-    Ddl.Source query = null;
-    Name table = null;
-    if (in.accept("(")) {
-      query = in.source(queries::query);
-      in.expect(")");
-    } else {
-      table = in.tableName();
-    }
-    List<Name> columns = table == null ? List.of() : in.optionalNames();
-    boolean from = table != null && in.accept("from");
-    if (!from) {
-      in.expect("to");
-    }
-    if (!in.accept(from ? "stdin" : "stdout")) {
-      throw in.error(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "COPY takes only FROM STDIN or TO STDOUT; in psql, use \\copy for a file");
-    }
-    in.accept("with");
-    return new Statement.Copy(table, columns, query, from, copyOptions());
-  }
-
-  /// Reads `(FORMAT csv, HEADER)` or the older `CSV HEADER`.
-  private Map<String, String> copyOptions() {
-    Map<String, String> options = new LinkedHashMap<>();
-    if (in.accept("(")) {
-      do {
-        options.put(in.label().text(), in.at(",") || in.at(")") ? "true" : in.optionValue());
-      } while (in.accept(","));
-      in.expect(")");
-      return options;
-    }
-    while (in.peek().kind() == Token.Kind.WORD) {
-      String word = in.next().text();
-      switch (word) {
-        case "csv", "binary" -> options.put("format", word);
-        case "header", "freeze" -> options.put(word, "true");
-        default -> {
-          in.accept("as");
-          options.put(word, in.optionValue());
-        }
-      }
-    }
-    return options;
   }
 }

@@ -180,12 +180,16 @@ public sealed interface Statement
   record LockTable(List<Name> tables, String mode, boolean nowait) implements Control {}
 
   /// `COPY table FROM STDIN`, or `COPY ... TO STDOUT` of a table or a query.
+  ///
+  /// @param columnOptions the options that list columns; an empty list stands for all
   record Copy(
       @Nullable Name table,
       List<Name> columns,
       Ddl.@Nullable Source query,
       boolean in,
-      Map<String, String> options)
+      Map<String, String> options,
+      Map<String, List<Name>> columnOptions,
+      Ddl.@Nullable Source where)
       implements Control {}
 
   /// `SHOW subject [FROM table]`, such as `tables`, `indexes`, `create table` or an option.

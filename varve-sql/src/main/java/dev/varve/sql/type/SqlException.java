@@ -136,6 +136,19 @@ public final class SqlException extends RuntimeException {
     return this;
   }
 
+  /// Returns a copy with another message and no position.
+  public SqlException reworded(String message) {
+    SqlException copy = new SqlException(state, message, getCause());
+    copy.detail = detail;
+    copy.hint = hint;
+    copy.schema = schema;
+    copy.table = table;
+    copy.column = column;
+    copy.constraint = constraint;
+    copy.dataType = dataType;
+    return copy;
+  }
+
   /// Returns the message without the line and column.
   public String reason() {
     return String.valueOf(super.getMessage());
