@@ -1,6 +1,7 @@
 package dev.varve.cli.sql;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
@@ -116,7 +117,7 @@ public enum Notation {
     BigDecimal number = new BigDecimal(plain.toString());
     return number.scale() == 0 && number.unscaledValue().bitLength() < Long.SIZE
         ? (Object) number.longValue()
-        : Casts.bounded(number);
+        : Decimals.bounded(number);
   }
 
   private static @Nullable Object date(Matcher match) {

@@ -238,7 +238,8 @@ final class AlterTable {
       Object value =
           initial == null
               ? null
-              : Casts.assign(initial.evaluate(ddl.statement(), new Object[0]), column.type());
+              : Casts.assign(
+                  initial.evaluate(ddl.statement(), new Object[0]), column.type(), ddl.statement());
       draft.change(name, c -> c.withMissing(value == null ? null : Values.toText(value)));
       Table saved = draft.save();
       if (value == null && column.notNull()) {

@@ -75,7 +75,10 @@ record ColumnDefinitions(TableDraft draft) {
     RowExpression value = draft.ddl.compile(requireNonNull(column.defaultSql()), List.of());
     requireAssignable(column, value, "default");
     if (value.isConstant() && column.type().kind() != SqlType.Kind.TEXT) {
-      Casts.assign(value.evaluate(draft.ddl.statement(), new Object[0]), column.type());
+      Casts.assign(
+          value.evaluate(draft.ddl.statement(), new Object[0]),
+          column.type(),
+          draft.ddl.statement());
     }
     return value;
   }

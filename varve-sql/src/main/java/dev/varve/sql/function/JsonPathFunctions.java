@@ -7,8 +7,8 @@ import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.JsonbBuilder;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Zone;
 import dev.varve.sql.type.jsonpath.JsonPath;
-import java.time.ZoneId;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class JsonPathFunctions {
   /// @param zoned whether times without a zone are in the session's
   record Host(FunctionContext context, boolean zoned) implements JsonPath.Host {
     @Override
-    public @Nullable ZoneId zone() {
+    public @Nullable Zone zone() {
       return zoned ? context.zone() : null;
     }
 

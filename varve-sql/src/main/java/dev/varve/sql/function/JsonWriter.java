@@ -1,6 +1,8 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.DateTimeText;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.JsonValue;
 import dev.varve.sql.type.Jsonb;
@@ -10,22 +12,14 @@ import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
-import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Writes SQL values as JSON text, with PostgreSQL's spacing.
 final class JsonWriter {
-  private static final Pattern WHOLE_HOURS = Pattern.compile("(:[\\d.]+[-+]\\d\\d)(?= |$)");
-
-  /// Dates and times are in ISO 8601, whatever the session's date style.
-  private record Iso(ZoneId zone) implements TypeContext {}
-
   private final StringBuilder out = new StringBuilder();
   private final FunctionContext context;
   private @Nullable Set<String> keys;
@@ -114,10 +108,12 @@ final class JsonWriter {
     if (!type.isDateTime()) {
       return Values.output(value, type, context);
     }
-    String text = Values.toText(value, type, new Iso(context.zone()));
+    // Dates and times are in ISO 8601, whatever the session's date style.
     return type.kind() == SqlType.Kind.DATE
-        ? text
-        : WHOLE_HOURS.matcher(text).replaceFirst("$1:00").replaceFirst(" ", "T");
+        ? Values.toText(value)
+        : DateTimeText.iso8601(
+            DateTimes.micros(value),
+            type.kind() == SqlType.Kind.TIMESTAMPTZ ? context.zone() : null);
   }
 
   /// Returns the position after the elements that it wrote.

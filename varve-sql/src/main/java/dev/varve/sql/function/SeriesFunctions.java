@@ -4,10 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.Zone;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +42,7 @@ final class SeriesFunctions {
           List.of(ends.split(", ", -1)).contains("timestamp") ? "timestamp" : "timestamptz";
       table.add("generate_series(" + ends + ", interval) " + result, series);
     }
+    table.add("generate_series(timestamptz, timestamptz, interval, text) timestamptz", series);
   }
 
   private static double estimate(@Nullable Object[] arguments) {
@@ -54,21 +60,29 @@ final class SeriesFunctions {
     private final Object stop;
     private final Object step;
     private final int direction;
+    private final Zone zone;
     private @Nullable Object value;
 
     Series(Arguments a) {
       type = a.resultType();
-      value = Casts.convert(a.get(0), type);
-      stop = Casts.convert(a.get(1), type);
+      value = Casts.assign(a.get(0), type, a.context());
+      stop = requireNonNull(Casts.assign(a.get(1), type, a.context()));
+      zone = a.count() > 3 ? Zone.ofArgument(a.text(3), a.context().zone()) : a.context().zone();
       step = a.count() > 2 ? a.get(2) : Casts.convert(1L, type);
       Object zero = step instanceof Interval ? new Interval(0, 0, 0) : (Object) 0L;
       direction = Integer.signum(Values.compare(step, zero));
       if (direction == 0) {
         throw Builtins.invalid("the step of generate_series must not be zero");
       }
-      if (Builtins.present(a).anyMatch(v -> v instanceof Double d && !Double.isFinite(d))) {
+      if (Builtins.present(a).anyMatch(Series::isSpecial)) {
         throw Builtins.invalid("the arguments of generate_series must be finite");
       }
+    }
+
+    private static boolean isSpecial(Object argument) {
+      return argument instanceof Interval step
+          ? !step.isFinite()
+          : argument instanceof Number n && !Decimals.isFinite(Casts.decimal(n));
     }
 
     @Override
@@ -80,7 +94,11 @@ final class SeriesFunctions {
     public Object next() {
       Object current = requireNonNull(value);
       try {
-        value = Arithmetic.apply('+', current, step, type);
+        value =
+            current instanceof Instant
+                ? DateTimes.instant(
+                    TimeArithmetic.plus(DateTimes.micros(current), (Interval) step, zone))
+                : Arithmetic.apply('+', current, step, type);
       } catch (SqlException _) {
         value = null; // The next value overflows the type, so it is past the end.
       }

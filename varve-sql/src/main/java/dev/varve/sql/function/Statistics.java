@@ -4,10 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.function.AggregateFunction.State;
-import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.DecimalMath;
+import dev.varve.sql.type.Decimals;
 import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +54,7 @@ final class Statistics {
     private final int lost;
     private final boolean root;
     private long count;
+    private boolean special;
     private BigDecimal sum = BigDecimal.ZERO;
     private BigDecimal squares = BigDecimal.ZERO;
 
@@ -68,14 +68,18 @@ final class Statistics {
     public void add(@Nullable Object[] row) {
       BigDecimal value = (BigDecimal) requireNonNull(row[0]);
       count++;
-      sum = sum.add(value);
-      squares = squares.add(value.multiply(value));
+      special |= !Decimals.isFinite(value);
+      if (!special) {
+        sum = sum.add(value);
+        squares = squares.add(value.multiply(value));
+      }
     }
 
     @Override
     public void merge(State later) {
       ExactSpread other = (ExactSpread) later;
       count += other.count;
+      special |= other.special;
       sum = sum.add(other.sum);
       squares = squares.add(other.squares);
     }
@@ -85,18 +89,17 @@ final class Statistics {
       if (count <= lost) {
         return null;
       }
+      if (special) {
+        return Decimals.NAN;
+      }
       BigDecimal n = BigDecimal.valueOf(count);
       BigDecimal numerator = n.multiply(squares).subtract(sum.multiply(sum));
       if (numerator.signum() == 0) {
         return BigDecimal.ZERO;
       }
       BigDecimal variance =
-          Arithmetic.decimals('/', numerator, n.multiply(BigDecimal.valueOf(count - lost)));
-      return root
-          ? variance
-              .sqrt(new MathContext(variance.precision() + 8))
-              .setScale(variance.scale(), RoundingMode.HALF_UP)
-          : variance;
+          Decimals.apply('/', numerator, n.multiply(BigDecimal.valueOf(count - lost)));
+      return root ? DecimalMath.sqrt(variance, variance.scale()) : variance;
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.varve.sql.type.JavaArrays;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -134,7 +135,10 @@ final class JdbcArray implements Array {
       } else {
         Object element = array.get(position++);
         level[i] =
-            element == null ? null : JdbcValues.out(element, array.type().element(), target, null);
+            element == null
+                ? null
+                : JdbcValues.out(
+                    element, array.type().element(), target, null, TypeContext.DEFAULT);
       }
     }
     return position;

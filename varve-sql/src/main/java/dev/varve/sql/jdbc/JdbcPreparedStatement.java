@@ -28,6 +28,7 @@ import java.sql.SQLType;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -78,17 +79,27 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     return parameterTypes;
   }
 
-  /// A `java.sql.Timestamp` is an instant where `timestamptz` is expected, and elsewhere local
-  /// time.
+  /// The meaning of a `java.util.Date`, and the digits of a `Float`, depend on the expected type.
   private @Nullable Object convert(int index, @Nullable Object value, @Nullable Calendar zone)
       throws SQLException {
-    boolean instant =
-        value instanceof Timestamp
-            && parameterTypes()
-                .get(Errors.index("parameter", index, values.length))
-                .equals(SqlType.TIMESTAMPTZ);
-    return JdbcValues.in(
-        instant && value instanceof Timestamp stamp ? stamp.toInstant() : value, zone, this::admit);
+    if (!(value instanceof java.util.Date || value instanceof Float)) {
+      return JdbcValues.in(value, zone, this::admit);
+    }
+    SqlType expected = expectedType(Errors.index("parameter", index, values.length));
+    if (value instanceof java.util.Date time) {
+      return Errors.call(() -> JdbcTimes.in(time, expected, zone));
+    }
+    return expected.kind() == SqlType.Kind.DECIMAL || expected.kind() == SqlType.Kind.TEXT
+        ? Double.parseDouble(value.toString())
+        : ((Float) value).doubleValue();
+  }
+
+  private SqlType expectedType(int position) {
+    try {
+      return position < parameterTypes().size() ? parameterTypes().get(position) : SqlType.NULL;
+    } catch (SQLException _) {
+      return SqlType.NULL; // The statement may need the values' types, and else fails when it runs.
+    }
   }
 
   /// Throws unless the session could have this much memory now.
@@ -199,11 +210,15 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public void setObject(int index, @Nullable Object value, int type) throws SQLException {
     Object converted = convert(index, value, null);
+    boolean isInstant = value instanceof java.util.Date && converted instanceof Instant;
     set(
         index,
-        converted == null
-            ? null
-            : Errors.call(() -> Casts.convert(converted, JdbcTypes.target(type, converted))));
+        converted == null || (isInstant && type == java.sql.Types.TIMESTAMP)
+            ? converted
+            : Errors.call(
+                () ->
+                    Casts.assign(
+                        converted, JdbcTypes.target(type, converted), session.settings())));
   }
 
   @Override

@@ -94,7 +94,13 @@ final class JdbcResultSet extends LabelledResultSet {
     }
     return value == null
         ? null
-        : type.cast(JdbcValues.out(value, result.columns().get(index - 1).type(), type, zone));
+        : type.cast(
+            JdbcValues.out(
+                value,
+                result.columns().get(index - 1).type(),
+                type,
+                zone,
+                statement.session.settings()));
   }
 
   private long integer(int index, long max) throws SQLException {

@@ -2,6 +2,8 @@ package dev.varve.sql.jdbc;
 
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeArithmetic;
+import dev.varve.sql.type.TimeTzType;
 import dev.varve.sql.type.Values;
 import java.sql.Types;
 
@@ -23,7 +25,9 @@ final class JdbcTypes {
   }
 
   static int precision(SqlType type) {
-    return type.precision() > 0 ? type.precision() : of(type).precision();
+    return type.precision() > 0 && !TimeArithmetic.hasSeconds(type)
+        ? type.precision()
+        : of(type).precision();
   }
 
   /// Returns the type to which `setObject` converts a value for a code of [Types].
@@ -38,6 +42,7 @@ final class JdbcTypes {
           SqlType.TEXT;
       case Types.DATE -> SqlType.DATE;
       case Types.TIME -> SqlType.TIME;
+      case Types.TIME_WITH_TIMEZONE -> TimeTzType.TYPE;
       case Types.TIMESTAMP -> SqlType.TIMESTAMP;
       case Types.TIMESTAMP_WITH_TIMEZONE -> SqlType.TIMESTAMPTZ;
       default -> Values.typeOf(value);

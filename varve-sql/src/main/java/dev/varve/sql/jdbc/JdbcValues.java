@@ -3,12 +3,14 @@ package dev.varve.sql.jdbc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,23 +23,13 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.sql.Blob;
 import java.sql.Clob;
-import java.sql.Date;
 import java.sql.SQLException;
-import java.sql.Time;
-import java.sql.Timestamp;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Calendar;
-import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
-import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +40,6 @@ final class JdbcValues {
       Map.ofEntries(
           Map.entry(Boolean.class, SqlType.BOOLEAN),
           Map.entry(Double.class, SqlType.DOUBLE),
-          Map.entry(BigDecimal.class, SqlType.DECIMAL),
-          Map.entry(LocalDate.class, SqlType.DATE),
-          Map.entry(LocalTime.class, SqlType.TIME),
-          Map.entry(LocalDateTime.class, SqlType.TIMESTAMP),
-          Map.entry(Instant.class, SqlType.TIMESTAMPTZ),
           Map.entry(Interval.class, SqlType.INTERVAL),
           Map.entry(UUID.class, SqlType.UUID),
           Map.entry(Json.class, SqlType.JSON),
@@ -69,9 +56,7 @@ final class JdbcValues {
       @Nullable Object value, @Nullable Calendar calendar, LongConsumer admit) throws SQLException {
     try {
       return switch (value) {
-        case Date date -> Values.of(local(date, calendar).toLocalDate());
-        case Time time -> local(time, calendar).toLocalTime();
-        case java.util.Date stamp -> Values.of(local(stamp, calendar));
+        case java.util.Date time -> JdbcTimes.in(time, SqlType.NULL, calendar);
         case java.sql.Array array -> JdbcArray.valueOf(array);
         case Object[] elements -> JdbcArray.convert(elements, null);
         case InputStream stream -> bytes(stream, Long.MAX_VALUE, admit);
@@ -87,43 +72,6 @@ final class JdbcValues {
     } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
-  }
-
-  /// Goes through calendar fields, so that dates before 1582 keep their day.
-  private static LocalDateTime local(java.util.Date value, @Nullable Calendar zone) {
-    Calendar c = calendar(zone);
-    c.setTime(value);
-    int nanos =
-        value instanceof Timestamp stamp
-            ? stamp.getNanos()
-            : c.get(Calendar.MILLISECOND) * 1_000_000;
-    int year = c.get(Calendar.ERA) == GregorianCalendar.AD ? c.get(Calendar.YEAR) : 0;
-    return LocalDateTime.of(
-            year,
-            c.get(Calendar.MONTH) + 1,
-            1,
-            c.get(Calendar.HOUR_OF_DAY),
-            c.get(Calendar.MINUTE),
-            c.get(Calendar.SECOND),
-            nanos)
-        .plusDays(c.get(Calendar.DAY_OF_MONTH) - 1);
-  }
-
-  private static long millis(LocalDateTime t, @Nullable Calendar zone) {
-    Calendar c = calendar(zone);
-    c.clear();
-    c.set(
-        t.getYear(),
-        t.getMonthValue() - 1,
-        t.getDayOfMonth(),
-        t.getHour(),
-        t.getMinute(),
-        t.getSecond());
-    return c.getTimeInMillis() + t.getNano() / 1_000_000;
-  }
-
-  private static Calendar calendar(@Nullable Calendar zone) {
-    return new GregorianCalendar(zone == null ? TimeZone.getDefault() : zone.getTimeZone());
   }
 
   static byte @Nullable [] bytes(@Nullable InputStream stream, long length, LongConsumer admit)
@@ -192,49 +140,70 @@ final class JdbcValues {
   }
 
   /// Converts a result value to the requested class.
-  static Object out(Object value, SqlType type, Class<?> target, @Nullable Calendar zone)
+  static Object out(
+      Object value, SqlType type, Class<?> target, @Nullable Calendar zone, TypeContext session)
       throws SQLException {
     try {
       SqlType direct = DIRECT.get(target);
-      return direct != null ? Casts.convert(value, direct) : adapt(value, type, target, zone);
+      return direct != null
+          ? Casts.convert(value, direct)
+          : adapt(value, type, target, zone, session);
     } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
     }
   }
 
-  private static Object adapt(Object value, SqlType type, Class<?> target, @Nullable Calendar zone)
+  private static Object adapt(
+      Object value, SqlType type, Class<?> target, @Nullable Calendar zone, TypeContext session)
       throws SQLException {
+    Object time = JdbcTimes.out(value, target, zone, session);
+    if (time != null) {
+      return time;
+    }
     return switch (target.getTypeName()) {
-      case "java.lang.Object" -> out(value, type, JdbcTypes.javaClass(type), zone);
-      case "java.lang.String" -> Values.toText(value, type);
+      case "java.lang.Object" ->
+          out(
+              value,
+              type,
+              isSpecial(value) ? Double.class : JdbcTypes.javaClass(type),
+              zone,
+              session);
+      case "java.lang.String" -> Values.toText(value, type, session);
       case "java.lang.Long" -> integer(value, Long.MAX_VALUE);
       case "java.lang.Integer" -> (int) integer(value, Integer.MAX_VALUE);
       case "java.lang.Short" -> (short) integer(value, Short.MAX_VALUE);
       case "java.lang.Byte" -> (byte) integer(value, Byte.MAX_VALUE);
       case "java.lang.Float" -> ((Double) Casts.convert(value, SqlType.REAL)).floatValue();
-      case "java.math.BigInteger" ->
-          ((BigDecimal) Casts.convert(value, SqlType.DECIMAL)).toBigInteger();
+      case "java.math.BigDecimal" -> decimal(value);
+      case "java.math.BigInteger" -> decimal(value).toBigInteger();
       case "byte[]" -> binary(value);
       case "float[]" -> ((float[]) Casts.convert(value, SqlType.VECTOR)).clone();
-      case "java.sql.Date" ->
-          new Date(millis(((LocalDate) Casts.convert(value, SqlType.DATE)).atStartOfDay(), zone));
-      case "java.sql.Time" ->
-          new Time(
-              millis(LocalDate.EPOCH.atTime((LocalTime) Casts.convert(value, SqlType.TIME)), zone));
-      case "java.sql.Timestamp", "java.util.Date" -> timestamp(value, zone);
-      case "java.time.OffsetDateTime" ->
-          ((Instant) Casts.convert(value, SqlType.TIMESTAMPTZ)).atOffset(ZoneOffset.UTC);
-      case "java.time.ZonedDateTime" ->
-          ((Instant) Casts.convert(value, SqlType.TIMESTAMPTZ)).atZone(ZoneOffset.UTC);
       case "java.time.Duration" -> duration((Interval) Casts.convert(value, SqlType.INTERVAL));
       case "java.io.InputStream" -> new ByteArrayInputStream(binary(value));
-      case "java.io.Reader" -> new StringReader(Values.toText(value, type));
+      case "java.io.Reader" -> new StringReader(Values.toText(value, type, session));
       case "java.sql.Blob" -> new BytesBlob(binary(value));
-      case "java.sql.Clob", "java.sql.NClob" -> new TextClob(Values.toText(value, type));
+      case "java.sql.Clob", "java.sql.NClob" -> new TextClob(Values.toText(value, type, session));
       default ->
           throw Errors.of(
               SqlState.CANNOT_COERCE, "cannot convert " + type + " to " + target.getTypeName());
     };
+  }
+
+  /// As in PostgreSQL's driver, a `numeric` NaN or infinity is a `Double`.
+  private static boolean isSpecial(Object value) {
+    return value instanceof BigDecimal number && !Decimals.isFinite(number);
+  }
+
+  /// Unlike a cast, this keeps all digits of a float.
+  private static BigDecimal decimal(Object value) {
+    BigDecimal number =
+        value instanceof Number n
+            ? Casts.decimal(n)
+            : (BigDecimal) Casts.convert(value, SqlType.DECIMAL);
+    if (isSpecial(number)) {
+      throw Casts.outOfRange(SqlType.DECIMAL);
+    }
+    return number;
   }
 
   /// Drops a fraction, as JDBC drivers do, and rejects a value that does not fit.
@@ -247,7 +216,7 @@ final class JdbcValues {
                     () ->
                         Casts.convert(
                             value instanceof Number n
-                                ? Casts.decimal(n).setScale(0, RoundingMode.DOWN)
+                                ? decimal(n).setScale(0, RoundingMode.DOWN)
                                 : value,
                             SqlType.BIGINT));
     if (number > max || number < -max - 1) {
@@ -259,16 +228,6 @@ final class JdbcValues {
 
   private static byte[] binary(Object value) {
     return value instanceof byte[] bytes ? bytes.clone() : Values.toText(value).getBytes(UTF_8);
-  }
-
-  private static Timestamp timestamp(Object value, @Nullable Calendar zone) {
-    if (value instanceof Instant instant) {
-      return Timestamp.from(instant);
-    }
-    LocalDateTime local = (LocalDateTime) Casts.convert(value, SqlType.TIMESTAMP);
-    Timestamp stamp = new Timestamp(millis(local, zone));
-    stamp.setNanos(local.get(java.time.temporal.ChronoField.NANO_OF_SECOND));
-    return stamp;
   }
 
   private static Duration duration(Interval interval) {

@@ -2,8 +2,10 @@ package dev.varve.sql.setting;
 
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Setting.Format;
+import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.Zone;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +50,26 @@ final class Formats {
           Formats::isolation,
           value -> words(value == Isolation.SNAPSHOT ? Isolation.REPEATABLE_READ : value));
 
+  static final Format<Zone> ZONE = Format.of(Formats::zone, Zone::name);
+  static final Format<DateStyle> DATE_STYLE = new Format<>(Formats::dateStyle, DateStyle::toString);
+
   private Formats() {}
+
+  private static Zone zone(String text) {
+    Zone zone = Zone.ofSetting(text);
+    if (zone == null) {
+      throw new IllegalArgumentException("a time zone such as Europe/Berlin, or hours east of UTC");
+    }
+    return zone;
+  }
+
+  private static DateStyle dateStyle(String text, DateStyle current) {
+    DateStyle style = current.with(text);
+    if (style == null) {
+      throw new IllegalArgumentException("ISO, SQL, Postgres or German, with MDY, DMY or YMD");
+    }
+    return style;
+  }
 
   static Format<Integer> integer(int min, int max) {
     return Format.of(

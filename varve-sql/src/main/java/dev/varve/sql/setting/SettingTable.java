@@ -19,6 +19,9 @@ import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Setting.Format;
 import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.DateStyle;
+import dev.varve.sql.type.IntervalStyle;
+import dev.varve.sql.type.Zone;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -55,6 +58,21 @@ public final class SettingTable {
   public static final Setting<ByteaOutput> BYTEA_OUTPUT =
       add("bytea_output", ByteaOutput.HEX, oneOf(ByteaOutput.class));
 
+  /// The zone in which a `timestamptz` is read and shown.
+  public static final Setting<Zone> TIME_ZONE = add("TimeZone", Zone.UTC, Formats.ZONE, REPORTED);
+
+  /// The output format of dates, and the order of their fields.
+  public static final Setting<DateStyle> DATE_STYLE =
+      add("DateStyle", DateStyle.DEFAULT, Formats.DATE_STYLE, REPORTED, LIST);
+
+  /// The output format of intervals.
+  public static final Setting<IntervalStyle> INTERVAL_STYLE =
+      add("IntervalStyle", IntervalStyle.POSTGRES, oneOf(IntervalStyle.class), REPORTED);
+
+  /// Unless it is positive, floats are shown rounded.
+  public static final Setting<Integer> EXTRA_FLOAT_DIGITS =
+      add("extra_float_digits", 1, integer(-15, 3));
+
   /// The least severe notices that the client receives.
   public static final Setting<Notice.Level> CLIENT_MIN_MESSAGES =
       add("client_min_messages", Notice.Level.NOTICE, oneOf(Notice.Level.class));
@@ -89,14 +107,6 @@ public final class SettingTable {
 
   static {
     add("application_name", "", TEXT, REPORTED);
-
-    fixed("TimeZone", "UTC", "(etc/)?(utc|gmt)|z|(interval ')?[+-]?00?(:00)?'?", REPORTED);
-
-    fixed("DateStyle", "ISO, MDY", "iso(, ?[dmy]{3})?", REPORTED, LIST);
-
-    fixed("IntervalStyle", "postgres", "postgres", REPORTED);
-
-    fixed("extra_float_digits", "1", "[123]");
 
     fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?", REPORTED);
     fixed("standard_conforming_strings", "on", "on|true", REPORTED);

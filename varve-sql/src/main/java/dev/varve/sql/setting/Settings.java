@@ -8,10 +8,13 @@ import static dev.varve.sql.setting.SettingTable.TRANSACTION_ISOLATION;
 import static dev.varve.sql.setting.SettingTable.TRANSACTION_READ_ONLY;
 
 import dev.varve.sql.setting.Setting.Trait;
+import dev.varve.sql.type.DateStyle;
+import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Zone;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -112,6 +115,26 @@ public final class Settings implements TypeContext {
   /// Returns a setting's value.
   public <T> T get(Setting<T> setting) {
     return state.current.get(setting);
+  }
+
+  @Override
+  public Zone zone() {
+    return get(SettingTable.TIME_ZONE);
+  }
+
+  @Override
+  public DateStyle dateStyle() {
+    return get(SettingTable.DATE_STYLE);
+  }
+
+  @Override
+  public IntervalStyle intervalStyle() {
+    return get(SettingTable.INTERVAL_STYLE);
+  }
+
+  @Override
+  public int extraFloatDigits() {
+    return get(SettingTable.EXTRA_FLOAT_DIGITS);
   }
 
   /// Returns a setting's value as text.

@@ -8,12 +8,12 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -172,10 +172,10 @@ final class Keys {
           : Values.compare(value, Long.MIN_VALUE) <= 0 ? Long.MIN_VALUE : number.longValue();
     }
     if (type.isFloat() && value instanceof Number number) {
-      return number.doubleValue();
+      return Decimals.toDouble(number);
     }
-    if (value instanceof Double d && !Double.isFinite(d)) {
-      return BigDecimal.valueOf(d < 0 ? -1 : 1, -SqlType.DIGITS_MAX);
+    if (type.isNumeric() && value instanceof Number number) {
+      return Casts.decimal(number);
     }
     return Casts.convert(value, type.unconstrained());
   }

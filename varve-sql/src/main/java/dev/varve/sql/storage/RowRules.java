@@ -136,13 +136,14 @@ public final class RowRules {
       } else {
         row[i] =
             convert(
+                context,
                 row[i] == TableWriter.DEFAULT ? defaults[i].evaluate(context, row) : row[i],
                 column);
       }
       hasNull |= row[i] == null && column.rejectsNull();
     }
     for (int i : generated) {
-      row[i] = convert(defaults[i].evaluate(context, row), columns[i]);
+      row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
     }
     if (hasNull) {
       checkNulls(context, row, purpose);
@@ -171,7 +172,7 @@ public final class RowRules {
     Sequences sequences = new Sequences(context);
     boolean follows = purpose == Purpose.INSERT && followsValues(column);
     if (given != TableWriter.DEFAULT && (given != null || !follows)) {
-      Object value = convert(given, column);
+      Object value = convert(context, given, column);
       if (follows && value instanceof Long id) {
         sequences.raise(column.sequenceId(), id);
       }
@@ -187,7 +188,7 @@ public final class RowRules {
     if (column.autoIncrement()) {
       context.generatedId = next;
     }
-    return convert(next, column);
+    return convert(context, next, column);
   }
 
   /// Raises the sequences of the columns that an update changes.
@@ -214,7 +215,7 @@ public final class RowRules {
       value = context.generatedId;
       context.transaction.interrupts.sequences.advanced(0, context.generatedId);
     }
-    value = convert(value, column);
+    value = convert(context, value, column);
     if (value instanceof Long id) {
       rows.space.lastAutoIncrement.accumulateAndGet(id, Math::max);
       rows.owner.saveCounters(rows);
@@ -233,9 +234,10 @@ public final class RowRules {
     }
   }
 
-  private @Nullable Object convert(@Nullable Object value, Column column) {
+  private @Nullable Object convert(
+      StatementContext context, @Nullable Object value, Column column) {
     try {
-      return Casts.assign(value, column.type());
+      return Casts.assign(value, column.type(), context);
     } catch (SqlException e) {
       if (e.constraint() != null || e.dataType() != null) {
         throw e;

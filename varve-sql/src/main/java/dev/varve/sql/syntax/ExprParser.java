@@ -3,9 +3,8 @@ package dev.varve.sql.syntax;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.syntax.Token.Kind;
-import dev.varve.sql.type.SqlState;
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import dev.varve.sql.type.NumberText;
+import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,7 +25,6 @@ final class ExprParser {
   private static final int POWER = 10;
   private static final int ZONE = 11;
   private static final int CAST = 12;
-  private static final int MAX_NUMBER_LENGTH = 1000;
 
   /// The most values of an `IN` list that are always kept as a tree.
   private static final int SHORT_LIST = 10_000;
@@ -42,9 +40,6 @@ final class ExprParser {
           "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
               + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~");
   private static final Set<String> LOOKUP_TYPES = Tokens.words("regclass regtype regproc");
-  private static final Set<String> UNITS =
-      Tokens.words(
-          "year years month months week weeks day days hour hours minute minutes second seconds");
 
   private final Tokens in;
   private final QueryParser queries;
@@ -95,7 +90,12 @@ final class ExprParser {
       case "+", "-" -> SUM;
       case "*", "/", "%" -> PRODUCT;
       case "^" -> POWER;
-      case "at" -> in.peek(ahead + 1).is("time") && in.peek(ahead + 2).is("zone") ? ZONE : 0;
+      case "at" ->
+          in.peek(ahead + 1).is("local")
+                  || (in.peek(ahead + 1).is("time") && in.peek(ahead + 2).is("zone"))
+              ? ZONE
+              : 0;
+      case "overlaps" -> in.peek(ahead + 1).is("(") ? ZONE : 0;
       case "::", "collate" -> CAST;
       default -> token.kind() == Kind.SYMBOL && OPERATORS.contains(token.text()) ? OTHER : 0;
     };
@@ -141,6 +141,12 @@ final class ExprParser {
                   left, (negated ? "!~~" : "~~") + (operator.equals("ilike") ? "*" : ""), at)
               : not(negated, predicate(left, operator, at));
       case ZONE -> {
+        if (operator.equals("overlaps")) {
+          yield TimeParser.overlaps(in, left, primary(), at);
+        }
+        if (in.accept("local")) {
+          yield new Expr.Call("timezone", List.of(left), at);
+        }
         in.expect("time", "zone");
         yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
       }
@@ -286,19 +292,13 @@ final class ExprParser {
     if (in.peek(1).kind() == Kind.WORD && in.peek(1).start() == in.peek().end()) {
       throw in.expected("a space after the number");
     }
-    boolean approximate = text.indexOf('e') >= 0 || text.indexOf('E') >= 0;
-    if (text.length() > MAX_NUMBER_LENGTH
-        || (approximate && Double.isInfinite(Double.parseDouble(text)))) {
-      throw in.error(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "the number is out of range");
+    try {
+      Number value = NumberText.parseLiteral(text);
+      in.next();
+      return new Expr.Literal(value, at);
+    } catch (SqlException e) {
+      throw e.at(at);
     }
-    in.next();
-    if (approximate) {
-      return new Expr.Literal(Double.parseDouble(text), at);
-    }
-    boolean whole =
-        text.indexOf('.') < 0
-            && (text.length() < 19 || new BigInteger(text).bitLength() < Long.SIZE);
-    return new Expr.Literal(whole ? Long.valueOf(text) : new BigDecimal(text), at);
   }
 
   private Expr bracketed(int at) {
@@ -337,12 +337,11 @@ final class ExprParser {
     if (in.accept("array")) {
       return composites.array(at);
     }
-    if (word.equals("current_timestamp") && following.is("(") && in.peek(2).kind() == Kind.NUMBER) {
-      in.next();
-      var _ = in.parenthesized(() -> in.integer(6));
-      return new Expr.Call("now", List.of(), at);
+    Expr time = TimeParser.expression(in, this, this::primary);
+    if (time != null) {
+      return time;
     }
-    if (!word.equals("interval") && in.atName() && TypeParser.atTypedLiteral(in)) {
+    if (in.atName() && TypeParser.atTypedLiteral(in)) {
       return typedLiteral(at);
     }
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
@@ -356,9 +355,7 @@ final class ExprParser {
       return new Expr.Call(word.equals("current_timestamp") ? "now" : word, List.of(), at);
     }
     boolean text = following.kind() == Kind.STRING || following.kind() == Kind.PARAMETER;
-    if ((text || following.kind() == Kind.NUMBER) && in.accept("interval")) {
-      return interval(at);
-    }
+
     if (LITERAL_TYPES.contains(word)
         && (text || ((following.is("with") || following.is("without")) && in.peek(2).is("time")))) {
       TypeName type = type();
@@ -373,17 +370,6 @@ final class ExprParser {
   private Expr typedLiteral(int at) {
     TypeName type = type();
     return cast(new Expr.Literal(in.next().text(), at), type, at);
-  }
-
-  private Expr interval(int at) {
-    TypeName type = new TypeName("interval", List.of(), at);
-    Expr amount = primary();
-    if (in.peek().kind() != Kind.WORD || !UNITS.contains(in.peek().text())) {
-      return new Expr.Cast(amount, type, at);
-    }
-    Expr unit = new Expr.Cast(new Expr.Literal("1 " + in.next().text(), at), type, at);
-    return operation(
-        "*", at, unit, new Expr.Cast(amount, new TypeName("double", List.of(), at), at));
   }
 
   private Expr column(int at) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.NumberText;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,8 +10,8 @@ import java.util.regex.Pattern;
 final class Lexer {
   /// No symbol follows one with which it starts.
   private static final String[] LONG_SYMBOLS =
-      ("!~~* !~~ !~* !~ != #>> #> #- && ->> -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@"
-              + " @? ^@ ||/ || |/ ~~* ~~ ~* ~<=~ ~>=~ ~<~ ~>~")
+      ("!~~* !~~ !~* !~ != #>> #> #- && ->> -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >="
+              + " @> @@ @? ^@ ||/ || |/ ~~* ~~ ~* ~<=~ ~>=~ ~<~ ~>~")
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =
@@ -118,16 +119,7 @@ final class Lexer {
   }
 
   private Token number(int start) {
-    skipDigits();
-    if (peek(0) == '.') {
-      at++;
-      skipDigits();
-    }
-    int exponent = peek(1) == '+' || peek(1) == '-' ? 2 : 1;
-    if ((peek(0) == 'e' || peek(0) == 'E') && isDigit(peek(exponent))) {
-      at += exponent;
-      skipDigits();
-    }
+    at = NumberText.literalEnd(sql, start);
     return new Token(Kind.NUMBER, sql.substring(start, at), start, at);
   }
 

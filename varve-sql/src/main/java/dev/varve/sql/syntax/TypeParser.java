@@ -32,6 +32,9 @@ final class TypeParser {
       name += " " + in.next().text();
     }
     List<Integer> arguments = in.at("(") ? in.parenthesized(() -> modifier(in)) : List.of();
+    if (name.equals("interval") && arguments.isEmpty()) {
+      arguments = TimeParser.fields(in);
+    }
     if (in.accept("without", "time")) {
       in.expect("zone");
     } else if (in.accept("with", "time")) {

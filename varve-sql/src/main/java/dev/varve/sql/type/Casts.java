@@ -2,7 +2,6 @@ package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +97,7 @@ public final class Casts {
   /// Reads text as a value of a type, without applying its modifiers.
   public static Object parse(String text, SqlType type, TypeContext context) {
     try {
-      return type.definition().parse(text, context);
+      return type.definition().parse(text, type, context);
     } catch (IllegalArgumentException _) {
       throw new SqlException(
           SqlState.INVALID_TEXT_REPRESENTATION,
@@ -126,27 +125,12 @@ public final class Casts {
     return value;
   }
 
-  /// Converts a finite number to a decimal.
+  /// Converts a number to a decimal.
   public static BigDecimal decimal(Number value) {
     if (value instanceof BigDecimal decimal) {
       return decimal;
     }
-    if (value instanceof Double d) {
-      if (!Double.isFinite(d)) {
-        throw outOfRange(SqlType.DECIMAL);
-      }
-      return bounded(BigDecimal.valueOf(d).stripTrailingZeros());
-    }
-    return BigDecimal.valueOf(value.longValue());
-  }
-
-  /// Limits a decimal to [SqlType#DIGITS_MAX] digits on each side of the point.
-  public static BigDecimal bounded(BigDecimal value) {
-    long whole = (long) value.precision() - value.scale();
-    if (whole > SqlType.DIGITS_MAX || whole < -2 * SqlType.DIGITS_MAX) {
-      throw outOfRange(SqlType.DECIMAL);
-    }
-    return value.setScale(Math.clamp(value.scale(), 0, SqlType.DIGITS_MAX), RoundingMode.HALF_UP);
+    return value instanceof Double d ? Decimals.of(d) : BigDecimal.valueOf(value.longValue());
   }
 
   /// Builds a vector, rejecting NaN, infinity and an unsupported number of dimensions.

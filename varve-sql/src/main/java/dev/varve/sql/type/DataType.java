@@ -187,6 +187,11 @@ public abstract class DataType {
   /// Reads a value. An `IllegalArgumentException` is reported as invalid input.
   public abstract Object parse(String text, TypeContext context);
 
+  /// Reads a value for a type whose modifiers affect the meaning of the text.
+  Object parse(String text, SqlType type, TypeContext context) {
+    return parse(text, context);
+  }
+
   /// Returns the result of a cast to `text`.
   public String text(Object value, TypeContext context) {
     return value.toString();

@@ -1,123 +1,178 @@
 package dev.varve.sql.type;
 
-import java.math.BigDecimal;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/// Conversions of dates and timestamps: years 1 to 9999, microsecond precision, in UTC.
+/// The ranges of dates and times, and conversions between their boxed and unboxed forms.
+///
+/// A timestamp is unboxed as microseconds since 1970, with the largest and smallest `long` as the
+/// infinities. Boxed, the infinities are the `MAX` and `MIN` of each `java.time` class, and
+/// `24:00:00` is `LocalTime.MAX`, as in PostgreSQL's JDBC driver.
 public final class DateTimes {
   public static final long MICROS_PER_DAY = 86_400_000_000L;
+  public static final long INFINITY = Long.MAX_VALUE;
+  public static final long MINUS_INFINITY = Long.MIN_VALUE;
 
-  private static final long MIN_SECOND = LocalDate.of(1, 1, 1).toEpochDay() * 86_400;
-  private static final long END_SECOND = LocalDate.of(10_000, 1, 1).toEpochDay() * 86_400;
-  private static final String CLOCK = "(\\d\\d?):(\\d\\d)(?::(\\d\\d)(?:\\.(\\d{1,9}))?)?";
-  private static final Pattern TIME = Pattern.compile(CLOCK);
-  private static final Pattern TIMESTAMP =
-      Pattern.compile(
-          "(\\d{4})-(\\d\\d?)-(\\d\\d?)(?:[ T]" + CLOCK + " ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?)?");
+  /// The Julian day of 1 January 1970. Julian day 0, 24 November 4714 BC, is the first date.
+  public static final long JULIAN_1970 = 2_440_588;
+
+  private static final long DATE_END = LocalDate.of(5_874_898, 1, 1).toEpochDay();
+
+  /// Nine days before a `long` overflows, so that any zone's offset can be added.
+  private static final long TIMESTAMP_END = LocalDate.of(294_247, 1, 1).toEpochDay();
 
   private DateTimes() {}
 
-  /// Returns the microseconds since 1970 of a date or timestamp.
+  /// Returns whether an unboxed timestamp is not an infinity.
+  public static boolean isFinite(long micros) {
+    return micros != INFINITY && micros != MINUS_INFINITY;
+  }
+
+  /// Returns whether a date is not an infinity.
+  public static boolean isFinite(LocalDate date) {
+    return !date.equals(LocalDate.MAX) && !date.equals(LocalDate.MIN);
+  }
+
+  /// Returns the microseconds since 1970 of a date or timestamp, without regard to any zone.
   public static long micros(Object value) {
     if (value instanceof LocalDateTime t) {
-      return checked(t.toEpochSecond(ZoneOffset.UTC)) * 1_000_000
-          + t.toLocalTime().toNanoOfDay() / 1000 % 1_000_000;
+      long second = t.toEpochSecond(ZoneOffset.UTC);
+      return holds(second)
+          ? second * 1_000_000 + t.toLocalTime().toNanoOfDay() / 1000 % 1_000_000
+          : infinity(t.equals(LocalDateTime.MAX), t.equals(LocalDateTime.MIN));
     }
     if (value instanceof Instant t) {
-      return checked(t.getEpochSecond()) * 1_000_000 + t.getNano() / 1000;
+      return holds(t.getEpochSecond())
+          ? t.getEpochSecond() * 1_000_000 + t.getNano() / 1000
+          : infinity(t.equals(Instant.MAX), t.equals(Instant.MIN));
     }
-    return checked(((LocalDate) value).toEpochDay() * 86_400) * 1_000_000;
+    long day = ((LocalDate) value).toEpochDay();
+    return holds(day * 86_400)
+        ? day * MICROS_PER_DAY
+        : infinity(value.equals(LocalDate.MAX), value.equals(LocalDate.MIN));
   }
 
-  /// Returns the timestamp this many microseconds after 1970.
+  private static boolean holds(long second) {
+    return second >= -JULIAN_1970 * 86_400 && second < TIMESTAMP_END * 86_400;
+  }
+
+  private static long infinity(boolean positive, boolean negative) {
+    if (!positive && !negative) {
+      throw outOfRange("timestamp");
+    }
+    return positive ? INFINITY : MINUS_INFINITY;
+  }
+
+  /// Returns the microseconds if they are a finite timestamp.
+  public static long checked(long micros) {
+    if (micros < -JULIAN_1970 * MICROS_PER_DAY || micros >= TIMESTAMP_END * MICROS_PER_DAY) {
+      throw outOfRange("timestamp");
+    }
+    return micros;
+  }
+
+  /// Returns the microseconds of a time on a day after 1970. The result may be a few days out of
+  /// range, since a zone's offset can bring it back.
+  public static long combine(long epochDay, long microsOfDay) {
+    if (epochDay < -JULIAN_1970 - 8 || epochDay > TIMESTAMP_END) {
+      throw outOfRange("timestamp");
+    }
+    return epochDay * MICROS_PER_DAY + microsOfDay;
+  }
+
+  /// Boxes a `timestamp`.
   public static LocalDateTime timestamp(long micros) {
+    if (!isFinite(micros)) {
+      return micros > 0 ? LocalDateTime.MAX : LocalDateTime.MIN;
+    }
+    return fields(checked(micros));
+  }
+
+  /// Splits microseconds into calendar fields, without a range check.
+  public static LocalDateTime fields(long micros) {
     return LocalDateTime.ofEpochSecond(
-        checked(Math.floorDiv(micros, 1_000_000)),
-        Math.floorMod(micros, 1_000_000) * 1000,
-        ZoneOffset.UTC);
+        Math.floorDiv(micros, 1_000_000), Math.floorMod(micros, 1_000_000) * 1000, ZoneOffset.UTC);
   }
 
-  /// Returns a value of a date or timestamp type.
+  /// Boxes a `timestamptz`.
+  public static Instant instant(long micros) {
+    if (!isFinite(micros)) {
+      return micros > 0 ? Instant.MAX : Instant.MIN;
+    }
+    return Instant.ofEpochSecond(
+        Math.floorDiv(checked(micros), 1_000_000), Math.floorMod(micros, 1_000_000) * 1000L);
+  }
+
+  /// Returns the finite date this many days after 1970.
+  public static LocalDate date(long epochDay) {
+    if (epochDay < -JULIAN_1970 || epochDay >= DATE_END) {
+      throw outOfRange("date");
+    }
+    return LocalDate.ofEpochDay(epochDay);
+  }
+
+  /// Returns the date on which an unboxed timestamp falls.
+  public static LocalDate dateOf(long micros) {
+    if (!isFinite(micros)) {
+      return micros > 0 ? LocalDate.MAX : LocalDate.MIN;
+    }
+    return date(Math.floorDiv(micros, MICROS_PER_DAY));
+  }
+
+  /// Boxes a `time`.
+  public static LocalTime time(long micros) {
+    return micros == MICROS_PER_DAY ? LocalTime.MAX : LocalTime.ofNanoOfDay(micros * 1000);
+  }
+
+  /// Unboxes a `time`.
+  public static long microsOfDay(LocalTime time) {
+    long nanos = time.toNanoOfDay();
+    return nanos == MICROS_PER_DAY * 1000 - 1 ? MICROS_PER_DAY : nanos / 1000;
+  }
+
+  /// Returns a value of a date or timestamp type, without regard to any zone.
   public static Object of(long micros, SqlType type) {
-    return type.kind() == SqlType.Kind.DATE
-        ? timestamp(micros).toLocalDate()
-        : type.fromLong(micros);
+    return switch (type.kind()) {
+      case DATE -> dateOf(micros);
+      case TIMESTAMPTZ -> instant(micros);
+      default -> timestamp(micros);
+    };
   }
 
-  private static long checked(long second) {
-    if (second < MIN_SECOND || second >= END_SECOND) {
-      throw new SqlException(
-          SqlState.DATETIME_FIELD_OVERFLOW,
-          "date out of range: the year must be between 1 and 9999");
-    }
-    return second;
+  /// Returns the microseconds of the local time that a date or timestamp stands for in a session.
+  public static long local(Object value, TypeContext context) {
+    return value instanceof Instant ? context.zone().toLocal(micros(value)) : micros(value);
   }
 
-  /// Parses ISO 8601 text. A timestamp with an offset is converted to UTC.
-  static Object parse(String text, SqlType type) {
-    boolean timeOnly = type.kind() == SqlType.Kind.TIME;
-    Matcher m = (timeOnly ? TIME : TIMESTAMP).matcher(text.strip());
-    if (!m.matches()) {
-      throw new SqlException(
-          SqlState.INVALID_DATETIME_FORMAT,
-          "invalid input for type "
-              + type
-              + ": "
-              + Values.describe(text)
-              + "; expected "
-              + (timeOnly ? "HH:MM:SS" : "YYYY-MM-DD [HH:MM:SS]"));
-    }
-    try {
-      if (timeOnly) {
-        return time(m, 1);
-      }
-      LocalDateTime local =
-          LocalDate.of(number(m, 1), number(m, 2), number(m, 3)).atTime(time(m, 4));
-      boolean shifted = m.group(8) != null && type.kind() != SqlType.Kind.DATE;
-      return of(micros(shifted ? local.atZone(ZoneId.of(m.group(8))).toInstant() : local), type);
-    } catch (DateTimeException e) {
-      throw new SqlException(
-          SqlState.DATETIME_FIELD_OVERFLOW,
-          "date/time field out of range: " + Values.describe(text),
-          e);
-    }
+  /// Returns the microseconds of the instant that a date or timestamp stands for in a session.
+  public static long absolute(Object value, TypeContext context) {
+    return value instanceof Instant ? micros(value) : context.zone().toInstant(micros(value));
   }
 
-  private static LocalTime time(Matcher m, int first) {
-    String fraction = m.group(first + 3);
-    int micros = fraction == null ? 0 : Integer.parseInt(fraction + "00000", 0, 6, 10);
-    return LocalTime.of(
-        number(m, first), number(m, first + 1), number(m, first + 2), micros * 1000);
+  /// Compares a date with a timestamp, or a `timestamp` with a `timestamptz`, in UTC.
+  static int compare(Object a, Object b) {
+    return Long.compare(rank(a), rank(b));
   }
 
-  private static int number(Matcher m, int group) {
-    return m.start(group) < 0 ? 0 : Integer.parseInt(m.group(group));
+  /// A date beyond the last timestamp lies between it and infinity.
+  private static long rank(Object value) {
+    return value instanceof LocalDate date && date.toEpochDay() >= TIMESTAMP_END && isFinite(date)
+        ? INFINITY - 1
+        : micros(value);
   }
 
-  static String clockText(long micros) {
-    long seconds = Math.abs(micros / 1_000_000);
-    long fraction = Math.abs(micros % 1_000_000);
-    String text =
-        (micros < 0 ? "-" : "")
-            + pad(seconds / 3600)
-            + ":"
-            + pad(seconds / 60 % 60)
-            + ":"
-            + pad(seconds % 60);
-    return fraction == 0
-        ? text
-        : text + BigDecimal.valueOf(fraction, 6).stripTrailingZeros().toPlainString().substring(1);
+  /// Rounds microseconds to `digits` decimal places of a second. A half rounds away from zero.
+  public static long round(long micros, int digits) {
+    long unit = Math.powExact(10L, 6 - digits);
+    long rest = micros % unit;
+    return Math.addExact(micros - rest, rest * 2 / unit * unit);
   }
 
-  private static String pad(long value) {
-    return (value < 10 ? "0" : "") + value;
+  /// Returns the error for a result that its type cannot hold.
+  public static SqlException outOfRange(String type) {
+    return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, type + " out of range");
   }
 }

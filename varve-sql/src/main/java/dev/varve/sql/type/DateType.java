@@ -26,18 +26,29 @@ final class DateType extends LongType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return DateTimes.parse(text, type());
+    return DateTimeParser.date(text, context);
   }
 
   @Override
+  public String text(Object value, TypeContext context) {
+    return DateTimeText.date((LocalDate) value, context.dateStyle());
+  }
+
+  /// The infinities are the largest and the smallest `int`.
+  @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ByteBuffer.allocate(4).putInt((int) (toLong(value, type()) - EPOCH_DAYS)).array();
+    int days = Math.clamp(toLong(value, type) - EPOCH_DAYS, Integer.MIN_VALUE, Integer.MAX_VALUE);
+    return ByteBuffer.allocate(4).putInt(days).array();
   }
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
-    return DateTimes.of(
-        Math.multiplyExact(in.getInt() + EPOCH_DAYS, DateTimes.MICROS_PER_DAY), type());
+    int days = in.getInt();
+    return switch (days) {
+      case Integer.MAX_VALUE -> LocalDate.MAX;
+      case Integer.MIN_VALUE -> LocalDate.MIN;
+      default -> DateTimes.date(days + EPOCH_DAYS);
+    };
   }
 
   @Override
@@ -48,7 +59,7 @@ final class DateType extends LongType {
   @Override
   public @Nullable Conversion from(SqlType source) {
     return source.isDateTime()
-        ? Conversion.explicit((value, _) -> DateTimes.of(DateTimes.micros(value), type()))
+        ? Conversion.explicit((value, context) -> DateTimes.dateOf(DateTimes.local(value, context)))
         : null;
   }
 }

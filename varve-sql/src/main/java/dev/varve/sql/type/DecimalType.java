@@ -6,18 +6,19 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// `numeric`, with values of the class `BigDecimal`. Up to 18 declared digits are held unboxed.
 final class DecimalType extends DataType {
-  private static final Pattern NUMBER =
-      Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
-  private static final BigInteger BASE = BigInteger.valueOf(10_000);
+  // The signs of the binary form.
   private static final int NEGATIVE = 0x4000;
+  private static final int NAN = 0xc000;
+  private static final int INFINITY = 0xd000;
+  private static final int MINUS_INFINITY = 0xf000;
+
+  /// The stored scale of NaN and the infinities, which are told apart by their digits.
+  private static final short STORED_SPECIAL = Short.MIN_VALUE;
 
   DecimalType() {
     super(Kind.DECIMAL, new Identity("numeric", 1700, 1231, -1), "numeric", "decimal", "dec");
@@ -40,43 +41,41 @@ final class DecimalType extends DataType {
 
   @Override
   public int modifier(SqlType type) {
-    return type.precision() == 0 ? -1 : (type.precision() << 16 | type.scale()) + Integer.BYTES;
+    return type.precision() == 0
+        ? -1
+        : (type.precision() << 16 | (type.scale() & 0x7ff)) + Integer.BYTES;
   }
 
   @Override
   public SqlType withModifier(int modifier) {
     int size = modifier - Integer.BYTES;
-    return type().with(size >> 16, size & 0xffff);
+    return type().with(size >> 16, ((size & 0x7ff) ^ 0x400) - 0x400);
   }
 
   @Override
   public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
-    BigDecimal bounded = Casts.bounded((BigDecimal) value);
-    if (type.precision() == 0) {
-      return bounded;
-    }
-    BigDecimal rounded = bounded.setScale(type.scale(), RoundingMode.HALF_UP);
-    if (rounded.precision() > type.precision()) {
-      throw Casts.outOfRange(type);
-    }
-    return rounded;
+    BigDecimal bounded = Decimals.bounded((BigDecimal) value);
+    return type.precision() == 0 ? bounded : Decimals.fit(bounded, type.precision(), type.scale());
   }
 
   @Override
   public SqlType.Layout layout(SqlType type) {
-    return type.precision() > 0 && type.precision() <= 18
+    return type.precision() > 0 && type.precision() <= 18 && type.scale() >= 0 && type.scale() <= 18
         ? SqlType.Layout.LONG
         : SqlType.Layout.OBJECT;
   }
 
   @Override
   public long toLong(Object value, SqlType type) {
-    return ((BigDecimal) value).movePointRight(type.scale()).longValueExact();
+    BigDecimal number = (BigDecimal) value;
+    return Decimals.isFinite(number)
+        ? number.movePointRight(type.scale()).longValueExact()
+        : Decimals.UNBOXED_NAN;
   }
 
   @Override
   public Object fromLong(long value, SqlType type) {
-    return BigDecimal.valueOf(value, type.scale());
+    return value == Decimals.UNBOXED_NAN ? Decimals.NAN : BigDecimal.valueOf(value, type.scale());
   }
 
   @Override
@@ -86,7 +85,7 @@ final class DecimalType extends DataType {
 
   @Override
   public Object hashKey(Object value) {
-    return ((BigDecimal) value).stripTrailingZeros();
+    return Decimals.trim((BigDecimal) value);
   }
 
   @Override
@@ -96,71 +95,77 @@ final class DecimalType extends DataType {
   }
 
   @Override
+  public long size(Object value) {
+    int digits = ((BigDecimal) value).precision();
+    return digits <= SqlType.DIGITS_MAX ? 0 : digits / 2;
+  }
+
+  @Override
   public Object parse(String text, TypeContext context) {
-    return Casts.bounded(new BigDecimal(number(text.strip())));
-  }
-
-  /// Returns the text if it is a decimal number.
-  static String number(String text) {
-    return matching(NUMBER, text);
-  }
-
-  static String matching(Pattern pattern, String text) {
-    expect(text.length() <= 3 * SqlType.DIGITS_MAX && pattern.matcher(text).matches());
-    return text;
+    return NumberText.parseDecimal(text);
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    return ((BigDecimal) value).toPlainString();
+    return Decimals.toText((BigDecimal) value);
   }
 
   @Override
   public byte[] toBytes(Object value) {
     BigDecimal number = (BigDecimal) value;
     byte[] digits = number.unscaledValue().toByteArray();
-    return ValueCodec.stored(2 + digits.length)
-        .putShort((short) number.scale())
-        .put(digits)
-        .array();
+    short scale = Decimals.isFinite(number) ? (short) number.scale() : STORED_SPECIAL;
+    return ValueCodec.stored(2 + digits.length).putShort(scale).put(digits).array();
   }
 
   @Override
   public Object fromBytes(byte[] bytes, int offset, int length) {
+    short scale = ValueCodec.stored(bytes, offset, length).getShort();
     return new BigDecimal(
         new BigInteger(bytes, offset + 2, length - 2),
-        ValueCodec.stored(bytes, offset, length).getShort());
+        scale == STORED_SPECIAL ? Decimals.NAN.scale() : scale);
   }
 
   @Override
   public void writeKey(KeyWriter key, Object value) {
-    key.writeDecimal((BigDecimal) value);
+    BigDecimal number = (BigDecimal) value;
+    if (number.precision() > SqlType.DIGITS_MAX) {
+      // Dividing away the zeros one by one would take seconds.
+      String digits = number.unscaledValue().toString();
+      int end = digits.length();
+      while (digits.charAt(end - 1) == '0') {
+        end--;
+      }
+      number =
+          new BigDecimal(
+              new BigInteger(digits.substring(0, end)), number.scale() - (digits.length() - end));
+    }
+    key.writeDecimal(number);
   }
 
   /// A number is its digits in base 10,000, the exponent of the first, a sign and a scale.
   @Override
   public byte[] send(Object number, SqlType type, TypeContext context) {
     BigDecimal value = (BigDecimal) number;
-    int scale = Math.max(0, value.scale());
-    int fractionDigits = Math.ceilDiv(scale, 4);
-    Deque<Short> digits = new ArrayDeque<>();
-    int weight = -fractionDigits - 1;
-    for (BigInteger rest =
-            value.abs().setScale(4 * fractionDigits, RoundingMode.UNNECESSARY).unscaledValue();
-        rest.signum() > 0;
-        weight++) {
-      BigInteger[] parts = rest.divideAndRemainder(BASE);
-      if (!digits.isEmpty() || parts[1].signum() > 0) {
-        digits.addFirst(parts[1].shortValue());
-      }
-      rest = parts[0];
+    if (!Decimals.isFinite(value)) {
+      int sign = Decimals.isNaN(value) ? NAN : value.signum() > 0 ? INFINITY : MINUS_INFINITY;
+      return ByteBuffer.allocate(8).putInt(0).putShort((short) sign).array();
     }
-    ByteBuffer out = ByteBuffer.allocate(8 + 2 * digits.size());
-    out.putShort((short) digits.size())
-        .putShort((short) (digits.isEmpty() ? 0 : weight))
+    int fractionGroups = Math.ceilDiv(value.scale(), 4);
+    String digits = value.abs().movePointRight(4 * fractionGroups).toBigInteger().toString();
+    digits = "0".repeat(Math.floorMod(-digits.length(), 4)) + digits;
+    int count = digits.length() / 4;
+    while (count > 0 && digits.startsWith("0000", 4 * count - 4)) {
+      count--;
+    }
+    ByteBuffer out = ByteBuffer.allocate(8 + 2 * count);
+    out.putShort((short) count)
+        .putShort((short) Decimals.group(value))
         .putShort((short) (value.signum() < 0 ? NEGATIVE : 0))
-        .putShort((short) scale);
-    digits.forEach(out::putShort);
+        .putShort((short) value.scale());
+    for (int i = 0; i < count; i++) {
+      out.putShort((short) Integer.parseInt(digits, 4 * i, 4 * i + 4, 10));
+    }
     return out.array();
   }
 
@@ -170,19 +175,21 @@ final class DecimalType extends DataType {
     int weight = in.getShort();
     int sign = in.getChar();
     int scale = in.getChar();
-    expect(
-        (sign == 0 || sign == NEGATIVE)
-            && count <= SqlType.DIGITS_MAX
-            && Math.abs(weight) <= SqlType.DIGITS_MAX);
-    BigInteger digits = BigInteger.ZERO;
-    for (int i = 0; i < count; i++) {
-      int digit = in.getChar();
-      expect(digit < 10_000);
-      digits = digits.multiply(BASE).add(BigInteger.valueOf(digit));
+    if (sign == NAN || sign == INFINITY || sign == MINUS_INFINITY) {
+      return sign == NAN
+          ? Decimals.NAN
+          : sign == INFINITY ? Decimals.INFINITY : Decimals.MINUS_INFINITY;
     }
-    return Casts.bounded(
-        new BigDecimal(sign == 0 ? digits : digits.negate(), 4 * (count - 1 - weight))
-            .setScale(Math.min(scale, SqlType.DIGITS_MAX), RoundingMode.HALF_UP));
+    expect((sign == 0 || sign == NEGATIVE) && scale <= Decimals.SCALE_MAX);
+    StringBuilder digits = new StringBuilder(sign == 0 ? "0" : "-0");
+    for (int i = 0; i < count; i++) {
+      int group = in.getChar();
+      expect(group < 10_000);
+      DateTimeText.pad(digits, group, 4);
+    }
+    BigDecimal value =
+        new BigDecimal(digits.toString()).scaleByPowerOfTen(4 * (weight + 1 - count));
+    return Decimals.bounded(value.setScale(scale, RoundingMode.HALF_UP));
   }
 
   @Override
@@ -192,6 +199,10 @@ final class DecimalType extends DataType {
 
   @Override
   public @Nullable Conversion from(SqlType source) {
+    if (source.isFloat()) {
+      int digits = source.kind() == Kind.REAL ? 6 : 15;
+      return Conversion.explicit((value, _) -> Decimals.of((Double) value, digits));
+    }
     return source.isNumeric()
         ? Conversion.explicit((value, _) -> Casts.decimal((Number) value))
         : null;

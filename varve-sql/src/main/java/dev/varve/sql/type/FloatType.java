@@ -50,22 +50,7 @@ final class FloatType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return round(parseDouble(text.strip()));
-  }
-
-  static double parseDouble(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "nan" -> Double.NaN;
-      case "inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
-      case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
-      default -> {
-        double value = Double.parseDouble(DecimalType.number(text));
-        if (Double.isInfinite(value)) {
-          throw Casts.outOfRange(SqlType.DOUBLE);
-        }
-        yield value;
-      }
-    };
+    return NumberText.parseFloat(text, type());
   }
 
   /// Reads numbers that are separated by commas and enclosed in brackets.
@@ -73,14 +58,13 @@ final class FloatType extends DataType {
     expect(text.startsWith(open) && text.endsWith(close));
     return Arrays.stream(
             text.substring(1, text.length() - 1).split(",", SqlType.DIMENSIONS_MAX + 1))
-        .mapToDouble(part -> parseDouble(part.strip()))
+        .mapToDouble(part -> NumberText.parseFloat(part, SqlType.DOUBLE))
         .toArray();
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    Double number = (Double) value;
-    return floatText(kind() == Kind.REAL ? Float.toString(number.floatValue()) : number.toString());
+    return NumberText.ofFloat((Double) value, kind() == Kind.REAL, context.extraFloatDigits());
   }
 
   /// Converts Java's text of a float to PostgreSQL's.
@@ -136,6 +120,9 @@ final class FloatType extends DataType {
   }
 
   private double round(Number value) {
+    if (value instanceof BigDecimal decimal && !Decimals.isFinite(decimal)) {
+      return Decimals.toDouble(decimal);
+    }
     double result = kind() == Kind.REAL ? value.floatValue() : value.doubleValue();
     if (Double.isInfinite(result) && !(value instanceof Double d && d.isInfinite())) {
       throw Casts.outOfRange(type());

@@ -5,13 +5,10 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// `smallint`, `integer` and `bigint`, with values of the class `Long`.
 final class IntegerType extends LongType {
-  private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
-
   IntegerType(Kind kind, Identity identity, String... names) {
     super(kind, identity, names);
   }
@@ -29,7 +26,7 @@ final class IntegerType extends LongType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return round(new BigDecimal(DecimalType.matching(INTEGER, text.strip())));
+    return NumberText.parseInteger(text, type());
   }
 
   @Override
@@ -71,6 +68,11 @@ final class IntegerType extends LongType {
         return (long) Math.rint(d);
       }
       throw Casts.outOfRange(type());
+    }
+    if (!Decimals.isFinite((BigDecimal) value)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot convert " + Values.toText(value) + " to " + type());
     }
     try {
       return ((BigDecimal) value).setScale(0, RoundingMode.HALF_UP).longValueExact();

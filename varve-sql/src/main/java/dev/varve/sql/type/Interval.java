@@ -1,124 +1,125 @@
 package dev.varve.sql.type;
 
 import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// A span of months, days and microseconds. In comparisons a month is 30 days and a day 24 hours.
 public record Interval(int months, int days, long micros) {
+  /// Longer than every other interval.
+  public static final Interval INFINITY =
+      new Interval(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
+
+  /// Shorter than every other interval.
+  public static final Interval MINUS_INFINITY =
+      new Interval(Integer.MIN_VALUE, Integer.MIN_VALUE, Long.MIN_VALUE);
+
   private static final long DAY = DateTimes.MICROS_PER_DAY;
-  private static final Pattern PART =
-      Pattern.compile(
-          "\\s*([+-]?)(?:(\\d{1,10}):([0-5]?\\d)(?::([0-5]?\\d(?:\\.\\d{1,9})?))?|(\\d{1,19}(?:\\.\\d{0,9})?|\\.\\d{1,9})\\s*([a-z]+|$))");
 
   /// Parses forms such as `1 day 02:00:00`, `5m`, `2 weeks ago` and `P1DT2H`.
   public static Interval parse(String text) {
-    String rest = text.strip().toLowerCase(Locale.ROOT);
-    boolean ago = rest.endsWith(" ago");
-    if (ago) {
-      rest = rest.substring(0, rest.length() - 4);
-    } else if (rest.startsWith("p")) {
-      String[] halves = rest.substring(1).split("t", 2);
-      rest = halves[0].replace("m", "mon") + (halves.length > 1 ? halves[1] : "");
+    return IntervalParser.parse(text, IntervalFields.ALL, TypeContext.DEFAULT);
+  }
+
+  /// Returns a finite interval, or throws if a field is too large.
+  public static Interval of(long months, long days, long micros) {
+    Interval interval = new Interval((int) months, (int) days, micros);
+    if (months != (int) months || days != (int) days || !interval.isFinite()) {
+      throw overflow();
     }
-    Interval sum = new Interval(0, 0, 0);
-    Matcher part = PART.matcher(rest);
-    do {
-      if (!part.lookingAt()) {
-        throw invalid(text);
-      }
-      Interval value =
-          part.group(2) != null
-              ? clock(part)
-              : unit(part.group(6), text).times(new BigDecimal(part.group(5)));
-      sum = sum.plus(part.group(1).equals("-") != ago ? value.negate() : value);
-    } while (part.region(part.end(), rest.length()).regionStart() < rest.length());
-    return sum;
+    return interval;
   }
 
-  private static Interval clock(Matcher part) {
-    long seconds = Long.parseLong(part.group(2)) * 3600 + Long.parseLong(part.group(3)) * 60;
-    return new Interval(0, 0, 1_000_000)
-        .times(
-            new BigDecimal(Objects.requireNonNullElse(part.group(4), "0"))
-                .add(BigDecimal.valueOf(seconds)));
+  private static SqlException overflow() {
+    return DateTimes.outOfRange("interval");
   }
 
-  private static Interval unit(String unit, String text) {
-    return switch (unit.length() > 2 && unit.endsWith("s")
-        ? unit.substring(0, unit.length() - 1)
-        : unit) {
-      case "us", "microsecond" -> new Interval(0, 0, 1);
-      case "ms", "millisecond" -> new Interval(0, 0, 1000);
-      case "", "s", "sec", "second" -> new Interval(0, 0, 1_000_000);
-      case "m", "min", "minute" -> new Interval(0, 0, 60_000_000);
-      case "h", "hr", "hour" -> new Interval(0, 0, 3_600_000_000L);
-      case "d", "day" -> new Interval(0, 1, 0);
-      case "w", "week" -> new Interval(0, 7, 0);
-      case "mon", "month" -> new Interval(1, 0, 0);
-      case "quarter" -> new Interval(3, 0, 0);
-      case "y", "yr", "year" -> new Interval(12, 0, 0);
-      default -> throw invalid(text);
-    };
+  /// Returns whether this is neither [#INFINITY] nor [#MINUS_INFINITY].
+  public boolean isFinite() {
+    return DateTimes.isFinite(micros) || (!equals(INFINITY) && !equals(MINUS_INFINITY));
   }
 
-  private static SqlException invalid(String text) {
-    return new SqlException(
-        SqlState.INVALID_DATETIME_FORMAT,
-        "invalid input for type interval: " + Values.describe(text));
-  }
-
-  private static SqlException overflow(ArithmeticException cause) {
-    return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "interval out of range", cause);
+  /// Returns -1, 0 or 1 as this is less than, equal to or greater than zero.
+  public int signum() {
+    return wholeDays() != 0 ? Long.signum(wholeDays()) : Long.signum(microsOfDay());
   }
 
   /// Adds field by field.
   public Interval plus(Interval other) {
+    return combine(other, 1);
+  }
+
+  /// Subtracts field by field.
+  public Interval minus(Interval other) {
+    return combine(other, -1);
+  }
+
+  private Interval combine(Interval other, long sign) {
+    if (!other.isFinite()) {
+      Interval result = infinity(other.signum() * (double) sign);
+      if (!isFinite() && !equals(result)) {
+        throw overflow();
+      }
+      return result;
+    }
+    if (!isFinite()) {
+      return this;
+    }
     try {
-      return new Interval(
-          Math.addExact(months, other.months),
-          Math.addExact(days, other.days),
-          Math.addExact(micros, other.micros));
-    } catch (ArithmeticException e) {
-      throw overflow(e);
+      return of(
+          months + sign * other.months,
+          days + sign * other.days,
+          sign > 0
+              ? Math.addExact(micros, other.micros)
+              : Math.subtractExact(micros, other.micros));
+    } catch (ArithmeticException _) {
+      throw overflow();
     }
   }
 
   /// Negates every field.
   public Interval negate() {
-    try {
-      return new Interval(
-          Math.negateExact(months), Math.negateExact(days), Math.negateExact(micros));
-    } catch (ArithmeticException e) {
-      throw overflow(e);
-    }
+    return new Interval(0, 0, 0).minus(this);
   }
 
   /// Multiplies. Fractions of months and days carry into the next smaller field.
   public Interval times(BigDecimal factor) {
-    BigDecimal m = factor.multiply(BigDecimal.valueOf(months)).setScale(20, RoundingMode.HALF_UP);
-    BigDecimal d =
-        factor
-            .multiply(BigDecimal.valueOf(days))
-            .add(carry(m, 30))
-            .setScale(16, RoundingMode.HALF_UP);
-    BigDecimal u = factor.multiply(BigDecimal.valueOf(micros)).add(carry(d, DAY));
-    try {
-      return new Interval(
-          m.toBigInteger().intValueExact(),
-          d.toBigInteger().intValueExact(),
-          u.setScale(0, RoundingMode.HALF_UP).longValueExact());
-    } catch (ArithmeticException e) {
-      throw overflow(e);
-    }
+    return times(factor.doubleValue());
   }
 
-  private static BigDecimal carry(BigDecimal value, long units) {
-    return value.remainder(BigDecimal.ONE).multiply(BigDecimal.valueOf(units));
+  /// Multiplies. Fractions of months and days carry into the next smaller field.
+  public Interval times(double factor) {
+    if (!isFinite() || !Double.isFinite(factor)) {
+      return infinity(signum() * factor);
+    }
+    return carried(months * factor, days * factor, micros * factor);
+  }
+
+  /// Divides. Fractions of months and days carry into the next smaller field.
+  public Interval dividedBy(double divisor) {
+    if (divisor == 0) {
+      throw Arithmetic.divisionByZero();
+    }
+    return isFinite()
+        ? carried(months / divisor, days / divisor, micros / divisor)
+        : infinity(signum() / divisor);
+  }
+
+  private static Interval infinity(double sign) {
+    if (sign == 0 || Double.isNaN(sign)) {
+      throw overflow();
+    }
+    return sign > 0 ? INFINITY : MINUS_INFINITY;
+  }
+
+  /// The carried fractions are rounded to six places, so that a third of 3 months is a month.
+  private static Interval carried(double months, double days, double micros) {
+    double monthDays = Math.rint(months % 1 * 30 * 1e6) / 1e6;
+    double seconds = Math.rint((days % 1 + monthDays - (long) monthDays) * 86_400 * 1e6) / 1e6;
+    long secondDays = (long) (seconds / 86_400);
+    double total = Math.rint(micros + (seconds - secondDays * 86_400) * 1e6);
+    if (!(total >= -0x1p63 && total < 0x1p63) || !(Math.abs(days) < 0x1p32)) {
+      throw overflow();
+    }
+    return of((long) months, (long) days + (long) monthDays + secondDays, (long) total);
   }
 
   /// Returns the length in whole days, rounded down.
@@ -133,19 +134,6 @@ public record Interval(int months, int days, long micros) {
 
   @Override
   public String toString() {
-    StringJoiner text = new StringJoiner(" ");
-    append(text, months / 12, "year");
-    append(text, months % 12, "mon");
-    append(text, days, "day");
-    if (micros != 0 || text.length() == 0) {
-      text.add(DateTimes.clockText(micros));
-    }
-    return text.toString();
-  }
-
-  private static void append(StringJoiner text, int count, String unit) {
-    if (count != 0) {
-      text.add(count + " " + unit + (count == 1 ? "" : "s"));
-    }
+    return IntervalStyle.POSTGRES.format(this);
   }
 }

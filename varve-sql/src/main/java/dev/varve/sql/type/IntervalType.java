@@ -5,14 +5,54 @@ import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// `interval`, with values of the class [Interval].
+/// `interval`, with values of the class [Interval]. With modifiers, the [SqlType]'s precision is
+/// the mask of its [IntervalFields], and its scale is the decimal places of the seconds, or -1.
 final class IntervalType extends DataType {
   private static final Comparator<Interval> ORDER =
       Comparator.comparingLong(Interval::wholeDays).thenComparingLong(Interval::microsOfDay);
 
   IntervalType() {
     super(Kind.INTERVAL, new Identity("interval", 1186, 1187, 16));
+  }
+
+  /// The arguments are the decimal places or -1, and optionally the mask of the fields.
+  @Override
+  public SqlType modified(List<Integer> arguments) {
+    boolean hasFields = arguments.size() == 2;
+    int digits =
+        onlyModifier(
+            hasFields ? arguments.subList(0, 1) : arguments,
+            "precision",
+            hasFields ? -1 : 0,
+            Integer.MAX_VALUE);
+    return type()
+        .with(IntervalFields.ofMask(hasFields ? arguments.get(1) : 0).mask(), Math.min(digits, 6));
+  }
+
+  @Override
+  public String declaration(SqlType type) {
+    String places = type.precision() == 0 || type.scale() < 0 ? "" : "(" + type.scale() + ")";
+    return ("interval " + IntervalFields.ofMask(type.precision()).sql()).strip() + places;
+  }
+
+  @Override
+  public int modifier(SqlType type) {
+    return type.precision() == 0 ? -1 : type.precision() << 16 | (type.scale() & 0xffff);
+  }
+
+  @Override
+  public SqlType withModifier(int modifier) {
+    return type().with(modifier >> 16, (short) modifier);
+  }
+
+  @Override
+  public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
+    return type.precision() == 0
+        ? value
+        : IntervalFields.ofMask(type.precision())
+            .restrict((Interval) value, type.scale() < 0 ? 6 : type.scale());
   }
 
   @Override
@@ -28,7 +68,17 @@ final class IntervalType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return Interval.parse(text);
+    return IntervalParser.parse(text, IntervalFields.ALL, context);
+  }
+
+  @Override
+  Object parse(String text, SqlType type, TypeContext context) {
+    return IntervalParser.parse(text, IntervalFields.ofMask(type.precision()), context);
+  }
+
+  @Override
+  public String text(Object value, TypeContext context) {
+    return context.intervalStyle().format((Interval) value);
   }
 
   @Override
@@ -65,5 +115,12 @@ final class IntervalType extends DataType {
   @Override
   public Jdbc jdbc() {
     return new Jdbc(java.sql.Types.OTHER, Interval.class, 70);
+  }
+
+  @Override
+  public @Nullable Conversion from(SqlType source) {
+    return source.kind() == Kind.TIME
+        ? Conversion.implicit((value, _) -> new Interval(0, 0, SqlType.TIME.toLong(value)))
+        : null;
   }
 }

@@ -53,7 +53,10 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
 
   /// Returns a JSON number, which keeps its scale.
   public static Jsonb of(BigDecimal value) {
-    BigDecimal number = Casts.bounded(value);
+    if (!Decimals.isFinite(value)) {
+      throw Decimals.overflow();
+    }
+    BigDecimal number = Decimals.bounded(value);
     return tagged(
         new byte[] {NUMBER_TAG, (byte) (number.scale() >> 8), (byte) number.scale()},
         number.unscaledValue().toByteArray());

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param precision digits of a decimal, characters of text, length of bytes or dimensions of a
 ///   vector; 0 if unconstrained
-/// @param scale digits after the point of a decimal that has a precision
+/// @param scale digits after the point of a decimal, or of the seconds of a time, timestamp or
+///   interval, that has a precision
 /// @param definition the behaviour of the values
 /// @param domain if not null, the other components describe its base type
 public record SqlType(
@@ -61,7 +62,7 @@ public record SqlType(
   /// The maximum size of one value in bytes.
   public static final int VALUE_BYTES_MAX = 64 << 20;
 
-  /// The maximum number of digits on either side of a decimal's point.
+  /// The maximum precision and scale that a decimal column can declare.
   public static final int DIGITS_MAX = 1000;
 
   /// The maximum number of dimensions of a vector.
@@ -169,7 +170,7 @@ public record SqlType(
     return new SqlType(
         Kind.DECIMAL,
         within("precision", precision, 1, DIGITS_MAX),
-        within("scale", scale, 0, precision));
+        within("scale", scale, -DIGITS_MAX, DIGITS_MAX));
   }
 
   /// Resolves a type name and the numbers in its parentheses.

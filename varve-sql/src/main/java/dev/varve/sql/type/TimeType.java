@@ -1,56 +1,53 @@
 package dev.varve.sql.type;
 
+import static dev.varve.sql.type.DateTimes.MICROS_PER_DAY;
+
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
 import java.time.LocalTime;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `time`, with values of the class `LocalTime`.
-final class TimeType extends LongType {
+final class TimeType extends ClockType {
   TimeType() {
     super(Kind.TIME, new Identity("time", 1083, 1183, 8), "time", "time without time zone");
   }
 
   @Override
-  public SqlType modified(List<Integer> arguments) {
-    onlyModifier(arguments, "precision", 0, 6);
-    return type();
-  }
-
-  @Override
-  public String standardName(SqlType type) {
-    return "time without time zone";
+  Object round(Object value, int digits) {
+    return DateTimes.time(DateTimes.round(toLong(value, type()), digits));
   }
 
   @Override
   public long toLong(Object value, SqlType type) {
-    return ((LocalTime) value).toNanoOfDay() / 1000;
+    return DateTimes.microsOfDay((LocalTime) value);
   }
 
   @Override
   public Object fromLong(long value, SqlType type) {
-    return LocalTime.ofNanoOfDay(value * 1000);
+    return DateTimes.time(value);
   }
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return DateTimes.parse(text, type());
+    return DateTimes.time(DateTimeParser.time(text, context));
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    return DateTimes.clockText(toLong(value, type()));
+    return DateTimeText.time(toLong(value, type()));
   }
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ByteBuffer.allocate(8).putLong(toLong(value, type())).array();
+    return ByteBuffer.allocate(8).putLong(toLong(value, type)).array();
   }
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
-    return LocalTime.ofNanoOfDay(Math.multiplyExact(in.getLong(), 1000));
+    long micros = in.getLong();
+    expect(micros >= 0 && micros <= MICROS_PER_DAY);
+    return DateTimes.time(micros);
   }
 
   @Override
@@ -60,9 +57,16 @@ final class TimeType extends LongType {
 
   @Override
   public @Nullable Conversion from(SqlType source) {
-    return source.isDateTime()
-        ? Conversion.explicit(
-            (value, _) -> DateTimes.timestamp(DateTimes.micros(value)).toLocalTime())
+    return source.isDateTime() || source.kind() == Kind.INTERVAL
+        ? Conversion.explicit(TimeType::timeOf)
         : null;
+  }
+
+  private static LocalTime timeOf(Object value, TypeContext context) {
+    long micros = value instanceof Interval span ? span.micros() : DateTimes.local(value, context);
+    if (value instanceof Interval span ? !span.isFinite() : !DateTimes.isFinite(micros)) {
+      throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "cannot convert infinity to time");
+    }
+    return DateTimes.time(Math.floorMod(micros, MICROS_PER_DAY));
   }
 }

@@ -2,14 +2,11 @@ package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
-import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `timestamp` and `timestamptz`, with values of the classes `LocalDateTime` and `Instant`.
-final class TimestampType extends LongType {
+final class TimestampType extends ClockType {
   private static final long EPOCH_MICROS = DateType.EPOCH_DAYS * DateTimes.MICROS_PER_DAY;
 
   private final boolean zoned;
@@ -19,15 +16,13 @@ final class TimestampType extends LongType {
     zoned = kind == Kind.TIMESTAMPTZ;
   }
 
+  /// As in PostgreSQL, a half rounds away from the year 2000.
   @Override
-  public SqlType modified(List<Integer> arguments) {
-    onlyModifier(arguments, "precision", 0, 6);
-    return type();
-  }
-
-  @Override
-  public String standardName(SqlType type) {
-    return zoned ? "timestamp with time zone" : "timestamp without time zone";
+  Object round(Object value, int digits) {
+    long micros = DateTimes.micros(value);
+    return DateTimes.isFinite(micros)
+        ? fromLong(DateTimes.round(micros - EPOCH_MICROS, digits) + EPOCH_MICROS, type())
+        : value;
   }
 
   @Override
@@ -37,8 +32,7 @@ final class TimestampType extends LongType {
 
   @Override
   public Object fromLong(long value, SqlType type) {
-    LocalDateTime local = DateTimes.timestamp(value);
-    return zoned ? local.toInstant(ZoneOffset.UTC) : local;
+    return zoned ? DateTimes.instant(value) : DateTimes.timestamp(value);
   }
 
   @Override
@@ -48,26 +42,30 @@ final class TimestampType extends LongType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    return DateTimes.parse(text, type());
+    return zoned
+        ? DateTimes.instant(DateTimeParser.timestampTz(text, context))
+        : DateTimes.timestamp(DateTimeParser.timestamp(text, context));
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    LocalDateTime local = DateTimes.timestamp(DateTimes.micros(value));
-    return local.toLocalDate()
-        + " "
-        + DateTimes.clockText(local.toLocalTime().toNanoOfDay() / 1000)
-        + (zoned ? "+00" : "");
+    return DateTimeText.timestamp(
+        DateTimes.micros(value), zoned ? context.zone() : null, context.dateStyle());
   }
 
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
-    return ByteBuffer.allocate(8).putLong(DateTimes.micros(value) - EPOCH_MICROS).array();
+    long micros = DateTimes.micros(value);
+    return ByteBuffer.allocate(8)
+        .putLong(DateTimes.isFinite(micros) ? micros - EPOCH_MICROS : micros)
+        .array();
   }
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
-    return fromLong(Math.addExact(in.getLong(), EPOCH_MICROS), type());
+    long micros = in.getLong();
+    return fromLong(
+        DateTimes.isFinite(micros) ? DateTimes.checked(micros + EPOCH_MICROS) : micros, type());
   }
 
   @Override
@@ -77,13 +75,18 @@ final class TimestampType extends LongType {
         : new Jdbc(java.sql.Types.TIMESTAMP, java.sql.Timestamp.class, 26);
   }
 
-  /// An integer counts microseconds since 1970.
+  /// An integer counts microseconds since 1970, in any zone.
   @Override
   public @Nullable Conversion from(SqlType source) {
-    return source.isDateTime() || source.isInteger()
-        ? Conversion.explicit(
-            (value, _) ->
-                fromLong(value instanceof Long micros ? micros : DateTimes.micros(value), type()))
-        : null;
+    if (source.isInteger()) {
+      return Conversion.explicit((value, _) -> fromLong(DateTimes.checked((Long) value), type()));
+    }
+    return source.isDateTime() ? Conversion.explicit(this::convert) : null;
+  }
+
+  private Object convert(Object value, TypeContext context) {
+    return zoned
+        ? DateTimes.instant(DateTimes.absolute(value, context))
+        : DateTimes.timestamp(DateTimes.local(value, context));
   }
 }

@@ -1,8 +1,6 @@
 package dev.varve.sql.type;
 
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a session on which the text and the conversions of values depend.
@@ -11,8 +9,23 @@ public interface TypeContext {
   TypeContext DEFAULT = new TypeContext() {};
 
   /// Returns the session's time zone.
-  default ZoneId zone() {
-    return ZoneOffset.UTC;
+  default Zone zone() {
+    return Zone.UTC;
+  }
+
+  /// Returns the session's `DateStyle`.
+  default DateStyle dateStyle() {
+    return DateStyle.DEFAULT;
+  }
+
+  /// Returns the session's `IntervalStyle`.
+  default IntervalStyle intervalStyle() {
+    return IntervalStyle.POSTGRES;
+  }
+
+  /// Returns the session's `extra_float_digits`.
+  default int extraFloatDigits() {
+    return 1;
   }
 
   /// Returns the current time.

@@ -21,7 +21,8 @@ public final class Types {
           JsonbType.JSONB,
           JsonPathType.JSONPATH,
           NameType.NAME,
-          RowType.RECORD);
+          RowType.RECORD,
+          TimeTzType.TYPE);
 
   private static final Map<String, DataType> BY_NAME = new TreeMap<>();
   private static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();

@@ -8,9 +8,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.Period;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +35,20 @@ public final class Values {
       case Integer _, Short _, Byte _ -> ((Number) object).longValue();
       case Boolean _, UUID _, Interval _, Point _, Datum _ -> object;
       case Float f -> f.doubleValue();
-      case BigDecimal d -> Casts.bounded(d);
-      case BigInteger i -> Casts.bounded(new BigDecimal(i));
+      case BigDecimal d -> Decimals.bounded(d);
+      case BigInteger i -> Decimals.bounded(new BigDecimal(i));
       case byte[] bytes -> bytes.clone();
       case float[] vector -> Casts.vector(vector.length, i -> vector[i]);
       case double[] vector -> Casts.vector(vector.length, i -> vector[i]);
-      case LocalDate _, LocalDateTime _, Instant _ ->
-          DateTimes.of(DateTimes.micros(object), typeOf(object));
-      case LocalTime time -> time.truncatedTo(ChronoUnit.MICROS);
-      case OffsetDateTime time -> of(time.toInstant());
+      case LocalDate date -> DateTimes.isFinite(date) ? DateTimes.date(date.toEpochDay()) : date;
+      case LocalDateTime _, Instant _ -> DateTimes.of(DateTimes.micros(object), typeOf(object));
+      case LocalTime time -> DateTimes.time(DateTimes.microsOfDay(time));
+      case OffsetTime time ->
+          new TimeTz(DateTimes.microsOfDay(time.toLocalTime()), time.getOffset().getTotalSeconds());
+      case OffsetDateTime time ->
+          time.equals(OffsetDateTime.MAX)
+              ? Instant.MAX
+              : time.equals(OffsetDateTime.MIN) ? Instant.MIN : of(time.toInstant());
       case ZonedDateTime time -> of(time.toInstant());
       case Duration _, Period _ -> Interval.parse(object.toString());
       case Json json -> Json.verbatim(json.text());
@@ -103,7 +108,7 @@ public final class Values {
     }
     if (a instanceof Number x && b instanceof Number y) {
       return a instanceof Double || b instanceof Double
-          ? compareDoubles(x.doubleValue(), y.doubleValue())
+          ? compareDoubles(Decimals.toDouble(x), Decimals.toDouble(y))
           : Casts.decimal(x).compareTo(Casts.decimal(y));
     }
     return compareOthers(a, b);
@@ -116,7 +121,7 @@ public final class Values {
       return left.definition().compare(a, b);
     }
     if (left.isDateTime() && right.isDateTime()) {
-      return Long.compare(DateTimes.micros(a), DateTimes.micros(b));
+      return DateTimes.compare(a, b);
     }
     SqlType common = SqlType.common(left, right);
     if (common == null) {
@@ -211,6 +216,7 @@ public final class Values {
   public static long size(@Nullable Object value) {
     return value instanceof String
             || value instanceof byte[]
+            || value instanceof BigDecimal
             || value instanceof Json
             || value instanceof Datum
         ? typeOf(value).definition().size(value)

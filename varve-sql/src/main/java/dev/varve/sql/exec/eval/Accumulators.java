@@ -9,6 +9,7 @@ import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
@@ -64,7 +65,11 @@ final class Accumulators {
 
     private void addValue(ColumnVector column, int row, int group) {
       if (column.layout == SqlType.Layout.LONG) {
-        addLong(group, column.longs[row]);
+        if (column.longs[row] == Decimals.UNBOXED_NAN && !input.isInteger()) {
+          addBoxed(group, Decimals.NAN);
+        } else {
+          addLong(group, column.longs[row]);
+        }
       } else if (column.layout == SqlType.Layout.DOUBLE) {
         doubles[group] = Arithmetic.doubles('+', doubles[group], column.doubles[row]);
       } else {
@@ -88,7 +93,7 @@ final class Accumulators {
             sum == null
                 ? value
                 : sum instanceof BigDecimal decimal
-                    ? decimal.add((BigDecimal) value)
+                    ? Decimals.apply('+', decimal, (BigDecimal) value)
                     : Arithmetic.apply('+', sum, value, output);
       }
     }
@@ -133,7 +138,13 @@ final class Accumulators {
             : BigDecimal.valueOf(longs[group], input.scale());
       }
       return carried instanceof BigDecimal decimal
-          ? Casts.convert(decimal.add(BigDecimal.valueOf(longs[group], input.scale())), output)
+          ? Casts.convert(
+              Decimals.apply(
+                  '+',
+                  decimal,
+                  BigDecimal.valueOf(
+                      longs[group], input.layout() == SqlType.Layout.LONG ? input.scale() : 0)),
+              output)
           : carried;
     }
   }

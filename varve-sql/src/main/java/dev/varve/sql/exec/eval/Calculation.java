@@ -6,7 +6,9 @@ import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import org.jspecify.annotations.Nullable;
 
 /// The operators `+ - * / %`.
@@ -26,7 +28,9 @@ class Calculation extends Evaluator {
   public @Nullable Object value(Batch batch, int row) {
     Object a = left.value(batch, row);
     Object b = right.value(batch, row);
-    return a == null || b == null ? null : Arithmetic.apply(op, a, b, type);
+    return a == null || b == null
+        ? null
+        : Arithmetic.apply(op, a, b, type, owner == null ? TypeContext.DEFAULT : owner.functions());
   }
 
   @Override
@@ -57,6 +61,6 @@ class Calculation extends Evaluator {
     }
     return column.type.isInteger()
         ? (double) column.longs[row]
-        : ((Number) requireNonNull(column.get(row))).doubleValue();
+        : Decimals.toDouble((Number) requireNonNull(column.get(row)));
   }
 }

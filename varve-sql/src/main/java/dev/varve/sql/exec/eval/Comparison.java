@@ -6,6 +6,7 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -63,7 +64,7 @@ final class Comparison extends Evaluator {
       return selectLongs(column, unboxed, rows, count, selected);
     }
     return column.layout == SqlType.Layout.DOUBLE
-        ? selectDoubles(column, ((Number) constant).doubleValue(), rows, count, selected)
+        ? selectDoubles(column, Decimals.toDouble((Number) constant), rows, count, selected)
         : selectObjects(column, constant, rows, count, selected);
   }
 

@@ -3,11 +3,12 @@ package dev.varve.sql.exec.eval;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
 
 /// `+`, `-` and `*` on decimals whose scales are known. A whole tree of them is computed on scaled
-/// `long`s and boxed once; a batch that overflows is computed again with `BigDecimal`.
+/// `long`s and boxed once; a batch with an overflow or NaN is computed again with `BigDecimal`.
 final class DecimalCalculation extends Calculation {
   private static final int MAX_SCALE = 18;
 
@@ -70,6 +71,9 @@ final class DecimalCalculation extends Calculation {
       int row = rows[i];
       unscaled.nulls[row] = a.nulls[row] || b.nulls[row];
       if (!unscaled.nulls[row]) {
+        if (a.longs[row] == Decimals.UNBOXED_NAN || b.longs[row] == Decimals.UNBOXED_NAN) {
+          throw new ArithmeticException();
+        }
         unscaled.longs[row] =
             op == '*'
                 ? Math.multiplyExact(a.longs[row], b.longs[row])

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class TimeBucket extends Evaluator {
   private static final int DAYS_MAX = 100_000;
 
+  /// Half the distance from 1970 within which a time is finite and no difference overflows.
+  private static final long NEAR_MAX = 1L << 60;
+
   private final Evaluator general;
   private final Evaluator width;
   private final Evaluator time;
@@ -51,6 +54,9 @@ final class TimeBucket extends Evaluator {
         continue;
       }
       if (offset < 0 || offset >= micros) {
+        if (Math.abs(times.longs[row] / 2) > NEAR_MAX || Math.abs(start / 2) > NEAR_MAX) {
+          return super.vector(batch, rows, count);
+        }
         start += offset - Math.floorMod(offset, micros);
       }
       out.longs[row] = start;

@@ -9,6 +9,7 @@ import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeArithmetic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -52,7 +53,7 @@ final class Coercion {
   Scalar cast(Scalar value, SqlType type) {
     expect(value, type);
     if (value instanceof Scalar.Constant constant && isUntyped(value) && type.domain() == null) {
-      return new Scalar.Constant(Casts.cast(constant.value(), type), type);
+      return SessionTime.literal(constant, type);
     }
     return Scalars.cast(value, type);
   }
@@ -134,7 +135,8 @@ final class Coercion {
       }
     }
     SqlType type = common(result, what);
-    boolean mixes = type.isNumeric() || type.isDateTime();
+    boolean mixes =
+        type.isNumeric() || (type.isDateTime() && type.kind() != SqlType.Kind.TIMESTAMPTZ);
     result.replaceAll(
         value ->
             mixes || value.type().isSame(type)
@@ -155,7 +157,7 @@ final class Coercion {
   }
 
   private static SqlType partner(Op op, SqlType known, Scalar untyped) {
-    if (known.isDateTime() || known.kind() == SqlType.Kind.TIME) {
+    if (known.isDateTime() || TimeArithmetic.isTime(known)) {
       boolean duration =
           untyped instanceof Scalar.Constant(String text, SqlType _)
               && text.matches("\\d+ ?[a-zA-Z].*");

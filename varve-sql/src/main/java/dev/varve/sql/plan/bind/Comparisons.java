@@ -29,7 +29,7 @@ record Comparisons(Binder binder, Scope scope) {
   Scalar compare(Op op, Expr left, Expr right) {
     boolean leftRow = Composites.is(left, "row");
     if (!leftRow || !(Composites.is(right, "row") || right instanceof Expr.Subquery)) {
-      return binder.types.compare(op, exprs().bind(left), exprs().bind(right));
+      return test(op, exprs().bind(left), exprs().bind(right));
     }
     List<Scalar> a = elements(left);
     List<Scalar> b =
@@ -38,6 +38,10 @@ record Comparisons(Binder binder, Scope scope) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "the compared rows have different lengths");
     }
     return compare(op, a, b);
+  }
+
+  private Scalar test(Op op, Scalar left, Scalar right) {
+    return SessionTime.onColumn(binder.functions, binder.types.compare(op, left, right));
   }
 
   private List<Scalar> elements(Expr expr) {
@@ -65,20 +69,17 @@ record Comparisons(Binder binder, Scope scope) {
           SqlState.STATEMENT_TOO_COMPLEX,
           "a compared row may have at most " + Parser.MAX_NESTING + " elements");
     }
-    Coercion types = binder.types;
-    Scalar rest = types.compare(op, a.getLast(), b.getLast());
+    Scalar rest = test(op, a.getLast(), b.getLast());
     for (int i = a.size() - 2; i >= 0; i--) {
       if (op == Op.EQ || op == Op.SAME || op == Op.NE) {
         rest =
-            Scalars.join(
-                op == Op.NE ? Op.OR : Op.AND, List.of(types.compare(op, a.get(i), b.get(i)), rest));
+            Scalars.join(op == Op.NE ? Op.OR : Op.AND, List.of(test(op, a.get(i), b.get(i)), rest));
       } else {
         // The first part of `a <= b AND (a <> b OR rest)` is an index range.
-        Scalar later = Scalars.join(Op.OR, List.of(types.compare(Op.NE, a.get(i), b.get(i)), rest));
+        Scalar later = Scalars.join(Op.OR, List.of(test(Op.NE, a.get(i), b.get(i)), rest));
         rest =
             Scalars.join(
-                Op.AND,
-                List.of(types.compare(op.holds(-1) ? Op.LE : Op.GE, a.get(i), b.get(i)), later));
+                Op.AND, List.of(test(op.holds(-1) ? Op.LE : Op.GE, a.get(i), b.get(i)), later));
       }
     }
     return rest;

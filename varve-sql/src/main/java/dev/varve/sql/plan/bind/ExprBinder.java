@@ -13,6 +13,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,21 @@ import org.jspecify.annotations.Nullable;
 /// Binds expressions.
 final class ExprBinder {
   private static final Scalar BACKSLASH = new Scalar.Constant("\\", SqlType.TEXT);
-  private static final Set<String> CAST_FUNCTIONS = Set.of("date", "timestamp", "text");
+  private static final Set<String> CAST_FUNCTIONS =
+      Set.of(
+          "date",
+          "time",
+          "timetz",
+          "timestamp",
+          "timestamptz",
+          "interval",
+          "text",
+          "int2",
+          "int4",
+          "int8",
+          "float4",
+          "float8",
+          "numeric");
 
   private final Binder binder;
   private final Coercion types;
@@ -73,7 +88,10 @@ final class ExprBinder {
                 e.value() instanceof Long n && n == n.intValue()
                     ? SqlType.INTEGER
                     : Values.typeOf(e.value()));
-        case Expr.ColumnName e -> column(e);
+        case Expr.ColumnName e ->
+            SessionTime.isClock(e) && !scope.has(e)
+                ? function(e.name(), new ArrayList<>())
+                : column(e);
         case Expr.Operation e -> operation(e.operator(), e.operands());
         case Expr.Parameter e -> binder.parameter(e.index());
         case Expr.Call e -> call(e);
@@ -190,7 +208,11 @@ final class ExprBinder {
             each.type().isArray() && each.type().element().isNumeric()
                 ? types.cast(each, SqlType.VECTOR)
                 : each);
-    if (operands.stream().anyMatch(operand -> operand.type().kind() == SqlType.Kind.OTHER)) {
+    if (operands.stream()
+        .anyMatch(
+            operand ->
+                operand.type().kind() == SqlType.Kind.OTHER
+                    && !TimeArithmetic.isTime(operand.type()))) {
       return function(operator, operands);
     }
     return operator.equals("-") && TextOperands.isJson(operands.getFirst())

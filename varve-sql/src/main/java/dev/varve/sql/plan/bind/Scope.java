@@ -95,6 +95,11 @@ final class Scope {
         : unknownTable(name.table(), name.position());
   }
 
+  /// Returns whether a name means a column here or in an enclosing query.
+  boolean has(Expr.ColumnName name) {
+    return chain().stream().anyMatch(scope -> scope.find(name) != null);
+  }
+
   Var mergeAction() {
     for (Scope scope : chain()) {
       if (scope.mergeAction != null) {

@@ -4,8 +4,8 @@ import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Zone;
 import dev.varve.sql.type.regex.Regex;
-import java.time.ZoneId;
 import java.time.temporal.Temporal;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class JsonPath implements Datum {
   /// The statement that evaluates a path.
   public interface Host extends Regex.Guard {
     /// Returns the zone for comparing times with and without one, or null to reject that.
-    @Nullable ZoneId zone();
+    @Nullable Zone zone();
 
     /// Reads a date, time or timestamp by a template of `to_timestamp`.
     Temporal parse(String text, String template);

@@ -1,6 +1,6 @@
 package dev.varve.sql.type.jsonpath;
 
-import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.JsonbBuilder;
@@ -282,7 +282,7 @@ final class PathEvaluator {
     BigDecimal a = single(left, SqlState.SINGLETON_SQL_JSON_ITEM_REQUIRED, role);
     BigDecimal b = single(right, SqlState.SINGLETON_SQL_JSON_ITEM_REQUIRED, role);
     return PathFailure.suppressible(
-        () -> Jsonb.of(Arithmetic.decimals(expr.operator().charAt(0), a, b)));
+        () -> Jsonb.of(Decimals.apply(expr.operator().charAt(0), a, b)));
   }
 
   private Truth test(PathExpr.Predicate predicate, Scope scope) {

@@ -4,6 +4,7 @@ import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Zone;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.OffsetTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
@@ -124,12 +124,15 @@ final class PathTimes {
     }
     Temporal full = time instanceof LocalDate date ? date.atStartOfDay() : time;
     if (hasOffset(time) != toZoned) {
-      ZoneId zone = zone(host);
+      Zone zone = zone(host);
       full =
           switch (full) {
-            case LocalTime clock -> clock.atOffset(zone.getRules().getOffset(Instant.now()));
-            case LocalDateTime local -> local.atZone(zone).toOffsetDateTime();
-            case OffsetDateTime zoned -> zoned.atZoneSameInstant(zone);
+            case LocalTime clock ->
+                clock.atOffset(offset(zone.offsetAt(Instant.now().getEpochSecond())));
+            case LocalDateTime local ->
+                local.atOffset(offset(zone.offsetOfLocal(local.toEpochSecond(ZoneOffset.UTC))));
+            case OffsetDateTime zoned ->
+                zoned.withOffsetSameInstant(offset(zone.offsetAt(zoned.toEpochSecond())));
             default -> full;
           };
     }
@@ -142,8 +145,12 @@ final class PathTimes {
     };
   }
 
-  private static ZoneId zone(JsonPath.Host host) {
-    ZoneId zone = host.zone();
+  private static ZoneOffset offset(int seconds) {
+    return ZoneOffset.ofTotalSeconds(Math.clamp(seconds, -18 * 3600, 18 * 3600));
+  }
+
+  private static Zone zone(JsonPath.Host host) {
+    Zone zone = host.zone();
     if (zone == null) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,

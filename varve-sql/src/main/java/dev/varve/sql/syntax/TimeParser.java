@@ -1,0 +1,135 @@
+package dev.varve.sql.syntax;
+
+import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.IntervalFields;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the special syntax of dates and times.
+final class TimeParser {
+  private static final Set<String> FIELDS = Tokens.words("year month day hour minute second");
+  private static final Set<String> OTHER_UNITS =
+      Tokens.words("years months week weeks days hours minutes seconds");
+  private static final Map<String, String> CLOCKS =
+      Map.of(
+          "current_timestamp", "timestamptz",
+          "localtimestamp", "timestamp",
+          "current_time", "timetz",
+          "localtime", "time");
+  private static final List<String> INTERVAL_PARAMETERS =
+      List.of("years", "months", "weeks", "days", "hours", "mins", "secs");
+
+  private TimeParser() {}
+
+  /// Parses an expression that starts with one of the keywords of this class, or returns null.
+  static @Nullable Expr expression(Tokens in, ExprParser exprs, Supplier<Expr> primary) {
+    String word = in.peek().text();
+    int at = in.position();
+    Kind following = in.peek(1).kind();
+    boolean precise = in.peek(1).is("(") && in.peek(2).kind() == Kind.NUMBER && in.peek(3).is(")");
+    if (precise && CLOCKS.containsKey(word)) {
+      in.next();
+      return new Expr.Cast(
+          new Expr.Call(word, List.of(), at), new TypeName(CLOCKS.get(word), places(in), at), at);
+    }
+    if (word.equals("make_interval") && in.accept(word, "(")) {
+      return makeInterval(in, exprs, at);
+    }
+    if (!word.equals("interval")) {
+      return null;
+    }
+    if (precise && in.peek(4).kind() == Kind.STRING) {
+      TypeName type = TypeParser.parse(in);
+      return new Expr.Cast(primary.get(), type, at);
+    }
+    if (following != Kind.STRING && following != Kind.PARAMETER && following != Kind.NUMBER) {
+      return null;
+    }
+    in.next();
+    Expr amount = primary.get();
+    if (!atWord(in, OTHER_UNITS) && (following == Kind.STRING || !atWord(in, FIELDS))) {
+      return new Expr.Cast(amount, new TypeName("interval", fields(in), at), at);
+    }
+    // `INTERVAL 5 DAY` and `INTERVAL ? DAYS` are MySQL's forms.
+    Expr unit = cast(new Expr.Literal("1 " + in.next().text(), at), "interval");
+    return new Expr.Operation("*", List.of(unit, cast(amount, "double")), at);
+  }
+
+  private static Expr cast(Expr operand, String type) {
+    int at = operand.position();
+    return new Expr.Cast(operand, new TypeName(type, List.of(), at), at);
+  }
+
+  private static boolean atWord(Tokens in, Set<String> words) {
+    return in.peek().kind() == Kind.WORD && words.contains(in.peek().text());
+  }
+
+  private static List<Integer> places(Tokens in) {
+    in.expect("(");
+    int places = (int) in.integer(Integer.MAX_VALUE);
+    in.expect(")");
+    return List.of(places);
+  }
+
+  /// Parses the optional `DAY TO SECOND(3)` of an interval, as the arguments of its type.
+  static List<Integer> fields(Tokens in) {
+    if (!atWord(in, FIELDS)) {
+      return List.of();
+    }
+    String words = in.next().text();
+    IntervalFields fields =
+        IntervalFields.named(in.accept("to") ? words + " to " + in.next().text() : words);
+    if (fields == null) {
+      throw in.error(SqlState.SYNTAX_ERROR, "invalid fields of an interval");
+    }
+    boolean precise = fields.last().equals("second") && in.peek().is("(");
+    return List.of(precise ? places(in).getFirst() : -1, fields.mask());
+  }
+
+  /// Puts named arguments, such as `days => 3`, in their positions.
+  private static Expr makeInterval(Tokens in, ExprParser exprs, int at) {
+    Expr zero = new Expr.Literal(0L, at);
+    List<Expr> arguments = new ArrayList<>(Collections.nCopies(INTERVAL_PARAMETERS.size(), zero));
+    boolean[] given = new boolean[arguments.size()];
+    boolean named = false;
+    for (int count = 0; count == 0 ? !in.at(")") : in.accept(","); count++) {
+      int index = named ? -1 : count;
+      if (in.peek(1).is("=>") || in.peek(1).is(":=")) {
+        named = true;
+        index = INTERVAL_PARAMETERS.indexOf(in.label().text());
+        in.next();
+      }
+      if (index < 0 || index >= given.length || given[index]) {
+        throw in.error(
+            index < 0 || index >= given.length
+                ? SqlState.UNDEFINED_FUNCTION
+                : SqlState.SYNTAX_ERROR,
+            "make_interval takes each of these once: " + String.join(", ", INTERVAL_PARAMETERS));
+      }
+      given[index] = true;
+      arguments.set(index, exprs.expression());
+    }
+    in.expect(")");
+    return new Expr.Call("make_interval", arguments, at);
+  }
+
+  /// Builds `(start, end) OVERLAPS (start, end)`.
+  static Expr overlaps(Tokens in, Expr left, Expr right, int at) {
+    List<Expr> ends = new ArrayList<>();
+    for (Expr side : List.of(left, right)) {
+      if (!(side instanceof Expr.Operation row
+          && row.operator().equals("row")
+          && row.operands().size() == 2)) {
+        throw in.error(SqlState.SYNTAX_ERROR, "each side of OVERLAPS must have two values");
+      }
+      ends.addAll(row.operands());
+    }
+    return new Expr.Call("overlaps", ends, at);
+  }
+}
