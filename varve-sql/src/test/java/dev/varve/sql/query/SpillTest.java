@@ -57,6 +57,8 @@ final class SpillTest {
             + " GROUP BY ROLLUP (s, k)",
         "WITH u AS (UPDATE t SET k = k WHERE id < 50 RETURNING repeat(s, 1000)) SELECT * FROM u",
         "SELECT a.id, b.id FROM t a JOIN t b ON a.s = b.s",
+        "SELECT t, ARRAY[s, NULL], ARRAY[(d, to_jsonb(s))] FROM t ORDER BY 2, 1",
+        "SELECT ARRAY[k], array_agg((id, s) ORDER BY id) FROM t GROUP BY 1",
         "SELECT a.s, b.s FROM t a FULL JOIN t b ON a.k = b.k + 500 AND a.id < b.id",
         "SELECT a.s, b.s FROM t a FULL JOIN t b ON a.id = b.id / 11990 + 1 AND b.k % 3 = 0",
         "SELECT s FROM t a WHERE NOT EXISTS (SELECT 1 FROM t b WHERE b.s = a.s AND b.id > a.id)",
