@@ -68,7 +68,8 @@ public final class EntryCodec {
               .records(3, view.columns(), EntryCodec::writeColumn)
               .record(4, view.query(), EntryCodec::writeQuery)
               .flag(5, view.securityBarrier())
-              .flag(6, view.securityInvoker());
+              .flag(6, view.securityInvoker())
+              .choice(7, view.checkOption(), View.CheckOption.NONE);
       default -> throw new IllegalArgumentException("no encoding for " + definition.kind());
     }
   }
@@ -85,7 +86,8 @@ public final class EntryCodec {
               in.records(3, EntryCodec::readColumn),
               in.record(4, EntryCodec::readQuery),
               in.flag(5),
-              in.flag(6));
+              in.flag(6),
+              in.choice(7, View.CheckOption.NONE));
       default -> throw unknown(kind.name());
     };
   }

@@ -296,6 +296,9 @@ public final class PgCatalog {
     if (view != null && view.securityInvoker()) {
       options.add("security_invoker=true");
     }
+    if (view != null && view.checkOption() != View.CheckOption.NONE) {
+      options.add("check_option=" + view.checkOption().name().toLowerCase(Locale.ROOT));
+    }
     return options.length() == 0 ? null : options.toString();
   }
 

@@ -78,7 +78,8 @@ final class AlterTable {
       }
       dependents.alter(
           ddl.schema().table(tableId),
-          change instanceof Ddl.DropColumn drop && drop.cascade(),
+          (change instanceof Ddl.DropColumn drop && drop.cascade())
+              || (change instanceof Ddl.DropConstraint key && key.cascade()),
           types.isEmpty() ? () -> apply(change) : () -> new ColumnTypes(ddl, tableId).apply(types));
       i += Math.max(0, types.size() - 1);
     }

@@ -4,6 +4,8 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -19,6 +21,11 @@ record Dependents(DdlContext ddl) {
   void alter(Table table, boolean cascade, Runnable change) {
     Entry before = ddl.schema().entry(table.id());
     change.run();
+    if (table.primaryKey() != null && ddl.schema().table(table.id()).primaryKey() == null) {
+      new Drops(ddl, cascade)
+          .dependentsOf(
+              "the primary key of " + ddl.describe(before), List.of(), groupingByKey(table));
+    }
     List<Column> after = ddl.schema().table(table.id()).columns();
     for (Column column : table.columns()) {
       Column now = inSlot(after, column.slot());
@@ -32,6 +39,23 @@ record Dependents(DdlContext ddl) {
         requireUnused(before, column, SqlState.FEATURE_NOT_SUPPORTED, "change the type of");
       }
     }
+  }
+
+  /// Returns the views whose `GROUP BY` relied on a primary key that is gone.
+  private List<Entry> groupingByKey(Table table) {
+    List<Entry> views = new ArrayList<>();
+    for (int id : ddl.schema().catalog().dependents(table.id()).keySet()) {
+      try {
+        if (ddl.schema().entry(id).definition() instanceof View view) {
+          var _ = new Binder(ddl.schema(), ddl.functions(), List.of()).refine(view.query());
+        }
+      } catch (SqlException e) {
+        if (e.state() == SqlState.GROUPING_ERROR) {
+          views.add(ddl.schema().entry(id));
+        }
+      }
+    }
+    return views;
   }
 
   /// Checks that the columns of a view that others use keep their types.

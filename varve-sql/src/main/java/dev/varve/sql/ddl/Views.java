@@ -23,6 +23,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -163,22 +164,34 @@ record Views(DdlContext ddl) {
   private static View withOptions(View view, Name at, Map<String, String> options) {
     boolean barrier = view.securityBarrier();
     boolean invoker = view.securityInvoker();
+    View.CheckOption check = view.checkOption();
     for (Map.Entry<String, String> option : options.entrySet()) {
       Name name = new Name(option.getKey(), at.position());
       switch (name.text()) {
         case "security_barrier" -> barrier = isOn(name, option.getValue());
         case "security_invoker" -> invoker = isOn(name, option.getValue());
-        case "check_option" ->
-            throw error(SqlState.FEATURE_NOT_SUPPORTED, "view option", name, "is not supported");
+        case "check_option" -> check = checkOption(name, option.getValue());
         default ->
             throw error(
                 SqlState.INVALID_PARAMETER_VALUE,
                 "view option",
                 name,
-                "does not exist; use security_barrier or security_invoker");
+                "does not exist; use security_barrier, security_invoker or check_option");
       }
     }
-    return view.withSecurity(barrier, invoker);
+    return view.withOptions(barrier, invoker, check);
+  }
+
+  /// `RESET` passes `false`.
+  private static View.CheckOption checkOption(Name option, String value) {
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "false" -> View.CheckOption.NONE;
+      case "local" -> View.CheckOption.LOCAL;
+      case "cascaded" -> View.CheckOption.CASCADED;
+      default ->
+          throw error(
+              SqlState.INVALID_PARAMETER_VALUE, "view option", option, "must be local or cascaded");
+    };
   }
 
   private static boolean isOn(Name option, String value) {

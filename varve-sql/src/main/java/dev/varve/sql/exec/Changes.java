@@ -8,12 +8,12 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -35,6 +35,7 @@ final class Changes {
   private final Command command;
   private final Version before;
   private final Version after;
+  private final Evaluator[] checks;
 
   Changes(Environment environment, OperatorBuilder builder, Command command) {
     this.environment = environment;
@@ -42,6 +43,22 @@ final class Changes {
     this.command = command;
     before = new Version(command.versions().before());
     after = new Version(command.versions().after());
+    checks =
+        builder.constants(command.checks().stream().map(Command.ViewCheck::condition).toList());
+  }
+
+  /// Completes the change of a row whose stored values are in the target's columns.
+  private boolean complete(boolean changed) {
+    for (int i = 0; changed && i < checks.length; i++) {
+      if (!(checks[i].value() instanceof Boolean holds && holds)) {
+        throw new SqlException(
+            SqlState.WITH_CHECK_OPTION_VIOLATION,
+            "new row violates check option for view "
+                + Names.quote(command.checks().get(i).view()));
+      }
+    }
+    after.take(true);
+    return changed;
   }
 
   /// The columns of `old` or `new`.
@@ -96,10 +113,7 @@ final class Changes {
   }
 
   private Correlation returning(Rel.Scan target) {
-    return new Correlation(
-        environment,
-        Scalars.columns(Rels.concat(command.outputs(), command.versions().stored())),
-        target.columns());
+    return new Correlation(environment, Scalars.columns(command.afterChange()), target.columns());
   }
 
   private Predicate<byte[]> update(Rel.Scan target, List<Scalar> newRow) {
@@ -114,8 +128,7 @@ final class Changes {
       @Nullable Object[] row = Evaluator.values(values);
       boolean changed = writer(target).update(key, row);
       stored.bind(row);
-      after.take(true);
-      return changed;
+      return complete(changed);
     };
   }
 
@@ -206,8 +219,7 @@ final class Changes {
       writer(target).insert(row);
       stored.bind(row);
       before.take(false);
-      after.take(true);
-      return true;
+      return complete(true);
     };
   }
 
@@ -223,15 +235,13 @@ final class Changes {
         boolean inserted = writer(target).insertUnlessPresent(row, upsert.arbiters());
         stored.bind(row);
         before.take(false);
-        after.take(true);
-        return inserted;
+        return complete(inserted);
       }
       TableWriter.Conflict conflict = writer(target).insertOrConflict(row, upsert.arbiters());
       stored.bind(conflict == null ? row : conflict.row());
       if (conflict == null) {
         before.take(false);
-        after.take(true);
-        return true;
+        return complete(true);
       }
       if (conflict.writtenByThisStatement()) {
         throw new SqlException(

@@ -16,6 +16,7 @@ public record Command(
     List<ResultColumn> columns,
     Versions versions,
     List<RowSource> rowSources,
+    List<ViewCheck> checks,
     List<Nested> nested) {
   /// Creates a command without `old`, `new`, row assignments or changes in `WITH`.
   public Command(
@@ -27,12 +28,13 @@ public record Command(
         columns,
         new Versions(List.of(), List.of(), List.of()),
         List.of(),
+        List.of(),
         List.of());
   }
 
   /// Returns the command with another source and other changes in its `WITH`.
   public Command with(Rel rows, List<Nested> others) {
-    return new Command(rows, change, outputs, columns, versions, rowSources, others);
+    return new Command(rows, change, outputs, columns, versions, rowSources, checks, others);
   }
 
   /// The columns that `RETURNING` reads as `old` and `new`, and those of the target that they copy.
@@ -40,6 +42,9 @@ public record Command(
 
   /// The query of `SET (a, b) = (query)`. It runs once for each row, and fills `columns`.
   public record RowSource(Subquery query, List<Var> columns) {}
+
+  /// A condition of a view with `CHECK OPTION`, which each stored row must satisfy.
+  public record ViewCheck(String view, Scalar condition) {}
 
   /// A change in `WITH`. Its results go to the slot `rows`, which is marked used if anything reads
   /// them.
@@ -80,9 +85,15 @@ public record Command(
   /// Returns all expressions that are evaluated on the source's rows.
   public List<Scalar> expressions() {
     List<Scalar> all = new ArrayList<>(expressions(change));
-    all.addAll(outputs);
-    all.addAll(versions.stored);
+    all.addAll(afterChange());
     rowSources.forEach(rowSource -> all.add(rowSource.query));
+    return all;
+  }
+
+  /// Returns the expressions that are evaluated on a row as it was stored.
+  public List<Scalar> afterChange() {
+    List<Scalar> all = Rels.concat(outputs, versions.stored);
+    checks.forEach(check -> all.add(check.condition));
     return all;
   }
 

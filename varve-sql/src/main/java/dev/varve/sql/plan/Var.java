@@ -15,6 +15,7 @@ public final class Var implements Scalar {
   private boolean nullable;
   private boolean padded;
   private boolean used;
+  private boolean implicit;
 
   /// Creates a computed column.
   public Var(String name, SqlType type) {
@@ -64,6 +65,16 @@ public final class Var implements Scalar {
   /// Returns whether an outer join can produce nulls in this column.
   public boolean isPadded() {
     return padded;
+  }
+
+  /// Returns whether `*` leaves the column out.
+  public boolean isImplicit() {
+    return implicit;
+  }
+
+  /// Keeps the column out of `*`.
+  public void markImplicit() {
+    implicit = true;
   }
 
   /// Returns whether the statement mentions the column.

@@ -181,16 +181,23 @@ record DmlParser(Tokens in, QueryParser queries) {
 
   private List<Expr> rowOf(int width) {
     int at = in.position();
+    Expr source;
     if (in.accept("row") || !queries.atSubquery()) {
-      return in.parenthesized(queries.exprs::expression);
+      List<Expr> values = in.parenthesized(queries.exprs::expression);
+      if (values.stream().noneMatch(Expr.Star.class::isInstance)) {
+        return values;
+      }
+      List<Query.Item> items = values.stream().map(value -> new Query.Item(value, null)).toList();
+      source = new Expr.Subquery(new Query(new Query.Select(items, null)), at);
+    } else {
+      source = new Expr.Subquery(queries.parenthesized(), at);
     }
-    Expr query = new Expr.Subquery(queries.parenthesized(), at);
     return LongStream.range(0, width)
         .<Expr>mapToObj(
             i ->
                 new Expr.Operation(
                     "column of",
-                    List.of(query, new Expr.Literal(i, at), new Expr.Literal((long) width, at)),
+                    List.of(source, new Expr.Literal(i, at), new Expr.Literal((long) width, at)),
                     at))
         .toList();
   }

@@ -58,7 +58,7 @@ public record Query(
       List<Expr> latestBy)
       implements Body {
     /// Creates a block with only a select list and `FROM`.
-    public Select(List<Item> items, From from) {
+    public Select(List<Item> items, @Nullable From from) {
       this(false, List.of(), items, from, null, List.of(), null, Map.of(), List.of());
     }
   }

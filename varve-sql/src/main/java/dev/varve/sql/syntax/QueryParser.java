@@ -149,6 +149,7 @@ final class QueryParser {
       body = setOperation(body, this::intersection);
     }
     List<Query.Order> order = orderBy();
+    List<Locking> locking = Locking.parse(in);
     Limit limit = limit();
     Expr offset = clause("offset");
     if (offset != null) {
@@ -160,7 +161,13 @@ final class QueryParser {
       throw in.error(SqlState.SYNTAX_ERROR, "WITH TIES needs ORDER BY");
     }
     return new Query(
-        with, body, order, limit == null ? null : limit.count, offset, withTies, Locking.parse(in));
+        with,
+        body,
+        order,
+        limit == null ? null : limit.count,
+        offset,
+        withTies,
+        locking.isEmpty() ? Locking.parse(in) : locking);
   }
 
   private record Limit(Expr count, boolean withTies) {}

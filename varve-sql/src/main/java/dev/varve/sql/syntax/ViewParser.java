@@ -21,8 +21,11 @@ record ViewParser(Tokens in, QueryParser queries) {
     Map<String, String> options = in.accept("with") ? options(false) : Map.of();
     in.expect("as");
     Ddl.Source query = in.source(queries::query);
-    if (in.at("with")) {
-      throw in.unsupported("WITH CHECK OPTION");
+    if (in.accept("with")) {
+      options = new LinkedHashMap<>(options);
+      options.put("check_option", in.at("local") ? "local" : "cascaded");
+      in.acceptAny("local", "cascaded");
+      in.expect("check", "option");
     }
     return new Ddl.CreateView(
         name,

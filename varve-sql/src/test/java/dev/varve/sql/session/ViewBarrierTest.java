@@ -281,8 +281,8 @@ class ViewBarrierTest {
           ALTER VIEW w SET (security_barrier = o) => !22023 true or false
           ALTER VIEW w SET (security_barrier, security_barrier) => !22023 more than once
           ALTER VIEW w SET (fillfactor = 50) => !22023 does not exist
-          ALTER VIEW w SET (check_option = local) => !0A000
-          ALTER VIEW w SET (check_option = local) => !0A000
+          ALTER VIEW w SET (check_option = loose) => !22023
+          ALTER VIEW w SET (check_option = loose) => !22023
           ALTER VIEW w SET () => !42601
           ALTER VIEW staff SET (security_barrier) => !42809
           ALTER TABLE staff SET (security_barrier) => !0A000

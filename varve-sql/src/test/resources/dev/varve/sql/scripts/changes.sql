@@ -37,3 +37,35 @@ CREATE VIEW total AS SELECT sum(price) FROM item => ok
 DELETE FROM total => error 55000
 CREATE VIEW first AS SELECT * FROM item LIMIT 1 => ok
 UPDATE first SET price = 0 => error 55000
+
+## CHECK OPTION
+CREATE TABLE t (id integer PRIMARY KEY, n integer DEFAULT -1) => ok
+CREATE TABLE allowed (id integer) => ok
+INSERT INTO allowed VALUES (1), (2), (3) => ok 3
+CREATE VIEW positive AS SELECT id, n, n * 2 AS twice FROM t WHERE n > 0 => ok
+CREATE VIEW small AS SELECT * FROM positive WHERE twice < 20 WITH LOCAL CHECK OPTION => ok
+CREATE VIEW listed AS SELECT * FROM small s WHERE EXISTS (SELECT 1 FROM allowed a WHERE a.id = s.id) WITH CHECK OPTION => ok
+INSERT INTO small VALUES (9, 0) => ok 1
+INSERT INTO small VALUES (8, 10) => error 44000
+INSERT INTO small VALUES (8, NULL) => error 44000
+INSERT INTO listed VALUES (1, 1), (2, 2) => ok 2
+INSERT INTO listed VALUES (3) => error 44000
+INSERT INTO listed VALUES (4, 1) => error 44000
+UPDATE listed SET id = id + 2 => error 44000
+UPDATE listed SET n = n + 7 => ok 2
+INSERT INTO listed VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 50 => error 44000
+INSERT INTO listed VALUES (1, 50) ON CONFLICT DO NOTHING => ok
+MERGE INTO listed USING (VALUES (5)) s(k) ON id = k WHEN NOT MATCHED THEN INSERT VALUES (k, 1) => error 44000
+ALTER VIEW small SET (check_option = cascaded) => ok
+INSERT INTO small VALUES (7, 0) => error 44000
+ALTER VIEW small RESET (check_option) => ok
+INSERT INTO small VALUES (7, 99) => ok 1
+SELECT * FROM t ORDER BY id => 1|8; 2|9; 7|99; 9|0
+
+## Whole rows and functions
+CREATE TABLE t (id integer PRIMARY KEY, a integer DEFAULT 7, b text) => ok
+INSERT INTO t VALUES (generate_series(1, 3), DEFAULT, 'x') => ok 3
+INSERT INTO t VALUES (generate_series(4, 5)), (6) => error 0A000
+UPDATE t SET (a, b) = ROW(v.*) FROM (VALUES (5, 'k')) v WHERE id = 1 RETURNING old, new => (1,7,x)|(1,5,k)
+DELETE FROM t WHERE id = 3 RETURNING old, new => (3,7,x)|NULL
+SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED LIMIT 1 => 1

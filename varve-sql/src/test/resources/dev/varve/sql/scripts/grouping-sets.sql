@@ -29,3 +29,8 @@ SELECT id, name FROM p GROUP BY id => 1|a
 SELECT id, name, n FROM p GROUP BY id, ROLLUP (n) ORDER BY 3 => 1|a|5; 1|a|NULL
 SELECT id, name FROM p GROUP BY ROLLUP (id) => error 42803
 SELECT 1 FROM p WHERE 1 / (n - 5) = 0 HAVING true => 1
+CREATE VIEW named AS SELECT id, name FROM p GROUP BY id => ok
+ALTER TABLE p DROP CONSTRAINT p_pkey => error 2BP01
+ALTER TABLE p DROP CONSTRAINT p_pkey CASCADE => ok
+SELECT * FROM named => error 42P01
+SELECT n, rank(n + 1) WITHIN GROUP (ORDER BY n NULLS FIRST) FROM p GROUP BY ROLLUP (n) ORDER BY 1 => 5|2; NULL|1

@@ -32,3 +32,14 @@ SELECT count(*) FROM t TABLESAMPLE BERNOULLI (101) => error 2202H
 SELECT count(*) FROM t TABLESAMPLE other (1) => error 42704
 CREATE VIEW v AS SELECT * FROM t => ok
 SELECT count(*) FROM v TABLESAMPLE SYSTEM (1) => error 0A000
+
+## Entries without columns
+CREATE TABLE bare () => ok
+INSERT INTO bare DEFAULT VALUES => ok 1
+SELECT EXISTS (SELECT * FROM bare), (SELECT count(*) FROM (SELECT b.* FROM bare b) s) => t|1
+SELECT 1, * FROM bare NATURAL JOIN (SELECT) e => 1
+SELECT b FROM bare b => ()
+UPDATE bare SET x = 1 => error 42703
+INSERT INTO bare VALUES (1) => error 42601
+INSERT INTO bare DEFAULT VALUES RETURNING 1 => 1
+DELETE FROM bare RETURNING 2 => 2; 2

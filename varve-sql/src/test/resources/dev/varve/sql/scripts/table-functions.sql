@@ -47,3 +47,10 @@ SELECT CASE WHEN id = 1 THEN generate_series(1, 2) END FROM pack => error 0A000
 SELECT sum(generate_series(1, 2)) => error 0A000
 SELECT id, generate_series(1, n) FROM pack GROUP BY n => error 42803
 UPDATE pack SET n = generate_series(1, 2) => error 0A000
+
+## Rows as results
+SELECT * FROM unnest(ARRAY[ROW(1, 'a'::text), NULL]) AS u(n integer, s text) => 1|a; NULL|NULL
+SELECT * FROM unnest(ARRAY[ROW(1, 'a'::text)]) AS u(n text, s text) => error 42804
+SELECT u, u.s FROM unnest(ARRAY[1, 2], ARRAY['a']) u(n, s) => (1,a)|a; (2,)|NULL
+SELECT jsonb_each('{"a": 1}'), (jsonb_each('{"b": 2}')).* => (a,1)|b|2
+SELECT e, e.value FROM jsonb_array_elements('[1]') e => 1|1

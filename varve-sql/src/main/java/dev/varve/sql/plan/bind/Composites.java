@@ -149,9 +149,10 @@ record Composites(Binder binder, Scope scope) {
         RowType.anonymous(
             fields.stream().map(Scope.Field::name).toList(),
             values.stream().map(Scalar::type).toList());
-    boolean optional = fields.stream().allMatch(field -> field.column().isPadded());
+    boolean optional =
+        !fields.isEmpty() && fields.stream().allMatch(field -> field.column().isPadded());
     return call(
-        fields.getFirst().table(),
+        fields.isEmpty() ? "ROW" : fields.getFirst().table(),
         type.type(),
         values,
         a ->

@@ -85,6 +85,7 @@ final class DmlBinder {
         returning.list.describe(),
         returning.versions,
         List.copyOf(rowSources.values()),
+        change instanceof Command.Delete ? List.of() : named.checks(),
         List.of());
   }
 
@@ -278,8 +279,13 @@ final class DmlBinder {
     Command.Upsert upsert = insert.onConflict() == null ? null : upsert(insert.onConflict());
     if (query.body() instanceof Query.ValueRows listed && query.equals(new Query(listed))) {
       List<Integer> ordinals = insertColumns(insert, listed.rows().getFirst().size());
+      SetReturning sets = new SetReturning();
+      outer.sets = listed.rows().size() == 1 ? sets : null;
       Rel.Rows rows = valueRows(listed, ordinals);
-      return command(rows, new Command.Insert(target, ordinals, rows.columns(), upsert));
+      outer.sets = null;
+      return command(
+          sets.isEmpty() ? rows : expanded(rows, sets),
+          new Command.Insert(target, ordinals, rows.columns(), upsert));
     }
     Relation rows = binder.queries().bind(query, outer);
     List<Integer> ordinals = insertColumns(insert, rows.columns().size());
@@ -297,6 +303,13 @@ final class DmlBinder {
     return command(rows.plan(), new Command.Insert(target, taken, values, upsert));
   }
 
+  /// Repeats a single row of `VALUES` for the results of its set-returning functions.
+  private static Rel expanded(Rel.Rows row, SetReturning sets) {
+    row.rows().getFirst().forEach(sets::check);
+    return new Rel.LoopJoin(
+        JoinType.INNER, sets.over(new Rel.Rows(List.of(), List.of(List.of()))), row);
+  }
+
   private List<Integer> insertColumns(Statement.Insert insert, int width) {
     named.require(Privilege.INSERT);
     int at = insert.target().name().position();
@@ -304,6 +317,7 @@ final class DmlBinder {
         ordinals(
             insert.columns().isEmpty()
                 ? targetFields.stream()
+                    .filter(Scope.Field::isInStar)
                     .limit(width)
                     .map(field -> new Name(field.name(), at))
                     .toList()

@@ -66,7 +66,13 @@ final class FromBinder {
           .at(alias.position());
     }
     binder.locking.entry(alias.text(), relation.plan());
-    return new Source(relation.plan(), Scope.fields(alias.text(), relation));
+    if (!relation.columns().isEmpty()) {
+      return new Source(relation.plan(), Scope.fields(alias.text(), relation));
+    }
+    // An entry without columns still has its alias, which stands for an empty row.
+    Projection whole = new Projection(relation.plan());
+    Field field = Field.whole(alias.text(), whole.add(Composites.row(List.of(), List.of())));
+    return new Source(whole.over(relation.plan()), List.of(field));
   }
 
   private Relation named(Query.Named from, Scope outer) {

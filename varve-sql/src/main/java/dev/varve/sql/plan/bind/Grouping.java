@@ -27,6 +27,7 @@ final class Grouping {
   private final Projection inputs;
   private final Map<Scalar, Var> keys = new LinkedHashMap<>();
   private final Map<List<Object>, SetCall> calls = new LinkedHashMap<>();
+  private final Map<Var, List<Scalar>> directArguments = new LinkedHashMap<>();
   private final List<Scalar> perGroup = new ArrayList<>();
 
   /// The calls of `GROUPING`, by their arguments.
@@ -68,11 +69,15 @@ final class Grouping {
     return List.copyOf(keys.keySet());
   }
 
-  Var add(SetCall call) {
-    return calls
-        .computeIfAbsent(
-            List.of(call.function(), call.args(), call.distinct(), call.order()), _ -> call)
-        .result();
+  /// Adds a call. `direct` are the arguments before `WITHIN GROUP`, which must be grouped.
+  Var add(SetCall call, List<Scalar> direct) {
+    Var result =
+        calls
+            .computeIfAbsent(
+                List.of(call.function(), call.args(), call.distinct(), call.order()), _ -> call)
+            .result();
+    directArguments.put(result, direct);
+    return result;
   }
 
   /// Demands that a value is the same for all rows of a group.
@@ -123,6 +128,7 @@ final class Grouping {
   /// Plans the grouping of an input that extends the rows of `FROM`.
   Rel plan(Rel input) {
     perGroup.replaceAll(this::grouped);
+    directArguments.replaceAll((_, values) -> values.stream().map(this::grouped).toList());
     if (!masks.keySet().stream().allMatch(keys.keySet()::containsAll)) {
       throw new SqlException(
           SqlState.GROUPING_ERROR,
@@ -133,7 +139,7 @@ final class Grouping {
     }
     if (sets.size() > 1) {
       return new GroupingSets(sets, keys, masks)
-          .plan(inputs.over(input), List.copyOf(calls.values()));
+          .plan(inputs.over(input), List.copyOf(calls.values()), directArguments);
     }
     Rel plan =
         new Rel.Aggregate(

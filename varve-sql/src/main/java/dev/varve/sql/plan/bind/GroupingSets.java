@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /// Plans several grouping sets as one aggregation that reads its input once.
 ///
@@ -103,7 +106,8 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
     }
   }
 
-  Rel plan(Rel input, List<SetCall> calls) {
+  /// @param direct for each call's result, its arguments before `WITHIN GROUP` in terms of the keys
+  Rel plan(Rel input, List<SetCall> calls, Map<Var, List<Scalar>> direct) {
     List<Var> labels =
         Rels.concat(List.of(new Var("grouping set", SqlType.INTEGER)), masks.values());
     List<Var> flags =
@@ -152,7 +156,14 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
                 new Rel.Branch(values.over(repeated), Rels.concat(branch, arguments.keySet())),
                 new Rel.Branch(new Rel.Rows(totalColumns, totals), totalColumns)),
             columns);
-    return new Rel.Aggregate(all, groupKeys, renamed);
+    Projection overKeys = new Projection(all);
+    for (SetCall call : renamed) {
+      List<Scalar> given = requireNonNull(direct.get(call.result()));
+      for (int i = 0; i < given.size(); i++) {
+        call.args().set(call.firstPassed() + i, overKeys.add(given.get(i)));
+      }
+    }
+    return new Rel.Aggregate(overKeys.over(all), groupKeys, renamed);
   }
 
   /// Returns a set's number and its value of each `GROUPING`.
@@ -175,7 +186,8 @@ record GroupingSets(List<Set<Scalar>> sets, Map<Scalar, Var> keys, Map<List<Scal
     return new SetCall(
         call.result(),
         call.function(),
-        (call.args().isEmpty() ? List.of(anyRow) : call.args()).stream().map(copy).toList(),
+        (call.args().isEmpty() ? List.of(anyRow) : call.args())
+            .stream().map(copy).collect(Collectors.toCollection(ArrayList::new)),
         call.marked(),
         call.distinct(),
         call.order().stream()

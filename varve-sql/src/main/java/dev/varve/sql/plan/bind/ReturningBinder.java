@@ -55,6 +55,7 @@ final class ReturningBinder {
     List<Var> columns = new ArrayList<>();
     for (Scope.Field field : stored) {
       columns.add(new Var(name + "." + field.name(), field.column().type()));
+      columns.getLast().markNullable();
       if (!taken) {
         visible.add(new Scope.Field(name, field.name(), columns.getLast(), true));
       }

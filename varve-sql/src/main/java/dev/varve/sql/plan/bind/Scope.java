@@ -21,6 +21,10 @@ final class Scope {
       return new Field(table, "", column, true);
     }
 
+    boolean isInStar() {
+      return !name.isEmpty() && !column.isImplicit();
+    }
+
     Field hide() {
       return new Field(table, name, column, true);
     }
@@ -142,11 +146,9 @@ final class Scope {
   List<Field> expand(@Nullable String table, int position) {
     for (Scope scope = this; scope != null; scope = table == null ? null : scope.parent) {
       List<Field> found =
-          scope.fields.stream()
-              .filter(f -> table == null ? !f.hidden : f.table.equals(table) && !f.name.isEmpty())
-              .toList();
+          scope.fields.stream().filter(f -> table == null || f.table.equals(table)).toList();
       if (!found.isEmpty()) {
-        return found;
+        return found.stream().filter(f -> (table != null || !f.hidden) && f.isInStar()).toList();
       }
     }
     throw table == null

@@ -236,10 +236,10 @@ final class SetCallBinder {
           SqlState.INVALID_COLUMN_REFERENCE,
           "an aggregate with DISTINCT can be ordered only by its arguments");
     }
-    direct.forEach(grouping::requireGrouped);
+
     boolean distinct =
         call.distinct() && function.method() != Intrinsic.MIN && function.method() != Intrinsic.MAX;
-    return grouping.add(new SetCall(result, function, inputs, marked, distinct, order));
+    return grouping.add(new SetCall(result, function, inputs, marked, distinct, order), direct);
   }
 
   /// Binds `GROUPING(keys)`.

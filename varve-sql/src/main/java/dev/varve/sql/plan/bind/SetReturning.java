@@ -92,6 +92,10 @@ final class SetReturning {
     }
   }
 
+  boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
   void rewrite(UnaryOperator<Scalar> rewriter) {
     pending.replaceAll((_, call) -> rewriter.apply(call));
   }

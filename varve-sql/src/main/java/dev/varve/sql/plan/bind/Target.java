@@ -2,6 +2,9 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The table that a statement changes, named directly or through views that each read one table or
 /// view without grouping or a limit.
@@ -34,13 +38,17 @@ final class Target {
   /// The definitions of the views' computed columns.
   private final Map<Scalar, Scalar> computed = new HashMap<>();
 
+  private final List<Command.ViewCheck> checks = new ArrayList<>();
   private boolean hidesRows;
+
+  /// Whether a view above has `CASCADED CHECK OPTION`.
+  private boolean cascaded;
 
   Target(Binder binder, FromBinder from, Query.Named target) {
     this.binder = binder;
     name = target.name();
     source = from.source(target.alias(), from.table(target));
-    scan = descend(source.plan());
+    scan = descend(source.plan(), null);
     if (!relations.isEmpty()
         && (scan.table().isVirtual()
             || binder.schema().entry(scan.table().id()).kind() != EntryKind.TABLE)) {
@@ -53,10 +61,18 @@ final class Target {
     scan.columns().forEach(Var::clearUsed);
   }
 
-  private Rel.Scan descend(Rel rel) {
-    binder.expanded.reversed().stream()
-        .filter(view -> view.getValue() == rel)
-        .forEach(view -> relations.add(view.getKey()));
+  /// @param enclosing the name of the view that the operator belongs to, if its conditions are
+  ///   checked
+  private Rel.Scan descend(Rel rel, @Nullable String enclosing) {
+    String checked = enclosing;
+    for (Map.Entry<Integer, Rel> expansion : binder.expanded.reversed()) {
+      if (expansion.getValue() == rel) {
+        relations.add(expansion.getKey());
+        View view = (View) binder.schema().entry(expansion.getKey()).definition();
+        cascaded |= view.checkOption() == View.CheckOption.CASCADED;
+        checked = cascaded || view.checkOption() == View.CheckOption.LOCAL ? view.name() : null;
+      }
+    }
     if (rel instanceof Rel.Scan found) {
       return found;
     }
@@ -67,7 +83,10 @@ final class Target {
       throw notUpdatable();
     }
     hidesRows |= rel instanceof Rel.Barrier;
-    Rel.Scan found = descend(((Rel.Unary) rel).input());
+    Rel.Scan found = descend(((Rel.Unary) rel).input(), checked);
+    if (checked != null && rel instanceof Rel.Filter filter) {
+      checks.add(new Command.ViewCheck(checked, Scalars.join(Op.AND, filter.conditions())));
+    }
     for (int i = 0; rel instanceof Rel.Compute compute && i < compute.columns().size(); i++) {
       computed.put(compute.columns().get(i), Scalars.replace(compute.values().get(i), computed));
     }
@@ -86,6 +105,15 @@ final class Target {
 
   List<Scope.Field> fields() {
     return source.fields();
+  }
+
+  /// Returns the conditions that `CHECK OPTION` puts on stored rows, innermost first.
+  List<Command.ViewCheck> checks() {
+    return checks.isEmpty()
+        ? List.of()
+        : checks.stream()
+            .map(check -> new Command.ViewCheck(check.view(), overStoredRow(check.condition())))
+            .toList();
   }
 
   /// Returns whether a view on the way is a security barrier.

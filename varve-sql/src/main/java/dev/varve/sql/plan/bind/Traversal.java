@@ -130,6 +130,7 @@ final class Traversal {
           .at(name.position());
     }
     previous.add(new Var(name.text(), type));
+    previous.getLast().markImplicit();
     return previous.getLast();
   }
 
@@ -176,8 +177,12 @@ final class Traversal {
   }
 
   /// Reads the rows of the previous iteration that have not closed a cycle.
-  Rel workScan(Var iteration, List<Var> own) {
-    return Rels.filter(new Rel.WorkScan(iteration, Rels.concat(own, previous)), continues);
+  Relation workTable(Var iteration, List<Var> own) {
+    List<Var> columns = Rels.concat(own, previous);
+    return new Relation(
+        Rels.filter(new Rel.WorkScan(iteration, columns), continues),
+        columns,
+        columns.stream().map(Var::toString).toList());
   }
 
   /// Appends the added columns to the seed or the step.

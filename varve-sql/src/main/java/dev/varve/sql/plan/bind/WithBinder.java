@@ -136,12 +136,13 @@ final class WithBinder {
           .at(table.name().position());
     }
     Relation named = rows != null ? rows : queries.bind(query, scope).renamed(table.columns());
+    // A recursion is not stored for one reader, whose limit may be what ends it.
     CommonTable definition =
         new CommonTable(
             table.name().text(),
             named.plan(),
             named.columns(),
-            table.materialized() || !query.locking().isEmpty());
+            (table.materialized() && rows == null) || !query.locking().isEmpty());
     return () -> {
       Rel.CommonScan scan = definition.reference();
       return new Relation(scan, scan.columns(), named.names());
@@ -239,7 +240,7 @@ final class WithBinder {
                 .at(position);
           }
           columns.addAll(QueryBinder.fresh(names, types));
-          return new Relation(traversal.workScan(iteration, columns), columns, names);
+          return traversal.workTable(iteration, columns);
         });
     return scope;
   }
