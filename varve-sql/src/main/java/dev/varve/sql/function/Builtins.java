@@ -41,6 +41,9 @@ final class Builtins {
     ValueFunctions.addTo(this);
     SeriesFunctions.addTo(this);
     Sampling.addTo(this);
+    BitFunctions.addTo(this);
+    NetworkFunctions.addTo(this);
+    MoneyFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

@@ -44,7 +44,7 @@ record Controls(Session session) {
       case Statement.Discard discard -> discard(discard.what());
       case Statement.Unlisten _ -> {}
       case Statement.LockTable lock ->
-          new TableLocking(session, transactions.require()).execute(lock);
+          new TableLocking(session, transactions.require(), lock).execute();
       case Statement.Declare _, Statement.Execute _ ->
           throw new IllegalArgumentException("the session runs these itself");
       case Statement.Fetch fetch -> {

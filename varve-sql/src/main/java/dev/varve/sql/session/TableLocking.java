@@ -1,9 +1,11 @@
 package dev.varve.sql.session;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Privilege;
-import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
@@ -13,15 +15,30 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Executes `LOCK TABLE`.
-record TableLocking(Session session, SqlTransaction transaction) {
-  void execute(Statement.LockTable statement) {
-    LockMode mode = LockMode.valueOf(statement.mode());
+/// Executes one `LOCK TABLE`. A view stands for the tables that it reads.
+final class TableLocking {
+  private final Session session;
+  private final SqlTransaction transaction;
+  private final Statement.LockTable statement;
+  private final LockMode mode;
+  private final Set<Integer> views = new HashSet<>();
+
+  TableLocking(Session session, SqlTransaction transaction, Statement.LockTable statement) {
+    this.session = session;
+    this.transaction = transaction;
+    this.statement = statement;
+    mode = LockMode.valueOf(statement.mode());
+  }
+
+  void execute() {
     SqlTransaction.Mark start = transaction.mark();
     try {
-      statement.tables().forEach(name -> lock(name, mode, !statement.nowait()));
+      statement.tables().forEach(this::lock);
     } catch (SqlException e) {
       if (e.state().code().startsWith("40")) {
         transaction.close();
@@ -33,46 +50,57 @@ record TableLocking(Session session, SqlTransaction transaction) {
   }
 
   /// The holder that this waits for may drop the table or give it new storage.
-  private void lock(Name name, LockMode mode, boolean wait) {
-    Table table = resolve(name, mode);
-    while (!transaction.locks().lock(table, mode, wait)) {
-      Table stale = table;
-      table = resolve(name, mode);
-      if (table.space().equals(stale.space())) {
-        throw new SqlException(
-            SqlState.SERIALIZATION_FAILURE,
-            Names.quote(name.text()) + " was dropped or rewritten after the snapshot");
-      }
+  private void lock(Name name) {
+    Caller caller = session.interrupts.caller();
+    String user = caller.isAdministrator() ? null : caller.user();
+    while (!lock(session.schema().relation(name), user)) {
+      session.interrupts.check();
+      views.clear();
     }
   }
 
-  private Table resolve(Name name, LockMode mode) {
-    Table table = session.schema().table(name);
-    List<Privilege> sufficient =
-        new ArrayList<>(List.of(Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE));
-    if (mode.compareTo(LockMode.ROW_EXCLUSIVE) <= 0) {
-      sufficient.add(Privilege.INSERT);
+  /// Returns false if a table has been replaced. A null user is an administrator.
+  private boolean lock(Entry entry, @Nullable String user) {
+    if (entry.id() == 0 || !isLockable(entry)) {
+      throw new SqlException(
+          SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " cannot be locked");
     }
-    if (mode == LockMode.ACCESS_SHARE) {
-      sufficient.add(Privilege.SELECT);
-    }
-    Caller caller = session.interrupts.caller();
-    if (!caller.isAdministrator()
-        && !table.isVirtual()
-        && sufficient.stream().noneMatch(each -> grants(table).allows(caller.user(), each))) {
+    Entry latest = session.store.schema().catalog().find(entry.id());
+    Grants grants = (latest != null ? latest : entry).grants();
+    if (user != null && sufficient().stream().noneMatch(each -> grants.allows(user, each))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied: user %s may not lock %s in this mode"
-              .formatted(Names.quote(caller.user()), Names.quote(table.name())));
+              .formatted(Names.quote(user), Names.quote(entry.name())));
     }
-    return table;
+    if (entry.definition() instanceof Table table) {
+      return transaction.locks().lock(table, mode, !statement.nowait());
+    }
+    if (views.add(entry.id())) {
+      for (Dependency dependency : entry.dependencies()) {
+        Entry read = session.schema().catalog().find(dependency.on());
+        if (read != null && isLockable(read) && !lock(read, grants.owner())) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
-  /// Returns the latest grants, also if the transaction has an older snapshot.
-  private Grants grants(Table table) {
-    Schema latest = session.store.schema();
-    return (latest.findTable(table.id()) != null ? latest : session.schema())
-        .entry(table.id())
-        .grants();
+  private static boolean isLockable(Entry entry) {
+    return entry.kind() == EntryKind.TABLE || entry.kind() == EntryKind.VIEW;
+  }
+
+  /// Returns the privileges of which one is needed.
+  private List<Privilege> sufficient() {
+    List<Privilege> privileges =
+        new ArrayList<>(List.of(Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE));
+    if (mode.compareTo(LockMode.ROW_EXCLUSIVE) <= 0) {
+      privileges.add(Privilege.INSERT);
+    }
+    if (mode == LockMode.ACCESS_SHARE) {
+      privileges.add(Privilege.SELECT);
+    }
+    return privileges;
   }
 }

@@ -112,7 +112,7 @@ public final class SettingTable {
     fixed("standard_conforming_strings", "on", "on|true", REPORTED);
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
-    fixed("default_with_oids", "off", "off|false");
+    fixed("default_with_oids", "off", "off|f|false");
     fixed("session_replication_role", "origin", "origin");
     fixed("transaction_timeout", "0", "0");
     fixed("idle_session_timeout", "0", "0");

@@ -116,7 +116,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Returns whether writes are rejected.
   public boolean isReadOnly() {
-    return readOnly;
+    return readOnly || interrupts.settings().get(SettingTable.TRANSACTION_READ_ONLY);
   }
 
   /// Returns the transaction's table and advisory locks.
@@ -289,7 +289,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   void requireWritable() {
     requireOpen();
-    if (readOnly || interrupts.settings().get(SettingTable.TRANSACTION_READ_ONLY)) {
+    if (isReadOnly()) {
       throw new SqlException(
           SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
     }
@@ -326,7 +326,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   TableRows rows(Table table, Schema schema, LockMode mode) {
     requireOpen();
-    if (readOnly && (table.isVirtual() || !schema.isTemporary(schema.entry(table.id())))) {
+    if (isReadOnly() && (table.isVirtual() || !schema.isTemporary(schema.entry(table.id())))) {
       requireWritable();
     }
     TableRows known = tables.get(table.id());

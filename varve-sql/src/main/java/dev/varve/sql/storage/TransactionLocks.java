@@ -36,6 +36,9 @@ public final class TransactionLocks {
     SqlTransaction.requireStored(table);
     SpaceState state = transaction.store.find(table.space());
     if (state == null) {
+      if (isCurrent(table) && transaction.hasFixedSnapshot()) {
+        throw transaction.conflict();
+      }
       return false;
     }
     if (mode == LockMode.ACCESS_EXCLUSIVE && !blocksReaders) {
@@ -53,6 +56,10 @@ public final class TransactionLocks {
     } finally {
       transaction.waits = waits;
     }
+    return isCurrent(table);
+  }
+
+  private boolean isCurrent(Table table) {
     Table latest = transaction.schema().findTable(table.id());
     return latest != null && latest.space().equals(table.space());
   }

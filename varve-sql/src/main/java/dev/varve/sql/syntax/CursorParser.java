@@ -112,7 +112,9 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
         in.list(
             () -> {
               in.accept("only");
-              return in.tableName();
+              Name table = in.tableName();
+              in.accept("*");
+              return table;
             });
     String mode = "access exclusive";
     if (in.accept("in")) {

@@ -3,8 +3,11 @@ package dev.varve.sql.syntax;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.BitType;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NumberText;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -279,10 +282,19 @@ final class ExprParser {
     };
   }
 
+  private Expr bits(String radix, int at) {
+    return new Expr.Literal(
+        Casts.parse(radix + in.next().text(), BitType.BIT, TypeContext.DEFAULT), at);
+  }
+
+  /// Whole bytes are a `bytea`, and other digits a bit string.
   private Expr hex(int at) {
     String digits = in.peek().text();
-    if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
-      throw in.expected("pairs of hexadecimal digits");
+    if (!digits.chars().allMatch(HexFormat::isHexDigit)) {
+      throw in.expected("hexadecimal digits");
+    }
+    if (digits.length() % 2 != 0) {
+      return bits("x", at);
     }
     return new Expr.Literal(HexFormat.of().parseHex(in.next().text()), at);
   }
@@ -327,6 +339,9 @@ final class ExprParser {
     }
     if (in.acceptAny("true", "false")) {
       return new Expr.Literal(word.equals("true"), at);
+    }
+    if (following.kind() == Kind.STRING && following.start() == at + 1 && in.accept("b")) {
+      return bits("b", at);
     }
     if (in.accept("default")) {
       return new Expr.Default(at);

@@ -44,7 +44,7 @@ final class TypeParser {
     if (schema == null && name.equals("char") && !keyword) {
       name = "\"char\"";
     } else if (arguments.isEmpty()
-        && FIXED_TEXT.contains(name)
+        && (FIXED_TEXT.contains(name) || (keyword && name.equals("bit")))
         && in.peek().kind() != Kind.STRING) {
       arguments = List.of(1);
     }

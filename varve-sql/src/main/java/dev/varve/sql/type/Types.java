@@ -16,6 +16,12 @@ public final class Types {
   private static final List<SqlType> OTHERS =
       List.of(
           // In alphabetical order, one on each line.
+          BitType.BIT,
+          BitType.VARBIT,
+          InetType.CIDR,
+          InetType.INET,
+          MacAddressType.MACADDR,
+          MoneyType.MONEY,
           NameType.BYTE,
           CharType.CHAR,
           JsonbType.JSONB,

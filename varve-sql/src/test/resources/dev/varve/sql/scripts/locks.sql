@@ -195,6 +195,17 @@ BEGIN => ok
 LOCK t IN SOME MODE => error 42601
 ROLLBACK => ok
 
+## A view stands for its tables
+CREATE TABLE t (n int) => ok
+CREATE TABLE u (n int) => ok
+CREATE VIEW inner_view AS SELECT * FROM t WHERE n IN (SELECT n FROM u) => ok
+CREATE VIEW v AS SELECT * FROM inner_view => ok
+BEGIN => ok
+LOCK v IN SHARE MODE => ok
+b: INSERT INTO u VALUES (1) => @blocks
+COMMIT => ok
+b: ... => ok 1
+
 ## Advisory locks
 SELECT pg_advisory_lock(1), pg_advisory_lock(1), pg_advisory_lock_shared(2) => ''|''|''
 b: SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(0, 1), pg_try_advisory_lock_shared(2), pg_try_advisory_lock(2) => f|t|t|f

@@ -44,11 +44,15 @@ record SelectList(List<Scalar> values, List<String> names) {
     return nameOf(expr, "?column?");
   }
 
+  private static Expr withoutCasts(Expr expr) {
+    return expr instanceof Expr.Cast cast ? withoutCasts(cast.operand()) : expr;
+  }
+
   private static String nameOf(Expr expr, String otherwise) {
     return switch (expr) {
       case Expr.ColumnName e -> e.name();
       case Expr.Call e -> e.name().toLowerCase(Locale.ROOT);
-      case Expr.Cast e -> nameOf(e.operand(), e.type().name());
+      case Expr.Cast e -> nameOf(withoutCasts(e), e.type().name());
       case Expr.Operation e when e.operator().startsWith("array") -> "array";
       case Expr.Operation e when e.operator().equals("row") -> "row";
       case Expr.Operation e when e.operator().equals("path") ->
