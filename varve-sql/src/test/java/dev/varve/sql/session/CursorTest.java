@@ -91,7 +91,7 @@ class CursorTest {
         """
             .lines()
             .toList();
-    String[] words = String.join(" ", statements).split(" ");
+    String[] words = String.join(" ", statements).split(" ", -1);
     Random random = new Random(1);
     try (Database database = Database.inMemory()) {
       Session session = database.session();
@@ -100,7 +100,7 @@ class CursorTest {
       for (int i = 0; i < 10_000; i++) {
         List<String> tokens =
             new ArrayList<>(
-                Arrays.asList(statements.get(random.nextInt(statements.size())).split(" ")));
+                Arrays.asList(statements.get(random.nextInt(statements.size())).split(" ", -1)));
         int at = random.nextInt(tokens.size());
         switch (random.nextInt(5)) {
           case 0 -> tokens.remove(at);

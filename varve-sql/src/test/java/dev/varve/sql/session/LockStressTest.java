@@ -57,7 +57,7 @@ class LockStressTest {
                     session,
                     "UPDATE jobs SET runs = runs + 1 WHERE id IN (SELECT id FROM jobs WHERE runs ="
                         + " 0 ORDER BY id LIMIT 3 FOR UPDATE SKIP LOCKED) RETURNING id");
-            assertTrue(taken.split(";").length <= 3, taken);
+            assertTrue(taken.split(";", -1).length <= 3, taken);
           } while (!taken.isEmpty());
         });
     assertEquals("1,1", run(main, "SELECT min(runs), max(runs) FROM jobs"));
@@ -84,7 +84,6 @@ class LockStressTest {
             session.begin();
             run(session, worker % 2 == 0 ? exclusive : shared);
             String seen = run(session, "SELECT n FROM t WHERE id = 1");
-            Thread.yield();
             assertEquals(seen, run(session, "SELECT n FROM t WHERE id = 2"));
             if (worker % 2 == 0) {
               run(session, "UPDATE t SET n = ? WHERE id > 0", Integer.parseInt(seen) + 1);
