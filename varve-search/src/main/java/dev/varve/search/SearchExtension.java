@@ -1,6 +1,7 @@
 package dev.varve.search;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.FunctionRegistry;
@@ -10,6 +11,7 @@ import dev.varve.sql.session.Extension;
 import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -111,19 +113,24 @@ public final class SearchExtension implements Extension {
 
   private record Target(Table table, Index index) {}
 
-  /// Finds the index that the last argument names.
+  /// Finds the index that the last argument names, exactly or with its schema.
   private static Target target(Arguments a) {
-    String name = a.text(a.count() - 1);
-    Table table = ((StatementContext) a.context()).schema().findIndexOwner(name);
+    String text = a.text(a.count() - 1);
+    Schema schema = a.context().schema();
+    Name name =
+        text.contains(".") && schema.findIndexOwner(text) == null
+            ? Name.parse(text)
+            : new Name(text, -1);
+    Table table = schema.findIndexOwner(name);
     if (table != null) {
       for (Index index : table.indexes()) {
-        if (index.name().equals(name)
+        if (index.name().equals(name.text())
             && (index.kind().equals(TextKind.NAME) || index.kind().equals(VectorKind.NAME))) {
           return new Target(table, index);
         }
       }
     }
     throw new SqlException(
-        SqlState.UNDEFINED_OBJECT, "there is no text or vector index " + Names.quote(name));
+        SqlState.UNDEFINED_OBJECT, "there is no text or vector index " + Names.quote(text));
   }
 }

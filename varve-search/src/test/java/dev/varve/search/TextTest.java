@@ -45,6 +45,18 @@ class TextTest {
   }
 
   @Test
+  void each_schema_has_its_own_index_of_one_name() {
+    create("standard", "running");
+    sql.run("CREATE SCHEMA other");
+    sql.run("CREATE TABLE other.t (id INT PRIMARY KEY, s TEXT)");
+    sql.run("CREATE TEXT INDEX i ON other.t (s) WITH (analyzer = english)");
+    sql.run("INSERT INTO other.t VALUES (7, 'running')");
+    assertEquals("", sql.run(FIND, "runs"));
+    assertEquals("7", sql.run("SELECT id FROM other.t WHERE MATCH(s) AGAINST('runs')"));
+    assertEquals("7", sql.run("SELECT id FROM other.t WHERE MATCH(s) AGAINST('runs') + 0 > 0"));
+  }
+
+  @Test
   void words_phrases_prefixes_and_signs() {
     create("standard", "A red mug", "mug, RED", "blue Café", null, "", "don't e-mail 20.04");
     expect(

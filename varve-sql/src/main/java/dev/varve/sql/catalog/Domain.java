@@ -36,6 +36,11 @@ public record Domain(
     return new Domain(id, name, base, notNullName, defaultSql, List.copyOf(conditions));
   }
 
+  /// Returns a copy with another name.
+  public Domain withName(String value) {
+    return new Domain(id, value, base, notNull, defaultSql, checks);
+  }
+
   /// Returns a copy with another default.
   public Domain withDefault(@Nullable String sql) {
     return new Domain(id, name, base, notNull, sql, checks);

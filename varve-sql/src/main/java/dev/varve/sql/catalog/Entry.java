@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param namespace the id of its schema, or [Namespace#ROOT] for a schema
 /// @param comments by part: [#SELF], or a key from one of the `part` methods
-/// @param references the ids of the entries that its stored expressions name
+/// @param references those of its stored expressions that name other entries
 /// @param source the query of a materialized view, whose definition is a [Table]
 public record Entry(
     Definition definition,
     int namespace,
     Grants grants,
     Map<String, String> comments,
-    Set<Integer> references,
+    List<StoredQuery> references,
     Set<Flag> flags,
     @Nullable StoredQuery source) {
   /// The key of the comment on the object itself.
@@ -37,7 +37,7 @@ public record Entry(
 
   /// Creates an entry without privileges or comments.
   public Entry(Definition definition, int namespace) {
-    this(definition, namespace, Grants.NONE, Map.of(), Set.of(), Set.of(), null);
+    this(definition, namespace, Grants.NONE, Map.of(), List.of(), Set.of(), null);
   }
 
   /// Returns the key of a column's comment.
@@ -83,7 +83,7 @@ public record Entry(
     }
     all.addAll(definition.dependencies());
     definition.columns().forEach(column -> all.addAll(UserTypes.dependencies(column.type())));
-    references.forEach(id -> all.add(Dependency.on(id)));
+    references.forEach(expression -> all.addAll(expression.dependencies()));
     if (source != null) {
       all.addAll(source.dependencies());
     }
@@ -159,8 +159,8 @@ public record Entry(
     return new Entry(definition, namespace, grants, changed, references, flags, source);
   }
 
-  /// Returns a copy whose expressions name these entries.
-  public Entry withReferences(Set<Integer> value) {
+  /// Returns a copy with other references.
+  public Entry withReferences(List<StoredQuery> value) {
     return new Entry(definition, namespace, grants, comments, value, flags, source);
   }
 

@@ -8,12 +8,17 @@ import dev.varve.sql.catalog.TaggedRecord.Reader;
 import dev.varve.sql.catalog.TaggedRecord.Writer;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.math.BigDecimal;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The stored form of an entry, described in `docs/format/sql.md`.
 public final class EntryCodec {
@@ -34,15 +39,38 @@ public final class EntryCodec {
                     5,
                     entry.comments().entrySet(),
                     (o, comment) -> o.text(1, comment.getKey()).text(2, comment.getValue()))
-                .numbers(6, new TreeSet<>(entry.references()))
+                .records(6, entry.references(), EntryCodec::writeQuery)
                 .texts(7, names(entry.flags()))
                 .record(8, entry.source(), EntryCodec::writeQuery));
   }
 
+  /// Decodes all entries, given by id. One that defines a type is decoded before its users.
+  public static Collection<Entry> decodeAll(Map<Integer, byte[]> records) {
+    Map<Integer, Entry> decoded = new TreeMap<>();
+    records.keySet().forEach(id -> decode(id, records, decoded, new HashSet<>()));
+    return decoded.values();
+  }
+
+  private static @Nullable Entry decode(
+      int id, Map<Integer, byte[]> records, Map<Integer, Entry> decoded, Set<Integer> started) {
+    byte[] bytes = records.get(id);
+    if (bytes != null && !decoded.containsKey(id) && started.add(id)) {
+      decoded.put(
+          id,
+          decode(
+              bytes,
+              oid -> UserTypes.find(oid, other -> decode(other, records, decoded, started))));
+    }
+    return decoded.get(id);
+  }
+
   /// Decodes an entry.
-  public static Entry decode(byte[] bytes) {
+  ///
+  /// @param types finds a user-defined type by its object identifier
+  public static Entry decode(byte[] bytes, LongFunction<@Nullable SqlType> types) {
     return TaggedRecord.decode(
         bytes,
+        types,
         in -> {
           EntryKind kind = in.choice(1, EntryKind.TABLE);
           return new Entry(
@@ -51,7 +79,7 @@ public final class EntryCodec {
               new Grants(
                   map(in.records(4, u -> Map.entry(u.text(1), constants(u, 2, Privilege.class))))),
               map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
-              Set.copyOf(in.integers(6)),
+              in.records(6, EntryCodec::readQuery),
               constants(in, 7, Entry.Flag.class),
               in.optionalRecord(8, EntryCodec::readQuery));
         });
@@ -70,6 +98,29 @@ public final class EntryCodec {
               .flag(5, view.securityBarrier())
               .flag(6, view.securityInvoker())
               .choice(7, view.checkOption(), View.CheckOption.NONE);
+      case Enumeration type ->
+          out.number(1, type.id())
+              .text(2, type.name())
+              .records(
+                  3,
+                  type.labels().values(),
+                  (o, value) -> o.text(1, value.label()).text(2, value.rank().toPlainString()));
+      case Composite type ->
+          out.number(1, type.id())
+              .text(2, type.name())
+              .records(3, type.columns(), EntryCodec::writeColumn)
+              .number(4, type.slots());
+      case Domain type ->
+          out.number(1, type.id())
+              .text(2, type.name())
+              .type(3, type.base())
+              .text(4, type.notNull())
+              .text(5, type.defaultSql())
+              .records(
+                  6,
+                  type.checks(),
+                  (o, c) ->
+                      o.text(1, c.name()).text(2, c.sql()).choice(3, c.validity(), Validity.VALID));
       default -> throw new IllegalArgumentException("no encoding for " + definition.kind());
     }
   }
@@ -88,7 +139,23 @@ public final class EntryCodec {
               in.flag(5),
               in.flag(6),
               in.choice(7, View.CheckOption.NONE));
-      default -> throw unknown(kind.name());
+      case ENUM ->
+          new Enumeration(
+              in.integer(1),
+              in.text(2),
+              map(in.records(3, label -> Map.entry(label.text(1), new BigDecimal(label.text(2))))));
+      case COMPOSITE ->
+          new Composite(
+              in.integer(1), in.text(2), in.records(3, EntryCodec::readColumn), in.integer(4));
+      case DOMAIN ->
+          new Domain(
+              in.integer(1),
+              in.text(2),
+              in.type(3),
+              in.optionalText(4),
+              in.optionalText(5),
+              in.records(6, c -> new Check(c.text(1), c.text(2), c.choice(3, Validity.VALID))));
+      case MATERIALIZED_VIEW -> throw unknown(kind.name());
     };
   }
 

@@ -52,6 +52,11 @@ public final class Oids {
     return of(id) + 2;
   }
 
+  /// Returns the identifier of a built-in function, which lies above those of entries.
+  public static long ofFunction(String name) {
+    return (1L << 31) + (name.hashCode() & Integer.MAX_VALUE);
+  }
+
   /// Returns the id from which an identifier follows, or 0.
   public static int id(long oid) {
     for (Map.Entry<Integer, Long> schema : SCHEMAS.entrySet()) {

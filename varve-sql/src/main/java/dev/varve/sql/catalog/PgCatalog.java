@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -31,6 +32,19 @@ public final class PgCatalog {
 
   private static final List<String> METHODS =
       List.of("btree", "lsm", "rbtree", "text", "vector", "spatial", "geographic", "other");
+
+  private static final Map<Character, SqlType> MARKS =
+      Map.of(
+          '#',
+          SqlType.INTEGER,
+          '+',
+          SqlType.BIGINT,
+          '~',
+          SqlType.REAL,
+          '?',
+          SqlType.BOOLEAN,
+          '@',
+          ObjectIdType.REGPROC.type());
 
   /// @param constants the values of the last columns
   private record Definition(
@@ -193,21 +207,14 @@ public final class PgCatalog {
     this.constants = constants;
   }
 
-  /// Columns are text, or integers if marked with `#`, bigints with `+`, reals with `~`, booleans
-  /// with `?`. Those with `=value` are constant, and come last.
+  /// Columns are text unless they start with one of the [#MARKS]. Those with `=value` are constant,
+  /// and come last.
   private static void define(String name, String header, Consumer<PgCatalog> fill) {
     List<Column> columns = new ArrayList<>();
     List<@Nullable Object> constants = new ArrayList<>();
     for (String column : header.split(" ", -1)) {
-      SqlType type =
-          column.startsWith("#")
-              ? SqlType.INTEGER
-              : column.startsWith("+")
-                  ? SqlType.BIGINT
-                  : column.startsWith("?")
-                      ? SqlType.BOOLEAN
-                      : column.startsWith("~") ? SqlType.REAL : SqlType.TEXT;
-      String[] parts = column.replaceFirst("^[#+?~]", "").split("=", 2);
+      SqlType type = MARKS.getOrDefault(column.charAt(0), SqlType.TEXT);
+      String[] parts = column.substring(type.equals(SqlType.TEXT) ? 0 : 1).split("=", 2);
       columns.add(new Column(parts[0], type, columns.size()));
       if (parts.length == 2) {
         constants.add(parts[1].equals("null") ? null : Casts.convert(parts[1], type));

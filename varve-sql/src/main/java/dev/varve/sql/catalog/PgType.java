@@ -7,6 +7,7 @@ import dev.varve.sql.type.Types;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A type as PostgreSQL's clients name it.
@@ -42,6 +43,19 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
   /// Returns the built-in types and their arrays.
   public static List<PgType> values() {
     return List.copyOf(BY_OID.values());
+  }
+
+  /// Returns the names that `pg_type.typinput` can have.
+  public static List<String> inputFunctions() {
+    return Stream.concat(
+            Stream.of("domain_in", "enum_in", "record_in"),
+            BY_OID.values().stream().map(PgType::inputFunction))
+        .distinct()
+        .toList();
+  }
+
+  String inputFunction() {
+    return type.isArray() ? "array_in" : typeName + "in";
   }
 
   /// Returns the built-in type with this identifier, or null.

@@ -1,7 +1,9 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.type.EnumValue;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// The rows of `pg_type` and `pg_enum`.
 final class PgTypeRows {
   static final String TYPE_COLUMNS =
-      "#oid typname #typlen #typnamespace #typowner typtype typcategory typinput #typrelid #typelem"
-          + " #typarray #typbasetype #typtypmod ?typnotnull typdefault typdelim=, #typcollation=0"
-          + " #typndims=0 ?typisdefined=true typacl=null";
+      "#oid typname #typlen #typnamespace #typowner typtype typcategory @typinput #typrelid"
+          + " #typelem #typarray #typbasetype #typtypmod ?typnotnull typdefault typdelim=,"
+          + " #typcollation=0 #typndims=0 ?typisdefined=true typacl=null";
 
   private static final long FIRST_LABEL = 1L << 30;
 
@@ -57,7 +59,15 @@ final class PgTypeRows {
       owner,
       kind,
       kind.equals("e") ? "E" : kind.equals("c") ? "C" : category(type),
-      array ? "array_in" : pg.typeName() + "in",
+      ObjectIdType.REGPROC.of(
+          Oids.ofFunction(
+              switch (kind) {
+                case "d" -> "domain_in";
+                case "e" -> "enum_in";
+                case "c" -> "record_in";
+                default -> pg.inputFunction();
+              }),
+          TypeContext.DEFAULT),
       kind.equals("c") && entry != null ? Oids.of(entry.id()) : 0,
       array ? (pg.typeName().equals("_varchar") ? 1043 : PgType.of(type.element()).oid()) : 0,
       entry != null ? pg.oid() + 1 : own && !array ? type.definition().identity().arrayOid() : 0,

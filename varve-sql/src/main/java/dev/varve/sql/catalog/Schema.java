@@ -9,6 +9,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,12 @@ public final class Schema {
     return path;
   }
 
+  /// Returns the view in which defaults, checks and index expressions are compiled. It is the same
+  /// for all sessions.
+  public Schema forStoredText() {
+    return new Schema(catalog, SearchPath.STORED_TEXT);
+  }
+
   /// Returns the objects as `pg_catalog` shows them.
   public PgObjects pgObjects() {
     PgObjects known = pgObjects;
@@ -60,7 +67,9 @@ public final class Schema {
   /// Returns whether an entry is permanent or belongs to this session.
   public boolean isVisible(Entry entry) {
     Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);
-    return !home.isTemporary() || home.id() == path.temporary();
+    return !home.isTemporary()
+        || home.id() == path.temporary()
+        || path.temporary() == SearchPath.ANY_SESSION;
   }
 
   /// Returns the stored tables, including those that hold materialized views.
@@ -253,6 +262,20 @@ public final class Schema {
   /// Returns an entry's name as SQL text, with its schema if the search path would not find it.
   public String displayName(Entry entry) {
     return isOnPath(entry) ? Parser.quote(entry.name()) : qualifiedName(entry);
+  }
+
+  /// Returns an entry's name as it is written in [stored text][#forStoredText].
+  public String storedName(Entry entry) {
+    boolean bare =
+        namespace(entry).name().equals(Namespace.PUBLIC.name()) && Types.find(entry.name()) == null;
+    return bare ? Parser.quote(entry.name()) : qualifiedName(entry);
+  }
+
+  /// Returns the default of a domain, or null for any other type.
+  public @Nullable String domainDefault(SqlType type) {
+    return type.domain() == null
+        ? null
+        : ((Domain) entry(UserTypes.id(type)).definition()).defaultSql();
   }
 
   /// Returns an entry's schema and name as SQL text.

@@ -11,6 +11,12 @@ public record SearchPath(List<String> names, int temporary) {
   /// The path of work that belongs to no session.
   public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
 
+  /// Stands for the temporary schemas of all sessions.
+  static final int ANY_SESSION = Integer.MIN_VALUE;
+
+  /// The path under which defaults, checks and index expressions are stored.
+  static final SearchPath STORED_TEXT = new SearchPath(PUBLIC.names, ANY_SESSION);
+
   /// The path that finds only built-in objects.
   public static final SearchPath SYSTEM = new SearchPath(List.of(), 0);
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The encoding of catalog records: numbered fields, described in `docs/format/sql.md`.
@@ -52,6 +53,12 @@ public final class TaggedRecord {
 
   /// Decodes a record. `decoder` must ask for every field that it knows.
   public static <T> T decode(byte[] bytes, Function<Reader, T> decoder) {
+    return decode(bytes, _ -> null, decoder);
+  }
+
+  /// Decodes a record that may name user-defined types, which `types` finds by object identifier.
+  public static <T> T decode(
+      byte[] bytes, LongFunction<@Nullable SqlType> types, Function<Reader, T> decoder) {
     if (!isTagged(bytes) || bytes.length < 2) {
       throw corrupt("it has no header");
     }
@@ -59,14 +66,15 @@ public final class TaggedRecord {
       throw unknown("version " + (bytes[1] & 0xff));
     }
     try {
-      return read(ByteBuffer.wrap(bytes, 2, bytes.length - 2), decoder);
+      return read(ByteBuffer.wrap(bytes, 2, bytes.length - 2), types, decoder);
     } catch (BufferUnderflowException _) {
       throw corrupt("a field is cut short");
     }
   }
 
-  private static <T> T read(ByteBuffer bytes, Function<Reader, T> decoder) {
-    Reader in = new Reader(bytes);
+  private static <T> T read(
+      ByteBuffer bytes, LongFunction<@Nullable SqlType> types, Function<Reader, T> decoder) {
+    Reader in = new Reader(bytes, types);
     T result = decoder.apply(in);
     for (long tag : in.unread.keySet()) {
       if (tag < IGNORABLE) {
@@ -183,7 +191,10 @@ public final class TaggedRecord {
   public static final class Reader {
     private final Map<Long, List<ByteBuffer>> unread = new TreeMap<>();
 
-    private Reader(ByteBuffer bytes) {
+    private final LongFunction<@Nullable SqlType> types;
+
+    private Reader(ByteBuffer bytes, LongFunction<@Nullable SqlType> types) {
+      this.types = types;
       while (bytes.hasRemaining()) {
         long tag = varint(bytes);
         long length = varint(bytes);
@@ -302,7 +313,7 @@ public final class TaggedRecord {
 
     /// Returns a list of nested records.
     public <T> List<T> records(int tag, Function<Reader, T> decoder) {
-      return all(tag, payload -> read(payload, decoder));
+      return all(tag, payload -> read(payload, types, decoder));
     }
 
     /// Returns a type.
@@ -312,12 +323,14 @@ public final class TaggedRecord {
           in -> {
             SqlType ofKind = SqlType.of(in.choice(1, SqlType.Kind.NULL));
             int oid = in.integer(4);
-            SqlType named = oid == 0 ? ofKind : Types.find(oid);
+            SqlType named =
+                oid == 0 ? ofKind : Oids.id(oid) > 0 ? types.apply(oid) : Types.find(oid);
             if (named == null) {
               throw new SqlException(
                   SqlState.DATA_CORRUPTED, "the catalog names the unknown type " + oid);
             }
-            named = named.with(in.integer(2), in.integer(3));
+            SqlType modified = named.with(in.integer(2), in.integer(3));
+            named = named.domain() == null ? modified : named;
             return in.flag(5) ? named.array() : named;
           });
     }

@@ -69,6 +69,20 @@ public final class UserTypes {
     return Math.max(0, Oids.id(oid));
   }
 
+  /// Returns whether a type is the one that an entry defines, or is built from it.
+  public static boolean contains(SqlType type, int id) {
+    if (id(type) == id) {
+      return true;
+    }
+    if (type.domain() != null) {
+      return contains(type.domain().base(), id);
+    }
+    return type.isArray()
+        ? contains(type.element(), id)
+        : type.definition() instanceof RowType row
+            && row.fields().stream().anyMatch(field -> contains(field.type(), id));
+  }
+
   /// Returns what a column of a type depends on.
   static List<Dependency> dependencies(SqlType type) {
     int id = id(type);

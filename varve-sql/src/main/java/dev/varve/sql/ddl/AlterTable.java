@@ -12,6 +12,7 @@ import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
@@ -233,7 +234,10 @@ final class AlterTable {
     }
     Column column = draft.column(name);
     RowExpression initial = column.defaultSql() == null ? null : definitions.checkDefault(column);
-    if (add.column().generator() != null || (initial != null && initial.isVolatile())) {
+    if (add.column().generator() != null
+        || column.type().domain() != null
+        || ObjectIdType.isIn(column.type())
+        || (initial != null && initial.isVolatile())) {
       draft.rewrite(draft.space.engine());
     } else {
       Object value =

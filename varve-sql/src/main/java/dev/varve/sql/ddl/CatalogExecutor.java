@@ -32,6 +32,8 @@ record CatalogExecutor(DdlContext ddl) {
       }
       case CatalogCommand.Refresh refresh -> new QueryTables(ddl).refresh(refresh);
       case CatalogCommand.CreateSchema create -> createSchema(create);
+      case CatalogCommand.CreateType create -> new TypeDefinitions(ddl).create(create);
+      case CatalogCommand.AlterType alter -> new TypeDefinitions(ddl).alter(alter);
       case CatalogCommand.Rename rename -> rename(rename);
       case CatalogCommand.SetSchema set -> setSchema(set);
       case CatalogCommand.SetLogged set -> setLogged(set);
@@ -100,6 +102,10 @@ record CatalogExecutor(DdlContext ddl) {
 
   private void rename(CatalogCommand.Rename rename) {
     Entry entry = new Targets(ddl).owned(rename.kind(), rename.name());
+    if (entry.kind() != EntryKind.SCHEMA) {
+      new TypeDefinitions(ddl).rename(entry, rename.to());
+      return;
+    }
     Privileges.requireAdministrator(ddl.statement(), "rename a schema");
     ddl.put(entry.with(new Namespace(entry.id(), newSchemaName(rename.to()))));
   }

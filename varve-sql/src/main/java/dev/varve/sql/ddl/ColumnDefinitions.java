@@ -51,7 +51,7 @@ record ColumnDefinitions(TableDraft draft) {
           .withHint("Use DROP " + (old.isIdentity() ? "IDENTITY" : "EXPRESSION") + " first.")
           .at(name.position());
     }
-    if (source == null || source.text().equalsIgnoreCase("null")) {
+    if (source == null || (source.text().equalsIgnoreCase("null") && old.type().domain() == null)) {
       draft.change(name, c -> c.withDefault(null).withSequence(0, c.isIdentity()));
       return;
     }
@@ -63,7 +63,7 @@ record ColumnDefinitions(TableDraft draft) {
     int id = entry != null && entry.kind() == EntryKind.SEQUENCE ? entry.id() : 0;
     String sql =
         id == 0
-            ? draft.ddl.functions().withPluginNotes(source.text())
+            ? draft.ddl.stored(source, List.of())
             : new SequenceDefinitions(draft.ddl).nextValueSql(id);
     draft.change(
         name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));

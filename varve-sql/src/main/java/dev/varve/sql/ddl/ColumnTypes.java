@@ -138,6 +138,9 @@ final class ColumnTypes {
 
   /// Returns whether every stored value is already a valid value of the new type.
   private static boolean widens(SqlType from, SqlType to) {
+    if (to.domain() != null) {
+      return from.equals(to);
+    }
     if (from.kind() == SqlType.Kind.TEXT && to.kind() == from.kind()) {
       return to.precision() == 0 || (from.precision() > 0 && to.precision() >= from.precision());
     }

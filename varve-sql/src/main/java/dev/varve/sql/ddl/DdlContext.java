@@ -20,6 +20,7 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.CatalogCommand.Persistence;
+import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
@@ -70,13 +71,22 @@ record DdlContext(
     return editor.schema();
   }
 
-  /// Replaces an entry.
-  void put(Entry entry) {
-    Entry old = schema().catalog().find(entry.id());
+  /// Adds or replaces an entry, and updates the entries that name it or use its type.
+  void put(Entry changed) {
+    Schema before = schema();
+    Entry old = before.catalog().find(changed.id());
+    Entry entry = StoredExpressions.withReferences(this, before.with(changed), old, changed);
     requireLastingDependencies(entry);
-    editor.set(schema().with(old == null ? entry : Comments.carriedOver(old, entry)));
-    if (old != null) {
-      new SequenceDefinitions(this).followRename(old, entry);
+    TypeChanges.requireStorable(entry);
+    editor.set(before.with(old == null ? entry : Comments.carriedOver(old, entry)));
+    if (old == null) {
+      return;
+    }
+    if (!old.name().equals(entry.name()) || old.namespace() != entry.namespace()) {
+      StoredExpressions.followRename(this, entry);
+    }
+    if (TypeChanges.differ(old, entry)) {
+      new TypeChanges(this).propagate(before, entry.id());
     }
   }
 
@@ -222,11 +232,18 @@ record DdlContext(
   }
 
   SqlType type(TypeName name) {
-    return name.builtIn();
+    return schema().type(name);
   }
 
+  /// Returns the text under which an expression of the statement is stored.
+  String stored(Ddl.Source source, List<Column> columns) {
+    return functions.withPluginNotes(
+        at(source.position(), () -> StoredExpressions.qualify(this, source.text(), columns)));
+  }
+
+  /// Compiles stored text.
   RowExpression compile(String sql, List<Column> columns) {
-    return RowExpression.compile(sql, columns, functions);
+    return RowExpression.compile(schema(), sql, columns, functions);
   }
 
   Prepared prepare(String query) {

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Drops entries of any kind with what they own. Anything else that depends on them is an error, or
-/// with `CASCADE` is dropped too. A table that depends on a dropped entry loses only the parts that
-/// do.
+/// with `CASCADE` is dropped too. A table or type that depends on a dropped entry loses only the
+/// parts that do.
 final class Drops {
   private static final int LISTED_MAX = 100;
 
@@ -62,7 +62,7 @@ final class Drops {
       Entry target = doomed.get(i);
       for (int id : dependents(target).keySet()) {
         Entry dependent = ddl.schema().entry(id);
-        if (dependent.kind() == EntryKind.TABLE && target.kind() != EntryKind.SCHEMA) {
+        if (target.kind() != EntryKind.SCHEMA && DependentParts.canOutlive(dependent, target)) {
           survivors.add(id);
         } else {
           doomByCascade(dependent);
@@ -70,7 +70,8 @@ final class Drops {
       }
     }
     survivors.removeAll(ids);
-    List<TableParts> parts = survivors.stream().map(id -> new TableParts(ddl, id, ids)).toList();
+    List<DependentParts> parts =
+        survivors.stream().map(id -> new DependentParts(ddl, id, ids)).toList();
     parts.forEach(each -> cascaded.addAll(each.describe()));
     if (!cascade && !cascaded.isEmpty()) {
       throw new SqlException(
@@ -90,7 +91,7 @@ final class Drops {
                       + (one ? cascaded.getFirst() : cascaded.size() + " other objects"),
                   one ? null : lines("drop cascades to ", "")));
     }
-    parts.forEach(TableParts::drop);
+    parts.forEach(DependentParts::drop);
     remove();
   }
 

@@ -5,15 +5,12 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.EntryKind;
-import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.SequenceAccess.Position;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.SequenceOptions;
 import dev.varve.sql.syntax.SequenceOptions.Option;
 import dev.varve.sql.type.SqlException;
@@ -96,34 +93,9 @@ record SequenceDefinitions(DdlContext ddl) {
                 .withName(ddl.newName(entry.namespace(), rename.name()))));
   }
 
-  /// Rewrites the defaults that name a sequence, after it or its schema was renamed or it was
-  /// moved.
-  void followRename(Entry old, Entry entry) {
-    if (old.name().equals(entry.name()) && old.namespace() == entry.namespace()) {
-      return;
-    }
-    for (int id : ddl.schema().catalog().dependents(entry.id()).keySet()) {
-      Entry dependent = ddl.schema().entry(id);
-      if (entry.kind() == EntryKind.SCHEMA && dependent.kind() == EntryKind.SEQUENCE) {
-        followRename(dependent.withNamespace(Namespace.ROOT), dependent);
-      } else if (entry.kind() == EntryKind.SEQUENCE
-          && dependent.definition() instanceof Table table) {
-        TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
-        draft.columns.replaceAll(
-            c ->
-                c.sequenceId() == entry.id() && c.defaultSql() != null
-                    ? c.withDefault(nextValueSql(entry.id()))
-                    : c);
-        draft.save();
-      }
-    }
-  }
-
   /// Returns the default that takes a sequence's next value.
   String nextValueSql(int id) {
-    Entry entry = ddl.schema().entry(id);
-    boolean bare = entry.namespace() == Namespace.PUBLIC.id() || ddl.schema().isTemporary(entry);
-    String name = bare ? Parser.quote(entry.name()) : ddl.schema().qualifiedName(entry);
+    String name = ddl.schema().storedName(ddl.schema().entry(id));
     return "nextval('" + name.replace("'", "''") + "'::regclass)";
   }
 

@@ -1,6 +1,5 @@
 package dev.varve.sql.ddl;
 
-import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
@@ -177,9 +176,8 @@ final class TableDraft {
   /// Returns the text under which an expression over the columns is stored, once it is known to
   /// compile.
   String expression(Ddl.Source source) {
-    String sql = Identifiers.unqualify(source.text(), name);
-    at(source.position(), () -> compile(sql));
-    return ddl.functions().withPluginNotes(sql);
+    return ddl.stored(
+        new Ddl.Source(Identifiers.unqualify(source.text(), name), source.position()), columns);
   }
 
   RowExpression compile(String sql) {

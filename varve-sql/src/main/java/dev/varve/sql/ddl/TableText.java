@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Parser;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ public final class TableText {
         + " "
         + (serial
             ? column.type().toString().replace("integer", "int").replace("int", "serial")
-            : column.type())
+            : UserTypes.declaration(schema, column.type()))
         + (column.notNull()
             ? " " + (named ? constraint(requireNonNull(notNull)) : "") + "NOT NULL"
             : "")

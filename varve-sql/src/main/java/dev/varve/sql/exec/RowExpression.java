@@ -1,6 +1,7 @@
 package dev.varve.sql.exec;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.exec.operator.Correlation;
@@ -37,14 +38,16 @@ public final class RowExpression {
     read = Scalars.columns(List.of(value));
   }
 
-  /// Parses and binds an expression that may read the given columns.
+  /// Parses and binds stored text that may read the given columns.
   public static RowExpression compile(
-      String sql, List<Column> columns, FunctionRegistry functions) {
+      Schema schema, String sql, List<Column> columns, FunctionRegistry functions) {
     functions.requirePlugins(sql);
     List<Var> layout =
         columns.stream().map(column -> new Var(column.name(), column.type())).toList();
     return new RowExpression(
-        layout, new Binder(null, functions, List.of()).bind(Parser.parseExpression(sql), layout));
+        layout,
+        Binder.forExpressions(schema.forStoredText(), functions)
+            .bind(Parser.parseExpression(sql), layout));
   }
 
   /// Returns the type of the result.

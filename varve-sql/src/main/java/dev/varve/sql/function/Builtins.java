@@ -34,6 +34,7 @@ final class Builtins {
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
+    TypeFunctions.addTo(this);
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);

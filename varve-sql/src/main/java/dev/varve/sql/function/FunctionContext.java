@@ -7,6 +7,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.IntervalStyle;
+import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
@@ -40,6 +41,11 @@ public interface FunctionContext extends TypeContext {
 
   /// Returns the schema that the statement sees.
   Schema schema();
+
+  @Override
+  default ObjectNames objectNames() {
+    return new CatalogNames(schema());
+  }
 
   /// Returns the session's user.
   Caller caller();

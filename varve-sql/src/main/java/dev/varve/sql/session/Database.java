@@ -43,7 +43,10 @@ public final class Database implements AutoCloseable {
     Shared(Storage storage) {
       tables =
           new SqlStore(
-              storage, (sql, columns) -> RowExpression.compile(sql, columns, functions)::evaluate);
+              storage,
+              schema ->
+                  (sql, columns) ->
+                      RowExpression.compile(schema, sql, columns, functions)::evaluate);
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();

@@ -10,6 +10,7 @@ import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
+import dev.varve.sql.function.CatalogNames;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.ResultColumn;
@@ -72,6 +73,7 @@ public final class Session implements AutoCloseable {
     this.onClose = onClose;
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
+    settings.objectNames(() -> closed ? null : new CatalogNames(schema()));
     cursors = new Cursors(this, interrupts, memory);
     transactions = new Transactions(store, functions, interrupts, results, cursors);
   }

@@ -11,6 +11,7 @@ import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one session's settings. Changes belong to the transaction: the session calls
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class Settings implements TypeContext {
   private static final int CUSTOM_COUNT_MAX = 256;
   private static final int LENGTH_MAX = 4096;
+
+  private Supplier<@Nullable ObjectNames> objectNames = () -> null;
 
   /// A value for every setting. It is immutable, so a savepoint only keeps a reference.
   private static final class Snapshot {
@@ -307,5 +311,15 @@ public final class Settings implements TypeContext {
   @Override
   public boolean escapesBytes() {
     return get(SettingTable.BYTEA_OUTPUT) == SettingTable.ByteaOutput.ESCAPE;
+  }
+
+  /// Sets the source of [#objectNames].
+  public void objectNames(Supplier<@Nullable ObjectNames> source) {
+    objectNames = source;
+  }
+
+  @Override
+  public @Nullable ObjectNames objectNames() {
+    return objectNames.get();
   }
 }

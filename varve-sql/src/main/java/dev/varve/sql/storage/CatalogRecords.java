@@ -13,6 +13,7 @@ import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the catalog keyspace: a header, the entries and each table's counters.
@@ -45,7 +46,12 @@ record CatalogRecords(Keyspace keyspace) {
   Catalog readCatalog(IntSupplier ids) {
     return isReleased()
         ? ReleasedCatalog.read(values('t'), values('v'), values('g'), ids)
-        : Catalog.of(values('e').stream().map(EntryCodec::decode).toList());
+        : Catalog.of(
+            EntryCodec.decodeAll(
+                keyspace.entries(range('e'), Integer.MAX_VALUE).stream()
+                    .collect(
+                        Collectors.toMap(
+                            each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()))));
   }
 
   /// A catalog without a header is read as an empty released one.

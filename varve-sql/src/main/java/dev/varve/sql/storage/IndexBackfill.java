@@ -79,7 +79,8 @@ public final class IndexBackfill implements AutoCloseable {
   }
 
   private void scan(StatementContext context, Table table, Index current) {
-    IndexKeys keys = new IndexKeys(table, current, context.transaction.store.compiler);
+    IndexKeys keys =
+        new IndexKeys(table, current, context.transaction.store.compiler(context.schema()));
     int[] columns =
         current.isComputed()
             ? table.allColumns()

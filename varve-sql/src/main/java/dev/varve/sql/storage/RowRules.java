@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
@@ -64,13 +65,14 @@ public final class RowRules {
 
   private final Expression[] conditions;
 
-  private RowRules(Table table, Compiler compiler) {
+  private RowRules(Table table, Schema schema, Compiler compiler) {
     this.table = table;
     columns = table.columns().toArray(Column[]::new);
     defaults = new Expression[columns.length];
     for (int i = 0; i < columns.length; i++) {
       String sql =
           columns[i].generatedSql() != null ? columns[i].generatedSql() : columns[i].defaultSql();
+      sql = sql != null ? sql : schema.domainDefault(columns[i].type());
       defaults[i] =
           sql == null || columns[i].sequenceId() != 0
               ? (_, _) -> null
@@ -112,10 +114,10 @@ public final class RowRules {
     throw new IllegalArgumentException(index.name());
   }
 
-  static RowRules of(Table table, WriteSet rows) {
+  static RowRules of(Table table, WriteSet rows, Schema schema) {
     RowRules rules = rows.space.rules;
     if (rules == null || rules.table != table) {
-      rules = new RowRules(table, rows.owner.store.compiler);
+      rules = new RowRules(table, schema, rows.owner.store.compiler(schema));
       rows.space.rules = rules;
     }
     return rules;

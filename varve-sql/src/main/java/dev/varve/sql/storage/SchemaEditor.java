@@ -165,7 +165,7 @@ public final class SchemaEditor {
   /// Checks all rows against a `CHECK` constraint.
   public void validate(Table table, Check check) {
     RowRules.Expression condition =
-        transaction.store.compiler.compile(check.sql(), table.columns());
+        transaction.store.compiler(schema()).compile(check.sql(), table.columns());
     forEach(
         table,
         (_, row) -> {

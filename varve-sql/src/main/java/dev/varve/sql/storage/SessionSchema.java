@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// One session's view of the catalog. It returns the same [Schema] while neither the catalog nor
 /// the search path changes, by which cached plans are known to be current.
 final class SessionSchema {
+  final DomainChecks domains = new DomainChecks();
+
   private @Nullable String setting;
   private @Nullable String first;
   private String user = "";

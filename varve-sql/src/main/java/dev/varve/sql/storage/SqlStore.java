@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The committed SQL state of one store. A store must have only one instance at a time.
@@ -34,7 +35,7 @@ public final class SqlStore {
   private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
 
   final Storage storage;
-  final RowRules.Compiler compiler;
+  private final Function<Schema, RowRules.Compiler> compiler;
   final LockWaits lockWaits = new LockWaits();
   private final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
 
@@ -60,7 +61,7 @@ public final class SqlStore {
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
-  public SqlStore(Storage storage, RowRules.Compiler compiler) {
+  public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
     this.compiler = compiler;
     memory = new SqlMemory(storage);
@@ -80,6 +81,10 @@ public final class SqlStore {
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
     }
+  }
+
+  RowRules.Compiler compiler(Schema names) {
+    return compiler.apply(names);
   }
 
   /// Returns whether the store rejects all writes.

@@ -343,7 +343,7 @@ public final class SqlTransaction implements AutoCloseable {
     if (latest.catalog() != seen && !latest.catalog().hasSameTable(seen, table.id())) {
       throw conflict();
     }
-    TableRows rows = new TableRows(table, writes);
+    TableRows rows = new TableRows(table, writes, schema);
     rows.hold = hold;
     tables.put(table.id(), rows);
     return rows;

@@ -20,6 +20,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -115,6 +116,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   void schema(Schema changed) {
     schema = transaction.interrupts.schema(changed.catalog());
     transaction.changedSchema = schema;
+  }
+
+  @Override
+  public void checkDomain(DomainType domain, @Nullable Object value) {
+    transaction.interrupts.names.domains.check(this, domain, domain, value);
   }
 
   /// Returns the store, for memory reservations and spill files.

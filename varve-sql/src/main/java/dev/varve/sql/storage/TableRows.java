@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
 import dev.varve.sql.txn.ModeLock;
@@ -29,12 +30,12 @@ final class TableRows {
   private final byte @Nullable [] seriesPrefix;
   private final RowCodec codec = new RowCodec();
 
-  TableRows(Table table, WriteSet writes) {
+  TableRows(Table table, WriteSet writes, Schema schema) {
     this.table = table;
     this.writes = writes;
     transaction = writes.owner;
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
-    rules = RowRules.of(table, writes);
+    rules = RowRules.of(table, writes, schema);
     secondary = rules.secondary;
   }
 

@@ -81,7 +81,10 @@ public final class TableVerifier {
     List<IndexKeys> indexes =
         table.finishedIndexes().stream()
             .filter(this::isCheckable)
-            .map(index -> new IndexKeys(table, index, context.transaction.store.compiler))
+            .map(
+                index ->
+                    new IndexKeys(
+                        table, index, context.transaction.store.compiler(context.schema())))
             .toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];

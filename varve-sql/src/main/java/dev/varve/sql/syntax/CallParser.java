@@ -17,6 +17,21 @@ final class CallParser {
     this.queries = queries;
   }
 
+  /// Parses a call whose schema has been read. All functions are in both `pg_catalog` and `public`.
+  Expr qualified(List<Name> qualifiers) {
+    if (qualifiers.size() > 1) {
+      Tokens.requireDatabase(qualifiers.getFirst());
+    }
+    Name schema = qualifiers.getLast();
+    if (qualifiers.size() < 3
+        && (schema.text().equals("pg_catalog") || schema.text().equals("public"))) {
+      return call();
+    }
+    String name = schema.text() + "." + in.label().text();
+    in.expect("(");
+    return ordinary(name, schema.position());
+  }
+
   Expr call() {
     int at = in.position();
     String name = in.label().text();

@@ -86,6 +86,14 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// `CREATE TYPE` or `CREATE DOMAIN`.
+  record CreateType(Name name, TypeCommand body) implements CatalogCommand {
+    @Override
+    public String tag() {
+      return body instanceof TypeCommand.CreateDomain ? "CREATE DOMAIN" : "CREATE TYPE";
+    }
+  }
+
   /// An `ALTER` statement.
   sealed interface Alter extends CatalogCommand {
     /// Returns the kind of the object.
@@ -99,6 +107,9 @@ public sealed interface CatalogCommand {
 
   /// `RENAME TO` of a schema or a type.
   record Rename(ObjectKind kind, Name name, Name to) implements Alter {}
+
+  /// `ALTER TYPE` or `ALTER DOMAIN`.
+  record AlterType(ObjectKind kind, Name name, List<TypeCommand> changes) implements Alter {}
 
   /// `SET SCHEMA`.
   record SetSchema(ObjectKind kind, Name name, boolean ifExists, Name schema) implements Alter {}

@@ -52,6 +52,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (in.accept("schema")) {
       return new Ddl.OfCatalog(createSchema());
     }
+    if (in.at("type") || in.at("domain")) {
+      return new Ddl.OfCatalog(new UserTypeParser(in, queries.exprs).create());
+    }
     boolean orReplace = in.accept("or", "replace");
     Persistence persistence = persistence();
     int at = in.position();
@@ -174,11 +177,13 @@ record CatalogParser(Tokens in, QueryParser queries) {
     int end = afterName(only ? start + 1 : start);
     String action = in.peek(end).text() + " " + in.peek(end + 1).text();
     boolean single = in.peek(end + 2).kind() == Token.Kind.END || in.peek(end + 2).is(";");
+    boolean type = kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN;
     boolean common =
-        action.equals("set schema")
+        (type && action.equals("rename to"))
+            || action.equals("set schema")
             || action.equals("owner to")
             || (single && action.matches("set (un)?logged"));
-    if (kind == null || !(common || kind == ObjectKind.SCHEMA || kind == ObjectKind.VIEW)) {
+    if (kind == null || !(common || type || kind == ObjectKind.SCHEMA || kind == ObjectKind.VIEW)) {
       return null;
     }
     in.expect("alter");
@@ -188,6 +193,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
       in.next();
     }
     Name name = in.tableName();
+    if (type && !common) {
+      return new Ddl.OfCatalog(new UserTypeParser(in, queries.exprs).alter(kind, name));
+    }
     return kind == ObjectKind.VIEW && !common
         ? new Ddl.Alter(kind, name, ifExists, in.list(new ViewParser(in, queries)::change))
         : new Ddl.OfCatalog(action(kind, name, ifExists));

@@ -14,11 +14,22 @@ public sealed interface Expr {
   /// `?`, `?1` or `$1`; the index is zero-based.
   record Parameter(int index, int position) implements Expr {}
 
-  /// A column name with an optional table.
-  record ColumnName(@Nullable String table, String name, int position) implements Expr {}
+  /// A column name with an optional table, which may have a schema.
+  record ColumnName(@Nullable String schema, @Nullable String table, String name, int position)
+      implements Expr {
+    /// Creates a name without a schema.
+    public ColumnName(@Nullable String table, String name, int position) {
+      this(null, table, name, position);
+    }
+  }
 
   /// `*` or `table.*`.
-  record Star(@Nullable String table, int position) implements Expr {}
+  record Star(@Nullable String schema, @Nullable String table, int position) implements Expr {
+    /// Creates a star without a schema.
+    public Star(@Nullable String table, int position) {
+      this(null, table, position);
+    }
+  }
 
   /// `DEFAULT` in `VALUES` or `SET`.
   record Default(int position) implements Expr {}

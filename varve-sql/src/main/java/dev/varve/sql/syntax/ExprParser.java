@@ -42,7 +42,6 @@ final class ExprParser {
       Tokens.words(
           "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
               + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~");
-  private static final Set<String> LOOKUP_TYPES = Tokens.words("regclass regtype regproc");
 
   private final Tokens in;
   private final QueryParser queries;
@@ -153,7 +152,7 @@ final class ExprParser {
         in.expect("time", "zone");
         yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
       }
-      case CAST -> operator.equals("collate") ? collate(left) : cast(left, type(), at);
+      case CAST -> operator.equals("collate") ? collate(left) : new Expr.Cast(left, type(), at);
       default ->
           composites.atQuantifier()
               ? quantified(left, operator, at)
@@ -173,13 +172,6 @@ final class ExprParser {
     }
     in.next();
     return text;
-  }
-
-  /// A cast to one of PostgreSQL's object identifier types is a catalog lookup.
-  private static Expr cast(Expr operand, TypeName type, int at) {
-    return LOOKUP_TYPES.contains(type.name())
-        ? new Expr.Call(type.name(), List.of(operand), at)
-        : new Expr.Cast(operand, type, at);
   }
 
   private Expr is(Expr left, int at) {
@@ -384,24 +376,29 @@ final class ExprParser {
 
   private Expr typedLiteral(int at) {
     TypeName type = type();
-    return cast(new Expr.Literal(in.next().text(), at), type, at);
+    return new Expr.Cast(new Expr.Literal(in.next().text(), at), type, at);
   }
 
   private Expr column(int at) {
     in.reference();
-    String table = null;
-    String name = in.name().text();
-    for (int parts = 1; parts < 3 && in.accept("."); parts++) {
-      if (in.accept("*")) {
-        return new Expr.Star(name, at);
+    List<Name> parts = new ArrayList<>(List.of(in.name()));
+    boolean star = false;
+    while (!star && parts.size() < 4 && in.accept(".")) {
+      if (in.peek(1).is("(") && !in.at("*")) {
+        return calls.qualified(parts);
       }
-      if (name.equals("pg_catalog") && in.peek(1).is("(")) {
-        return calls.call();
-      }
-      table = name;
-      name = in.label().text();
+      star = in.at("*");
+      parts.add(star ? new Name(in.next().text(), at) : in.label());
     }
-    return composites.path(new Expr.ColumnName(table, name, at));
+    if (parts.size() == 4) {
+      Tokens.requireDatabase(parts.removeFirst());
+    }
+    String name = parts.removeLast().text();
+    String table = parts.isEmpty() ? null : parts.removeLast().text();
+    String schema = parts.isEmpty() ? null : parts.removeLast().text();
+    return star
+        ? new Expr.Star(schema, table, at)
+        : composites.path(new Expr.ColumnName(schema, table, name, at));
   }
 
   private Expr caseExpression(int at) {

@@ -63,9 +63,7 @@ public final class Identifiers {
       return null;
     }
     Expr argument = call.arguments().getFirst();
-    if (argument instanceof Expr.Call lookup && lookup.name().equals("regclass")) {
-      argument = lookup.arguments().getFirst();
-    } else if (argument instanceof Expr.Cast cast && cast.type().name().equals("regclass")) {
+    if (argument instanceof Expr.Cast cast && cast.type().name().equals("regclass")) {
       argument = cast.operand();
     }
     return argument instanceof Expr.Literal(String name, _) ? Name.parse(name) : null;
@@ -179,5 +177,17 @@ public final class Identifiers {
       copied = last.end();
     }
     return result.append(sql, copied, sql.length()).toString();
+  }
+
+  /// Returns the offsets of the string literals with this value.
+  public static List<Integer> strings(String sql, String value) {
+    List<Integer> offsets = new ArrayList<>();
+    Lexer lexer = new Lexer(sql);
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      if (token.kind() == Token.Kind.STRING && token.text().equals(value)) {
+        offsets.add(token.start());
+      }
+    }
+    return offsets;
   }
 }

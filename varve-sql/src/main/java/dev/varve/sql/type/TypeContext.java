@@ -41,6 +41,11 @@ public interface TypeContext {
   /// Charges memory that is needed briefly, as for building a large value.
   default void chargeScratch(long bytes) {}
 
+  /// Returns the names for `regclass` and its relatives, or null without a catalog.
+  default @Nullable ObjectNames objectNames() {
+    return null;
+  }
+
   /// Throws unless a value of the domain's base type satisfies the domain's constraints.
   default void checkDomain(DomainType domain, @Nullable Object value) {}
 }

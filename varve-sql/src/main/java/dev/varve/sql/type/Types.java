@@ -27,6 +27,11 @@ public final class Types {
           JsonbType.JSONB,
           JsonPathType.JSONPATH,
           NameType.NAME,
+          ObjectIdType.REGCLASS.type(),
+          ObjectIdType.REGNAMESPACE.type(),
+          ObjectIdType.REGPROC.type(),
+          ObjectIdType.REGROLE.type(),
+          ObjectIdType.REGTYPE.type(),
           RowType.RECORD,
           TimeTzType.TYPE);
 

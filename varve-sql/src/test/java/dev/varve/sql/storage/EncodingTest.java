@@ -74,7 +74,7 @@ class EncodingTest {
       SqlStore tables =
           new SqlStore(
               () -> store,
-              (_, _) -> {
+              _ -> {
                 throw new AssertionError();
               });
       Table table = tables.schema().table("t");

@@ -140,3 +140,74 @@ DROP TABLE same => ok
 b: CREATE VIEW late AS SELECT * FROM same => @blocks
 COMMIT => ok
 b: ... => error 42P01
+
+## columns and functions with a schema
+CREATE SCHEMA a => ok
+CREATE SCHEMA b => ok
+CREATE TABLE a.t (n int) => ok
+CREATE TABLE b.t (n int) => ok
+INSERT INTO a.t VALUES (1) => ok 1
+INSERT INTO b.t VALUES (2) => ok 1
+SELECT a.t.n, b.t.n, b.t.* FROM a.t, b.t => 1|2|2
+SELECT b.t.n FROM a.t => error 42P01
+SELECT a.t.n FROM a.t AS t => error 42P01
+SELECT a.t.m FROM a.t => error 42703
+SELECT 1 FROM a.t, a.t => error 42712
+SELECT (SELECT a.t.n + b.t.n FROM b.t) FROM a.t => 3
+UPDATE a.t SET n = b.t.n + a.t.n FROM b.t RETURNING a.t.n => 3
+SET search_path = a => ok
+CREATE VIEW b.v AS SELECT a.t.n AS x, b.t.n AS y FROM t, b.t => ok
+ALTER SCHEMA a RENAME TO c => ok
+SELECT * FROM b.v => 3|2
+SELECT pg_catalog.upper('x'), 1::pg_catalog.int8 => X|1
+SELECT b.upper('x') => error 42883
+SELECT 1::b.int8 => error 42704
+SELECT 1::nowhere.int8 => error 3F000
+SELECT varve.b.t.n FROM varve.b.t => @varve 2
+
+## names in defaults and checks
+CREATE SCHEMA app => ok
+SET search_path = app => ok
+CREATE SEQUENCE counter => ok
+CREATE TYPE size AS ENUM ('s', 'l') => ok
+CREATE TABLE public.t (code text DEFAULT 'c' || nextval('counter'), n bigint DEFAULT nextval('counter'), label text CHECK (label::size > 's')) => ok
+CREATE VIEW public.next AS SELECT nextval('counter') => ok
+RESET search_path => ok
+CREATE SEQUENCE counter START 100 => ok
+INSERT INTO t (label) VALUES ('l') RETURNING code, n => c1|2
+ALTER SEQUENCE app.counter RENAME TO tally => ok
+ALTER TYPE app.size RENAME TO fit => ok
+ALTER SCHEMA app RENAME TO shop => ok
+ALTER TYPE shop.fit SET SCHEMA public => ok
+INSERT INTO t (label) VALUES ('l') RETURNING code, n => c3|4
+INSERT INTO t (label) VALUES ('s') => error 23514
+SELECT * FROM next => 7
+SELECT column_default FROM information_schema.columns WHERE table_name = 't' AND column_name = 'n' => nextval('shop.tally'::regclass)
+DROP SEQUENCE shop.tally => error 2BP01
+DROP TYPE fit => error 2BP01
+DROP SEQUENCE shop.tally CASCADE => ok
+DROP TYPE fit CASCADE => ok
+INSERT INTO t (label) VALUES ('other') RETURNING * => NULL|NULL|other
+SELECT * FROM next => error 42P01
+
+## object identifiers
+CREATE SCHEMA s => ok
+CREATE TABLE s."Mixed" (n int PRIMARY KEY) => ok
+CREATE TYPE s.mood AS ENUM ('ok') => ok
+SELECT 's."Mixed"'::regclass, 's."Mixed_pkey"'::regclass, 'pg_class'::regclass::oid, 0::regclass, 7::regclass => s."Mixed"|s."Mixed_pkey"|1259|-|7
+SELECT 's.Mixed'::regclass => error 42P01
+SELECT to_regclass('nothing'), to_regclass('s."Mixed"'), to_regtype('nothing'), to_regnamespace('s'), to_regnamespace('z'), to_regproc('nothing'), to_regrole('nobody') => NULL|s."Mixed"|NULL|s|NULL|NULL|NULL
+SELECT relname FROM pg_class WHERE oid = 's."Mixed"'::regclass => Mixed
+SELECT oid::regclass, relnamespace::regnamespace, reltype::regtype FROM pg_class WHERE relname = 'Mixed' => s."Mixed"|s|s."Mixed"
+SELECT 'int4'::regtype, 'varchar(3)[]'::regtype, 's.mood[]'::regtype, 23::regtype::text, 'integer'::regtype::int, 'now'::regproc => integer|character varying[]|s.mood[]|integer|23|now
+SELECT pg_typeof(1), pg_typeof('ok'::s.mood), pg_typeof(NULL), format_type('s.mood'::regtype, NULL), pg_typeof(1) = 'integer'::regtype => integer|s.mood|unknown|s.mood|t
+SELECT typinput = 'pg_catalog.array_in'::regproc, typinput FROM pg_type WHERE typname = '_int4' => t|array_in
+SELECT 'z'::regnamespace => error 3F000
+SELECT 'z'::regtype => error 42704
+SELECT 'z'::regclass => @types error 42P01
+CREATE TABLE watched (r regclass PRIMARY KEY) => ok
+INSERT INTO watched VALUES ('s."Mixed"'), ('watched') => ok 2
+ALTER TABLE s."Mixed" RENAME TO plain => ok
+SET search_path = s, public => ok
+SELECT r, r::text FROM watched WHERE r IN ('plain', 'pg_type') => plain|plain
+SELECT 'watched'::regclass AS a, 'text'::regtype AS b => @types a regclass, b regtype

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
@@ -69,7 +70,7 @@ public final class Binder {
   /// The id of the innermost view that is being expanded, or 0.
   int view;
 
-  private final @Nullable Schema schema;
+  private final Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
   private @Nullable CurrentRow currentRow;
@@ -77,16 +78,17 @@ public final class Binder {
   private int tables;
   private LongConsumer memory = _ -> {};
   private boolean counting = true;
+  private boolean allowsQueries = true;
   private long bytes;
 
-  /// Creates a binder. Without a schema it accepts no queries.
-  public Binder(@Nullable Schema schema, FunctionRegistry functions, List<SqlType> parameterTypes) {
+  /// Creates a binder for an administrator's statement.
+  public Binder(Schema schema, FunctionRegistry functions, List<SqlType> parameterTypes) {
     this(schema, functions, parameterTypes, null);
   }
 
   /// Creates a binder for a user's statement. A null user is an administrator.
   public Binder(
-      @Nullable Schema schema,
+      Schema schema,
       FunctionRegistry functions,
       List<SqlType> parameterTypes,
       @Nullable String reader) {
@@ -95,6 +97,13 @@ public final class Binder {
     this.functions = functions;
     this.parameterTypes = parameterTypes;
     types = new Coercion(parameterTypes);
+  }
+
+  /// Creates a binder that accepts no queries.
+  public static Binder forExpressions(Schema schema, FunctionRegistry functions) {
+    Binder binder = new Binder(schema, functions, List.of());
+    binder.allowsQueries = false;
+    return binder;
   }
 
   /// Binds a query or a statement that changes rows.
@@ -167,6 +176,23 @@ public final class Binder {
     return new StoredQuery(sql, resolver.bindings(), true);
   }
 
+  /// Binds an expression over the given columns, and returns it with the meaning of its names.
+  public StoredQuery resolve(String sql, List<Column> columns) {
+    resolver.startRecording();
+    var _ =
+        bind(
+            Parser.parseExpression(sql),
+            columns.stream().map(c -> new Var(c.name(), c.type())).toList());
+    return new StoredQuery(sql, resolver.bindings(), true);
+  }
+
+  /// Returns the number of columns that the query of a view or materialized view yields now.
+  public int width(Entry entry) {
+    StoredQuery query = requireNonNull(entry.query());
+    return resolver.inside(
+        query, () -> bindQuery((Query) Parser.parse(query.sql()).statement()).columns().size());
+  }
+
   /// Returns a materialized view without data that the statement reads, or null.
   public @Nullable Entry unpopulated() {
     for (Use use : uses) {
@@ -206,11 +232,11 @@ public final class Binder {
   }
 
   Schema schema() {
-    return requireNonNull(schema);
+    return schema;
   }
 
   QueryBinder queries() {
-    if (schema == null) {
+    if (!allowsQueries) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "a subquery is not allowed in DEFAULT or CHECK");
     }
@@ -240,7 +266,7 @@ public final class Binder {
   }
 
   boolean allowsQueries() {
-    return schema != null;
+    return allowsQueries;
   }
 
   void charge(long more) {

@@ -5,7 +5,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -52,10 +54,19 @@ final class Coercion {
 
   Scalar cast(Scalar value, SqlType type) {
     expect(value, type);
-    if (value instanceof Scalar.Constant constant && isUntyped(value) && type.domain() == null) {
+    if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {
       return SessionTime.literal(constant, type);
     }
     return Scalars.cast(value, type);
+  }
+
+  /// Domains and object names are applied when the statement runs, with its catalog.
+  private static boolean needsCatalog(SqlType type) {
+    return type.domain() != null
+        || ObjectIdType.isIn(type)
+        || (type.isArray() && needsCatalog(type.element()))
+        || (type.definition() instanceof RowType row
+            && row.fields().stream().anyMatch(field -> needsCatalog(field.type())));
   }
 
   /// Evaluates `CAST`.
@@ -139,7 +150,7 @@ final class Coercion {
         type.isNumeric() || (type.isDateTime() && type.kind() != SqlType.Kind.TIMESTAMPTZ);
     result.replaceAll(
         value ->
-            mixes || value.type().isSame(type)
+            (mixes && value.type().kind() != SqlType.Kind.OTHER) || value.type().isSame(type)
                 ? adopt(value, type)
                 : cast(value, type.unconstrained()));
     return result;

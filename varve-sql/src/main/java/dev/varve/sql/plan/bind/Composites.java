@@ -3,6 +3,8 @@ package dev.varve.sql.plan.bind;
 import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.function.ArrayAccess;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
@@ -10,6 +12,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.ArrayValue;
@@ -123,9 +126,7 @@ record Composites(Binder binder, Scope scope) {
     List<Scalar> values = new ArrayList<>();
     for (Expr operand : operands) {
       if (operand instanceof Expr.Star star) {
-        scope
-            .expand(star.table(), star.position())
-            .forEach(field -> values.add(scope.mention(field, star.position())));
+        scope.expand(star).forEach(field -> values.add(scope.mention(field, star.position())));
       } else if (is(operand, "fields")) {
         values.addAll(fields(exprs().bind(((Expr.Operation) operand).operands().getFirst())));
       } else {
@@ -145,10 +146,7 @@ record Composites(Binder binder, Scope scope) {
   Scalar wholeRow(List<Scope.Field> fields, int position) {
     List<Scalar> values =
         fields.stream().<Scalar>map(field -> scope.mention(field, position)).toList();
-    RowType type =
-        RowType.anonymous(
-            fields.stream().map(Scope.Field::name).toList(),
-            values.stream().map(Scalar::type).toList());
+    RowType type = typeOf(fields);
     boolean optional =
         !fields.isEmpty() && fields.stream().allMatch(field -> field.column().isPadded());
     return call(
@@ -160,6 +158,24 @@ record Composites(Binder binder, Scope scope) {
                 ? null
                 : new RowValue(type, a.values()),
         ACCEPTS_NULL);
+  }
+
+  /// All the columns of a table make a value of its row type.
+  private static RowType typeOf(List<Scope.Field> fields) {
+    Table table = fields.isEmpty() ? null : fields.getFirst().column().table();
+    boolean whole = table != null && !table.isVirtual() && table.columns().size() == fields.size();
+    for (int i = 0; whole && i < fields.size(); i++) {
+      Var column = fields.get(i).column();
+      whole =
+          column.table() == table
+              && column.ordinal() == i
+              && requireNonNull(table).columns().get(i).name().equals(fields.get(i).name());
+    }
+    return whole
+        ? rowType(UserTypes.of(requireNonNull(table)))
+        : RowType.anonymous(
+            fields.stream().map(Scope.Field::name).toList(),
+            fields.stream().map(field -> field.column().type()).toList());
   }
 
   static RowType rowType(SqlType type) {

@@ -39,6 +39,8 @@ final class ExprBinder {
           "float8",
           "numeric");
 
+  private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
+
   private final Binder binder;
   private final Coercion types;
   private final Scope scope;
@@ -108,8 +110,7 @@ final class ExprBinder {
           if (e.table() == null) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "* is not allowed here");
           }
-          yield new Composites(binder, scope)
-              .wholeRow(scope.expand(e.table(), e.position()), e.position());
+          yield new Composites(binder, scope).wholeRow(scope.expand(e), e.position());
         }
         case Expr.Default _ ->
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed here");
@@ -256,11 +257,16 @@ final class ExprBinder {
       SqlType type = cast(Scalars.NULL, cast.type()).type();
       return types.cast(new Composites(binder, scope).array(array.operands(), type), type);
     }
-    return cast(bind(cast.operand()), cast.type());
+    Scalar named =
+        cast.operand() instanceof Expr.Literal(String text, int at)
+                && cast.type().name().startsWith("reg")
+            ? binder.resolver.objectId(text, at, binder.resolver.type(cast.type()))
+            : null;
+    return named != null ? named : cast(bind(cast.operand()), cast.type());
   }
 
   private Scalar cast(Scalar value, TypeName name) {
-    return types.castExplicitly(value, name.builtIn());
+    return types.castExplicitly(value, binder.resolver.type(name));
   }
 
   private Scalar choice(Expr.Case expr) {
@@ -322,6 +328,13 @@ final class ExprBinder {
                       .filter(binder.functions::isAggregate)
                       .toList()));
     }
+    if (SEQUENCE_FUNCTIONS.contains(name)
+        && !arguments.isEmpty()
+        && arguments.getFirst() instanceof Expr.Literal(String _, int at)) {
+      arguments = new ArrayList<>(arguments);
+      arguments.set(
+          0, new Expr.Cast(arguments.getFirst(), new TypeName("regclass", List.of(), at), at));
+    }
     if (name.equals("if") && arguments.size() == 3) {
       return choice(
           new Expr.Case(
@@ -342,7 +355,7 @@ final class ExprBinder {
       if (name.equals("knn_search") && !args.isEmpty()) {
         binder.readsTableOf(args.getFirst());
       }
-      return function(SearchCalls.rewrite(binder.functions, name, args), args);
+      return function(SearchCalls.rewrite(binder, name, args), args);
     }
     if (!args.isEmpty()
         && (name.equals("coalesce") || name.equals("ifnull") || name.equals("nvl"))) {

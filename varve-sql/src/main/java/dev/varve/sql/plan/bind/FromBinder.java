@@ -18,8 +18,10 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -31,7 +33,9 @@ final class FromBinder {
   record Source(Rel plan, List<Field> fields) {}
 
   private final Binder binder;
-  private final Set<String> aliases = new HashSet<>();
+
+  /// Each alias, with the schemas of the tables that have it as their own name.
+  private final Map<String, Set<String>> aliases = new HashMap<>();
 
   FromBinder(Binder binder) {
     this.binder = binder;
@@ -40,7 +44,7 @@ final class FromBinder {
   /// Binds an entry; `preceding` holds the columns that a lateral entry may read.
   Source bind(Query.From from, Scope outer, List<Field> preceding) {
     return switch (from) {
-      case Query.Named f -> source(f.alias(), named(f, outer).renamed(f.columns()));
+      case Query.Named f -> named(f, outer);
       case Query.Derived f ->
           source(
               f.alias(),
@@ -57,9 +61,27 @@ final class FromBinder {
   }
 
   Source source(Name alias, Relation relation) {
+    return source(alias, null, relation);
+  }
+
+  private Source source(Query.Named table, Relation relation) {
+    boolean aliased = table.alias().position() != table.name().position();
+    return source(
+        table.alias(),
+        aliased ? null : binder.resolver.qualifier(table.name()),
+        relation.renamed(table.columns()));
+  }
+
+  /// Tables of different schemas may share a name.
+  private Source source(Name alias, @Nullable String schema, Relation relation) {
     binder.countTable(alias.position());
     binder.charge((long) Binder.COLUMN_BYTES * relation.columns().size());
-    if (!alias.text().isEmpty() && !aliases.add(alias.text())) {
+    Set<String> others =
+        aliases.putIfAbsent(
+            alias.text(), schema == null ? Set.of() : new HashSet<>(Set.of(schema)));
+    if (!alias.text().isEmpty()
+        && others != null
+        && (schema == null || others.isEmpty() || !others.add(schema))) {
       throw new SqlException(
               SqlState.DUPLICATE_ALIAS,
               "table name " + Names.quote(alias.text()) + " is used twice; give one use an alias")
@@ -67,7 +89,7 @@ final class FromBinder {
     }
     binder.locking.entry(alias.text(), relation.plan());
     if (!relation.columns().isEmpty()) {
-      return new Source(relation.plan(), Scope.fields(alias.text(), relation));
+      return new Source(relation.plan(), Scope.fields(schema, alias.text(), relation));
     }
     // An entry without columns still has its alias, which stands for an empty row.
     Projection whole = new Projection(relation.plan());
@@ -75,21 +97,22 @@ final class FromBinder {
     return new Source(whole.over(relation.plan()), List.of(field));
   }
 
-  private Relation named(Query.Named from, Scope outer) {
+  private Source named(Query.Named from, Scope outer) {
     String name = from.name().text();
     for (Scope scope : outer.chain()) {
       Supplier<@Nullable Relation> commonTable = scope.commonTables.get(name);
       Relation rows =
           commonTable == null || from.name().schema() != null ? null : commonTable.get();
       if (rows != null) {
-        return rows;
+        return source(from.alias(), rows.renamed(from.columns()));
       }
     }
-    return new RelationBinder(binder).read(from);
+    return source(from, new RelationBinder(binder).read(from));
   }
 
-  Relation table(Query.Named from) {
-    return new RelationBinder(binder).target(from);
+  /// Binds the table that a statement changes.
+  Source target(Query.Named from) {
+    return source(from, new RelationBinder(binder).target(from));
   }
 
   private Source aliased(Query.Aliased from, Scope outer, List<Field> preceding) {

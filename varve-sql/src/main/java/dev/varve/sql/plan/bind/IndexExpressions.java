@@ -41,6 +41,8 @@ public record IndexExpressions(List<Scalar> key, Scalar predicate) {
       columns.put(named.getLast(), scan.columns().get(named.size() - 1));
     }
     return Scalars.replace(
-        new Binder(schema, functions, List.of()).bind(Parser.parseExpression(sql), named), columns);
+        Binder.forExpressions(schema.forStoredText(), functions)
+            .bind(Parser.parseExpression(sql), named),
+        columns);
   }
 }

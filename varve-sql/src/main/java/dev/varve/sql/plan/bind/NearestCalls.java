@@ -8,8 +8,6 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -37,8 +35,7 @@ record NearestCalls(Binder binder) {
             .map(value -> binder.types.require(value, SqlType.DOUBLE, "a coordinate"))
             .toList();
     binder.readsTableOf(column);
-    Name table = new Name(column.table().name(), 0);
-    Relation rows = new FromBinder(binder).table(new Query.Named(table, table, List.of()));
+    Relation rows = RelationBinder.scan(column.table(), column.table().name());
     Var point = rows.columns().get(column.ordinal());
     point.markUsed();
     Projection measured = new Projection(rows.plan());

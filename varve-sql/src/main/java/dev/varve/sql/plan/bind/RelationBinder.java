@@ -81,7 +81,7 @@ record RelationBinder(Binder binder) {
             Scope.empty());
   }
 
-  private static Relation scan(Table table, String alias) {
+  static Relation scan(Table table, String alias) {
     List<Var> columns = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (Column column : table.columns()) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.StoredQuery;
@@ -8,13 +9,21 @@ import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
 import dev.varve.sql.catalog.StoredQuery.Form;
 import dev.varve.sql.catalog.StoredQuery.Mention;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.ObjectId;
+import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +73,59 @@ final class Resolver {
         : schema().relation(name);
   }
 
+  SqlType type(TypeName name) {
+    Name written = new Name(name.schema(), name.name(), name.position());
+    Binding binding = binding(true, written);
+    Entry entry =
+        binding != null
+            ? binder.schema().entry(binding.id())
+            : pinned != null ? null : UserTypes.findEntry(binder.schema(), name);
+    if (entry != null) {
+      note(written, Form.TYPE, entry, List.of());
+    }
+    return UserTypes.resolve(binder.schema(), name, entry);
+  }
+
+  /// Binds a string that is cast to `regclass` or `regtype`, so that a stored text depends on the
+  /// entry that it names. Returns null if it names none.
+  @Nullable Scalar objectId(String text, int position, SqlType target) {
+    boolean type = target.definition().equals(ObjectIdType.REGTYPE);
+    if (!(type || target.definition().equals(ObjectIdType.REGCLASS))
+        || target.domain() != null
+        || !text.matches("(?s)[^-\\d][^\\[(]*")) {
+      return null;
+    }
+    Name parsed = Name.parse(text);
+    Name name = new Name(parsed.schema(), parsed.text(), position);
+    Binding binding = binding(type, name);
+    Entry entry =
+        binding != null
+            ? binder.schema().catalog().find(binding.id())
+            : pinned != null
+                ? null
+                : type
+                    ? UserTypes.findEntry(binder.schema(), Parser.parseType(text))
+                    : binder.schema().findIndexOwner(name) != null
+                        ? null
+                        : binder.schema().relation(name);
+    if (entry == null || entry.id() == 0) {
+      return null;
+    }
+    note(type, name, Form.LITERAL, entry, List.of());
+    long oid = type ? Oids.ofType(entry.id()) : Oids.of(entry.id());
+    return new Scalar.Constant(
+        new ObjectId((ObjectIdType) target.definition(), oid, binder.schema().displayName(entry)),
+        target);
+  }
+
+  /// Returns the schema by which a column can name a table in `FROM`. Inside a view the table may
+  /// have moved, so the empty string then stands for any.
+  String qualifier(Name table) {
+    return pinned != null
+        ? Objects.requireNonNullElse(table.schema(), "")
+        : binder.schema().namespace(relation(table)).name();
+  }
+
   /// Inside a view, only system objects are looked up by name.
   private Schema schema() {
     return pinned == null
@@ -77,10 +139,14 @@ final class Resolver {
 
   /// Notes a name of the statement itself, and the variables for the columns that it shows, if any.
   void note(Name name, Form form, Entry entry, List<Var> columns) {
+    note(form == Form.TYPE, name, form, entry, columns);
+  }
+
+  private void note(boolean type, Name name, Form form, Entry entry, List<Var> columns) {
     if (recorded != null && binder.view == 0) {
       Found found =
           recorded.computeIfAbsent(
-              new Written(form == Form.TYPE, name.schema(), name.text()),
+              new Written(type, name.schema(), name.text()),
               _ ->
                   new Found(
                       entry.id(), new ArrayList<>(), new LinkedHashSet<>(), new ArrayList<>()));

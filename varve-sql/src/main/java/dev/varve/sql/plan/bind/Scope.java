@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
@@ -15,7 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// The names visible at one level of a query.
 final class Scope {
   /// A column under a table alias. A hidden column is reachable only with the alias.
-  record Field(String table, String name, Var column, boolean hidden) {
+  ///
+  /// @param schema set if the alias is the table's own name; see [Resolver#qualifier]
+  record Field(String table, String name, Var column, boolean hidden, @Nullable String schema) {
+    Field(String table, String name, Var column, boolean hidden) {
+      this(table, name, column, hidden, null);
+    }
+
     /// Creates the field for an alias that stands for a single value, as that of a function does.
     static Field whole(String table, Var column) {
       return new Field(table, "", column, true);
@@ -26,7 +33,16 @@ final class Scope {
     }
 
     Field hide() {
-      return new Field(table, name, column, true);
+      return new Field(table, name, column, true, schema);
+    }
+
+    /// Returns whether the schema that was written before the table, if any, fits.
+    boolean isIn(@Nullable String written) {
+      return written == null
+          || written.equals(schema)
+          || (schema != null
+              && written.equals(Namespace.TEMPORARY)
+              && schema.startsWith(written + "_"));
     }
   }
 
@@ -61,9 +77,14 @@ final class Scope {
   }
 
   static List<Field> fields(String table, Relation relation) {
+    return fields(null, table, relation);
+  }
+
+  static List<Field> fields(@Nullable String schema, String table, Relation relation) {
     List<Field> fields = new ArrayList<>();
     for (int i = 0; i < relation.names().size(); i++) {
-      fields.add(new Field(table, relation.names().get(i), relation.columns().get(i), false));
+      fields.add(
+          new Field(table, relation.names().get(i), relation.columns().get(i), false, schema));
     }
     return fields;
   }
@@ -83,9 +104,10 @@ final class Scope {
       if (field != null) {
         return scope.mention(field, name.position());
       }
-      if (name.table() != null
-          && scope.fields.stream().anyMatch(f -> f.table.equals(name.table()))) {
-        throw unknownColumn(name, scope.expand(name.table(), name.position()));
+      List<Field> named =
+          name.table() == null ? List.of() : scope.fieldsOf(name.schema(), name.table());
+      if (!named.isEmpty()) {
+        throw unknownColumn(name, named);
       }
     }
     for (Scope scope = this; scope != null && name.table() == null; scope = scope.parent) {
@@ -125,7 +147,7 @@ final class Scope {
   /// Looks a name up at this level only.
   @Nullable Field find(Expr.ColumnName name) {
     Field found = null;
-    for (Field field : fields) {
+    for (Field field : name.schema() == null ? fields : fieldsOf(name.schema(), name.table())) {
       if (field.name.equals(name.name())
           && (name.table() == null ? !field.hidden : field.table.equals(name.table()))) {
         if (found != null) {
@@ -143,10 +165,11 @@ final class Scope {
   }
 
   /// Returns the fields of `*` or `table.*`.
-  List<Field> expand(@Nullable String table, int position) {
+  List<Field> expand(Expr.Star star) {
+    String table = star.table();
+    int position = star.position();
     for (Scope scope = this; scope != null; scope = table == null ? null : scope.parent) {
-      List<Field> found =
-          scope.fields.stream().filter(f -> table == null || f.table.equals(table)).toList();
+      List<Field> found = table == null ? scope.fields : scope.fieldsOf(star.schema(), table);
       if (!found.isEmpty()) {
         return found.stream().filter(f -> (table != null || !f.hidden) && f.isInStar()).toList();
       }
@@ -154,6 +177,12 @@ final class Scope {
     throw table == null
         ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)
         : unknownTable(table, position);
+  }
+
+  private List<Field> fieldsOf(@Nullable String schema, @Nullable String table) {
+    List<Field> named = fields.stream().filter(f -> f.table.equals(table)).toList();
+    List<Field> exact = named.stream().filter(f -> f.isIn(schema)).toList();
+    return exact.isEmpty() ? named.stream().filter(f -> "".equals(f.schema)).toList() : exact;
   }
 
   private List<Field> visible() {

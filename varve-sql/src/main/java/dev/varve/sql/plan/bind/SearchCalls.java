@@ -1,10 +1,11 @@
 package dev.varve.sql.plan.bind;
 
-import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -20,8 +21,8 @@ final class SearchCalls {
   }
 
   /// Appends the index's name to the arguments, and returns the function to call.
-  static String rewrite(FunctionRegistry functions, String name, List<Scalar> args) {
-    if (!functions.contains(Scalar.Call.MATCHES)) {
+  static String rewrite(Binder binder, String name, List<Scalar> args) {
+    if (!binder.functions.contains(Scalar.Call.MATCHES)) {
       throw new SqlException(
           SqlState.UNDEFINED_FUNCTION, name + " needs dev.varve:varve-search on the class path");
     }
@@ -33,7 +34,9 @@ final class SearchCalls {
               ? "expected MATCH(column, ...) AGAINST(query)"
               : "expected KNN_SEARCH(column, vector, count)");
     }
-    String index = find(text ? "text" : "vector", args.subList(0, text ? args.size() - 1 : 1));
+    String index =
+        find(
+            binder.schema(), text ? "text" : "vector", args.subList(0, text ? args.size() - 1 : 1));
     if (!text && index.isEmpty()) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT,
@@ -44,7 +47,8 @@ final class SearchCalls {
     return text ? "match" : name;
   }
 
-  private static String find(String kind, List<Scalar> columns) {
+  /// The name has its schema if the search path would not find this index.
+  private static String find(Schema schema, String kind, List<Scalar> columns) {
     Table table = columns.getFirst() instanceof Var first ? first.table() : null;
     if (table == null) {
       return "";
@@ -59,7 +63,11 @@ final class SearchCalls {
                 index.kind().equals(kind)
                     && index.columns().size() == positions.size()
                     && positions.containsAll(index.columns()))
-        .map(Index::name)
+        .map(
+            index ->
+                schema.findIndexOwner(index.name()) == table
+                    ? index.name()
+                    : new Name(schema.schemaName(table), index.name(), -1).sql())
         .findFirst()
         .orElse("");
   }

@@ -19,7 +19,7 @@ record SelectList(List<Scalar> values, List<String> names) {
     SelectList list = new SelectList(new ArrayList<>(), new ArrayList<>());
     for (Query.Item item : items) {
       if (item.expr() instanceof Expr.Star star) {
-        for (Scope.Field field : scope.expand(star.table(), star.position())) {
+        for (Scope.Field field : scope.expand(star)) {
           list.values.add(scope.mention(field, star.position()));
           list.names.add(field.name());
         }

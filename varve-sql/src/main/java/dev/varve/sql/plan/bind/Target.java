@@ -47,7 +47,7 @@ final class Target {
   Target(Binder binder, FromBinder from, Query.Named target) {
     this.binder = binder;
     name = target.name();
-    source = from.source(target.alias(), from.table(target));
+    source = from.target(target);
     scan = descend(source.plan(), null);
     if (!relations.isEmpty()
         && (scan.table().isVirtual()

@@ -11,6 +11,7 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,8 @@ final class SearchPlanner {
     List<Scalar> args = call.args();
     int width = index.columns().size();
     if (args.size() < width + 2
-        || !args.getLast().equals(new Scalar.Constant(index.name(), SqlType.TEXT))
+        || !(args.getLast() instanceof Scalar.Constant(String name, SqlType _))
+        || !(name.equals(index.name()) || name.endsWith("." + Parser.quote(index.name())))
         || !index.columns().stream()
             .allMatch(i -> args.subList(0, width).contains(scan.columns().get(i)))) {
       return null;

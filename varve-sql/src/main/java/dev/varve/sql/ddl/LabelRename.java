@@ -1,0 +1,90 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Enumeration;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.type.SqlException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Renames an enum's label, also where views and stored expressions have it as a string.
+///
+/// A string stands for the label if the text fails to bind with a string that is no label there.
+record LabelRename(DdlContext ddl, Entry type, String from, String to) {
+  void apply(Enumeration renamed) {
+    Schema before = ddl.schema();
+    TypeChanges changes = new TypeChanges(ddl);
+    ddl.editor().set(before.with(renamed));
+    List<Integer> affected = changes.readers(changes.update(type));
+    for (int id : affected) {
+      rewrite(before, id);
+    }
+    for (int id : affected) {
+      Entry entry = ddl.schema().entry(id);
+      StoredQuery query = entry.query();
+      if (query != null && !query.exact()) {
+        changes.verify(before, id, type.id());
+        ddl.put(withQuery(entry, binder(ddl.schema()).refine(query)));
+      }
+    }
+    affected.forEach(id -> changes.verify(before, id, type.id()));
+  }
+
+  private void rewrite(Schema before, int id) {
+    Entry old = before.entry(id);
+    Map<String, String> texts = new HashMap<>();
+    for (StoredExpressions.Text text : StoredExpressions.of(old.definition())) {
+      texts.put(text.key(), renamed(text.sql(), sql -> text.with(sql).check(ddl, before)));
+    }
+    Entry entry = ddl.schema().entry(id);
+    entry =
+        entry.with(
+            StoredExpressions.replace(
+                ddl, entry, text -> texts.getOrDefault(text.key(), text.sql())));
+    StoredQuery query = old.query();
+    if (query != null) {
+      String sql =
+          renamed(
+              query.sql(),
+              trial -> binder(before).refine(new StoredQuery(trial, query.bindings(), false)));
+      // The offsets in the bindings are refined once every view has its new text.
+      entry =
+          sql.equals(query.sql())
+              ? entry
+              : withQuery(entry, new StoredQuery(sql, query.bindings(), false));
+    }
+    ddl.put(entry);
+  }
+
+  private static Entry withQuery(Entry entry, StoredQuery query) {
+    return entry.definition() instanceof View view
+        ? entry.with(view.withQuery(query))
+        : entry.withSource(query);
+  }
+
+  private Binder binder(Schema schema) {
+    return new Binder(schema, ddl.functions(), List.of());
+  }
+
+  private String renamed(String sql, Consumer<String> bindBefore) {
+    Map<Integer, String> labels = new HashMap<>();
+    String prefix =
+        "invalid input value for enum " + ((Enumeration) type.definition()).labels() + ":";
+    for (int position : Identifiers.strings(sql, from)) {
+      try {
+        bindBefore.accept(Identifiers.replace(sql, Map.of(position, to)));
+      } catch (SqlException e) {
+        if (e.reason().contains(prefix)) {
+          labels.put(position, to);
+        }
+      }
+    }
+    return Identifiers.replace(sql, labels);
+  }
+}

@@ -1,0 +1,238 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Definition;
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryCodec;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// Brings a new version of a type to the entries that use it.
+///
+/// A column holds its type's whole definition, so that no value needs the catalog. The stored form
+/// holds only the type's identifier. An entry is therefore updated by encoding and decoding it.
+record TypeChanges(DdlContext ddl) {
+  /// Rejects a definition whose columns cannot be stored.
+  static void requireStorable(Entry entry) {
+    for (SqlType type : memberTypes(entry.definition())) {
+      if (UserTypes.contains(type, entry.id())) {
+        throw new SqlException(
+            SqlState.INVALID_TABLE_DEFINITION, "type " + entry.name() + " cannot contain itself");
+      }
+      SqlType element = type.isArray() ? type.element() : type;
+      if (entry.kind() != EntryKind.VIEW
+          && element.definition() instanceof RowType row
+          && row.isAnonymous()) {
+        throw new SqlException(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "a column cannot have the type record; cast it to a composite type");
+      }
+    }
+    if (entry.kind().isType()) {
+      // This enforces the limit on nesting.
+      var _ = UserTypes.of(entry.definition());
+    }
+  }
+
+  private static List<SqlType> memberTypes(Definition definition) {
+    return definition instanceof Domain domain
+        ? List.of(domain.base())
+        : definition.columns().stream().map(Column::type).toList();
+  }
+
+  /// Returns whether two versions of an entry define different types.
+  @SuppressWarnings("ReferenceEquality") // An unchanged definition keeps its instance.
+  static boolean differ(Entry before, Entry after) {
+    return before.kind().isDeclaredType()
+        ? before.definition() != after.definition()
+        : before.kind().isType()
+            && !(before.name().equals(after.name()) && fields(before).equals(fields(after)));
+  }
+
+  private static List<RowType.Field> fields(Entry entry) {
+    return entry.definition().columns().stream()
+        .map(column -> new RowType.Field(column.name(), column.type(), column.slot()))
+        .toList();
+  }
+
+  /// Updates the users of a type whose entry has just been replaced, and checks that they still
+  /// work.
+  void propagate(Schema before, int id) {
+    Set<Integer> affected = update(before.entry(id));
+    if (!affected.isEmpty() && !fields(before.entry(id)).equals(fields(ddl.schema().entry(id)))) {
+      readers(affected).forEach(each -> verify(before, each, id));
+    }
+  }
+
+  /// Updates the users of a type, and returns their ids.
+  Set<Integer> update(Entry old) {
+    List<RowType.Field> before = fields(old);
+    List<RowType.Field> after = fields(ddl.schema().entry(old.id()));
+    for (Table table : tablesUsing(old.id())) {
+      requireSameEncoding(old, table, before, after);
+    }
+    Set<Integer> affected = new LinkedHashSet<>();
+    refreshUsers(old.id(), affected);
+    return affected;
+  }
+
+  /// Stored values survive new and dropped fields, but keys do not.
+  private void requireSameEncoding(
+      Entry type, Table table, List<RowType.Field> before, List<RowType.Field> after) {
+    boolean retyped =
+        before.stream()
+            .anyMatch(
+                a ->
+                    after.stream()
+                        .anyMatch(b -> a.slot() == b.slot() && !a.type().equals(b.type())));
+    boolean reshaped =
+        !before.stream()
+            .map(RowType.Field::slot)
+            .toList()
+            .equals(after.stream().map(RowType.Field::slot).toList());
+    if (retyped
+        || (reshaped && table.indexes().stream().anyMatch(i -> hasKey(table, i, type.id())))) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot alter %s, because %s %s its values"
+              .formatted(
+                  ddl.describe(type),
+                  ddl.describe(ddl.schema().entry(table.id())),
+                  retyped ? "stores" : "has an index on"));
+    }
+  }
+
+  private static boolean hasKey(Table table, Index index, int typeId) {
+    return IntStream.range(0, index.columns().size())
+        .anyMatch(part -> UserTypes.contains(index.type(table, part), typeId));
+  }
+
+  /// Returns the tables that store values of a type, also inside other types.
+  List<Table> tablesUsing(int typeId) {
+    Set<Integer> seen = new LinkedHashSet<>();
+    List<Integer> pending = new ArrayList<>(List.of(typeId));
+    List<Table> tables = new ArrayList<>();
+    while (!pending.isEmpty()) {
+      for (Entry user : users(pending.removeLast())) {
+        if (seen.add(user.id())) {
+          boolean embeds = embeds(user.definition(), typeId);
+          if (embeds) {
+            pending.add(user.id());
+          }
+          if (user.definition() instanceof Table table
+              && (embeds || table.indexes().stream().anyMatch(i -> hasKey(table, i, typeId)))) {
+            tables.add(table);
+          }
+        }
+      }
+    }
+    return tables;
+  }
+
+  private static boolean embeds(Definition definition, int typeId) {
+    return memberTypes(definition).stream().anyMatch(type -> UserTypes.contains(type, typeId));
+  }
+
+  private List<Entry> users(int typeId) {
+    List<Entry> users = new ArrayList<>();
+    ddl.schema()
+        .catalog()
+        .dependents(typeId)
+        .forEach(
+            (id, dependencies) -> {
+              if (dependencies.contains(Dependency.onType(typeId))) {
+                users.add(ddl.schema().entry(id));
+              }
+            });
+    return users;
+  }
+
+  private void refreshUsers(int typeId, Set<Integer> affected) {
+    for (Entry user : users(typeId)) {
+      Entry old = ddl.schema().entry(user.id());
+      Entry fresh = EntryCodec.decode(EntryCodec.encode(old), ddl.schema()::findType);
+      if (old.definition() instanceof Table table) {
+        ddl.editor().lock(table);
+        fresh = fresh.with(withMissingValuesOf(table, (Table) fresh.definition(), typeId));
+      }
+      ddl.editor().set(ddl.schema().with(fresh));
+      affected.add(old.id());
+      if (embeds(old.definition(), typeId)) {
+        refreshUsers(old.id(), affected);
+      }
+    }
+  }
+
+  /// The value for rows that are older than their column is kept as text, which may now differ.
+  private Table withMissingValuesOf(Table old, Table table, int typeId) {
+    TableDraft draft = new TableDraft(ddl, table);
+    for (int i = 0; i < draft.columns.size(); i++) {
+      Column before = old.columns().get(i);
+      Column column = draft.columns.get(i);
+      if (before.missing() != null && UserTypes.contains(before.type(), typeId)) {
+        Object value = Casts.convert(Casts.convert(before.missing(), before.type()), column.type());
+        draft.columns.set(i, column.withMissing(Values.toText(value)));
+      }
+    }
+    return draft.build();
+  }
+
+  /// Adds the views that read the given entries, directly or not.
+  List<Integer> readers(Set<Integer> ids) {
+    Set<Integer> seen = new LinkedHashSet<>(ids);
+    List<Integer> all = new ArrayList<>(ids);
+    for (int i = 0; i < all.size(); i++) {
+      for (int id : ddl.schema().catalog().dependents(all.get(i)).keySet()) {
+        if (ddl.schema().entry(id).query() != null && seen.add(id)) {
+          all.add(id);
+        }
+      }
+    }
+    return all;
+  }
+
+  /// Fails if an entry's query or expressions no longer mean what they did.
+  void verify(Schema before, int id, int typeId) {
+    Entry entry = ddl.schema().entry(id);
+    StoredQuery query = entry.query();
+    String problem = "its columns would change";
+    try {
+      for (StoredExpressions.Text text : StoredExpressions.of(entry.definition())) {
+        text.check(ddl);
+      }
+      if (query == null || width(ddl.schema(), entry) == width(before, before.entry(id))) {
+        return;
+      }
+    } catch (SqlException e) {
+      ddl.statement().checkCancelled();
+      problem = e.reason();
+    }
+    throw new SqlException(
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            "cannot alter %s, because %s depends on it; drop that first"
+                .formatted(ddl.describe(ddl.schema().entry(typeId)), ddl.describe(entry)))
+        .withDetail(problem);
+  }
+
+  private int width(Schema schema, Entry view) {
+    return new Binder(schema, ddl.functions(), List.of()).width(view);
+  }
+}

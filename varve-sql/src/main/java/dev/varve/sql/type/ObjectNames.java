@@ -1,0 +1,12 @@
+package dev.varve.sql.type;
+
+import org.jspecify.annotations.Nullable;
+
+/// Translates between the names of objects and their identifiers, as one session sees them.
+public interface ObjectNames {
+  /// Returns the identifier of the object with this name, or throws.
+  long oid(ObjectIdType kind, String name);
+
+  /// Returns the name of an object as SQL text, or null if there is none.
+  @Nullable String name(ObjectIdType kind, long oid);
+}
