@@ -46,6 +46,19 @@ final class ParquetCommandsTest {
   }
 
   @Test
+  void jsonb_and_char_columns_survive_export_and_load() throws IOException {
+    expect(0, "", "sql", "CREATE TABLE t (c char(3), j jsonb); CREATE TABLE lines (LIKE t)");
+    expect(0, "", "sql", "INSERT INTO t VALUES ('a', '{\"k\": [1.0]}'), ('', '\"text\"')");
+    expect(0, "exported 2 rows", "export", file, "--table", "t");
+    expect(0, "(c character(3), j jsonb)", "load", file, "--table", "copy");
+    Path lines = directory.resolve("t.jsonl");
+    Files.write(lines, expect(0, "", "sql", "TABLE t", "--json").out());
+    expect(0, "loaded 2 rows", "load", lines.toString(), "--table", "lines");
+    String common = "SELECT count(*) AS n FROM t NATURAL JOIN copy NATURAL JOIN lines";
+    expect(0, "{\"n\":2}", "sql", common, "--json");
+  }
+
+  @Test
   void a_query_is_written_and_other_statements_are_not_run() {
     expect(2, "exactly one query", "sql", "DELETE FROM parts RETURNING *", "--parquet", file);
     expect(2, "exactly one query", "sql", "SELECT 1; SELECT 2", "--parquet", file);

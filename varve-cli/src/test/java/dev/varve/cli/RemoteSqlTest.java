@@ -63,6 +63,7 @@ final class RemoteSqlTest {
             List.of("SELECT * FROM t"),
             List.of("SELECT * FROM t", "--json"),
             List.of("SELECT * FROM t", "--csv"),
+            List.of("SELECT j::jsonb, s::char(4) FROM t", "--json"),
             List.of("SELECT * FROM generate_series(1, 3000)", "--csv"),
             List.of("SELECT 1;\nSELECT missing FROM t"),
             List.of("BEGIN; DELETE FROM t"),

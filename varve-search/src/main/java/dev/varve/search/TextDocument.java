@@ -20,7 +20,8 @@ final class TextDocument {
       TextAnalyzer analyzer, @Nullable Object[] values, Predicate<CharTermAttribute> wanted) {
     int next = 0;
     for (Object value : values) {
-      if (value instanceof String text) {
+      if (value != null) {
+        String text = value.toString();
         int first = next;
         length +=
             analyzer.analyze(

@@ -10,7 +10,6 @@ import dev.varve.sql.storage.DerivedStorage;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE TEXT INDEX`: an inverted index on one or more text columns.
@@ -26,7 +25,7 @@ record TextKind(Resources resources, PluginAnalyzers plugins) implements Derived
   public void validate(Table table, Index index) {
     for (int position : index.columns()) {
       Column column = table.columns().get(position);
-      if (column.type().kind() != SqlType.Kind.TEXT) {
+      if (!column.type().isString()) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH,
             "a text index needs text columns, but "

@@ -41,7 +41,8 @@ record TextLayout(TextAnalyzer analyzer) implements Layout<TextDocument> {
   public List<IndexableField> fields(@Nullable Object[] values) {
     List<IndexableField> fields = new ArrayList<>();
     for (Object value : values) {
-      if (value instanceof String text) {
+      if (value != null) {
+        String text = value.toString();
         analyzer.check(text);
         fields.add(new TextField(VALUE, analyzer.stored(text), Field.Store.NO));
       }

@@ -126,6 +126,16 @@ class TextTest {
     sql.plans("using i", find, "red");
   }
 
+  @Test
+  void a_char_column_is_searched_like_text() {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, s CHAR(9))");
+    sql.run("INSERT INTO t VALUES (1, 'red mug'), (2, 'cup')");
+    sql.run("CREATE TEXT INDEX i ON t (s)");
+    String find = "SELECT id FROM t WHERE MATCH(s) AGAINST(?)";
+    assertEquals("1", sql.run(find, "mug"));
+    sql.plans("using i", find, "mug");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"standard", "english", "ngram", "cjk"})
   void ranked_searches_equal_a_full_sort(String analyzer) {

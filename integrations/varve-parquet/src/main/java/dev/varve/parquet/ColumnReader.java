@@ -54,7 +54,8 @@ final class ColumnReader {
     SqlType wanted = parse(Objects.requireNonNullElse(declared, ""));
     SqlType found = mapping(field, wanted.kind()).type();
     return found.kind() == wanted.kind()
-            || (found.kind() == Kind.TEXT && wanted.kind() == Kind.INTERVAL)
+            || (found.kind() == Kind.TEXT && (wanted.kind() == Kind.INTERVAL || wanted.isString()))
+            || (found.isJson() && wanted.isJson())
         ? wanted
         : found;
   }

@@ -79,8 +79,11 @@ final class ColumnWriter {
           type.precision() > 0
               ? decimal(type.precision(), type.scale())
               : decimal(Math.max(PORTABLE_DIGITS, integerDigits + scale), scale);
-      case TEXT, NULL, OTHER -> text(LogicalTypeAnnotation.stringType());
-      case JSON -> text(LogicalTypeAnnotation.jsonType());
+      case TEXT, JSON, NULL, OTHER ->
+          text(
+              type.isJson()
+                  ? LogicalTypeAnnotation.jsonType()
+                  : LogicalTypeAnnotation.stringType());
       case BYTES ->
           plain(BINARY, null, (out, v) -> out.addBinary(Binary.fromReusedByteArray((byte[]) v)));
       case UUID -> fixed(16, LogicalTypeAnnotation.uuidType(), v -> uuid((UUID) v));

@@ -227,18 +227,15 @@ final class ColumnProfile {
   /// Converts a value, and rejects one that an exact type would round or cut.
   @Nullable Object convert(String text, Kind kind) {
     SqlType type = type();
-    if (csv != null
-        && (type.kind() == SqlType.Kind.TEXT
-            ? text.isEmpty() && !csv.isString(kind)
-            : text.isBlank())) {
+    if (csv != null && (type.isString() ? text.isEmpty() && !csv.isString(kind) : text.isBlank())) {
       return null;
     }
-    if (csv == null && kind == Kind.TEXT && type.kind() == SqlType.Kind.JSON) {
+    if (csv == null && kind == Kind.TEXT && type.isJson()) {
       return Json.of(text);
     }
     Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
     try {
-      Object exact = parsed != null ? parsed : Casts.convert(text, SqlType.of(type.kind()));
+      Object exact = parsed != null ? parsed : Casts.convert(text, type.unconstrained());
       Object stored = Casts.convert(exact, type);
       if (stored != exact && !type.isFloat() && Values.compare(stored, exact) != 0) {
         throw new SqlException(

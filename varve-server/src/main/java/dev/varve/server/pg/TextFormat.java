@@ -32,7 +32,7 @@ final class TextFormat {
   }
 
   static byte[] encode(Object value, SqlType type, TypeContext context) {
-    if (value instanceof byte[] bytes) {
+    if (value instanceof byte[] bytes && !context.escapesBytes()) {
       return hex(bytes);
     }
     return (value instanceof String text ? text : Values.output(value, type, context))

@@ -170,7 +170,7 @@ public final class ScriptSession implements AutoCloseable {
                     column ->
                         Reply.array(
                             Reply.bulk(column.name().getBytes(UTF_8)),
-                            Reply.bulk(SqlType.of(column.type().kind()).kind().name())))
+                            Reply.bulk(releasedKind(column.type()).name())))
                 .toList()),
         Reply.array(rows),
         Reply.of(current.updateCount()),
@@ -213,5 +213,10 @@ public final class ScriptSession implements AutoCloseable {
         // The server is stopping, and has closed all sessions.
       }
     }
+  }
+
+  /// Returns the kind that a client of any release reads the type's text as.
+  private static SqlType.Kind releasedKind(SqlType type) {
+    return type.isJson() ? SqlType.Kind.JSON : SqlType.of(type.kind()).kind();
   }
 }

@@ -176,7 +176,7 @@ public final class InformationSchema {
           c.isIdentity() && c.sequenceId() != 0
               ? (Sequence) schema.entry(c.sequenceId()).definition()
               : null;
-      boolean text = type.precision() > 0 && type.kind() == SqlType.Kind.TEXT;
+      boolean text = type.precision() > 0 && type.isString();
       boolean decimal = type.precision() > 0 && type.isNumeric();
       add(
           table,
@@ -187,7 +187,9 @@ public final class InformationSchema {
           yes(!c.notNull()),
           type.isArray()
               ? "ARRAY"
-              : named != null ? "USER-DEFINED" : text ? "character varying" : type.name(),
+              : named != null
+                  ? "USER-DEFINED"
+                  : text && type.kind() == SqlType.Kind.TEXT ? "character varying" : type.name(),
           text ? type.precision() : null,
           decimal ? type.precision() : null,
           decimal ? type.scale() : null,

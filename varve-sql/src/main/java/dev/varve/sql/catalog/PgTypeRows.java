@@ -84,10 +84,9 @@ final class PgTypeRows {
     }
     return switch (type.kind()) {
       case BOOLEAN -> "B";
-      case TEXT -> "S";
       case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> "D";
       case INTERVAL -> "T";
-      default -> "U";
+      default -> type.isString() ? "S" : "U";
     };
   }
 

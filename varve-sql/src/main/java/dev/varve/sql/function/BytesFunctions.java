@@ -47,6 +47,7 @@ final class BytesFunctions {
     f.add("crc32c(bytea) bigint", a -> checksum(new CRC32C(), a));
     f.add("encode(bytea, text) text", BytesFunctions::encode);
     f.add("decode(text, text) bytea", BytesFunctions::decode);
+    f.add("getdatabaseencoding pg_client_encoding() name", _ -> "UTF8");
     f.add("convert_to(text, text) bytea", a -> Encodings.encode(a, a.text(0), a.text(1)));
     f.add("convert_from(bytea, text) text", a -> Encodings.decode(bytes(a, 0), a.text(1)));
     f.add(

@@ -11,9 +11,13 @@ import dev.varve.sql.type.Zone;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.Temporal;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class DateScanner {
   private static final List<String> ROMAN_MONTHS =
       IntStream.rangeClosed(1, 12).mapToObj(NumberTemplate::roman).toList();
+  private static final Set<Code> TIME_FIELDS =
+      Set.of(Code.HH24, Code.MI, Code.SS, Code.SSSS, Code.MS, Code.US, Code.MERIDIEM);
 
   private final String text;
   private final Zone session;
@@ -44,12 +50,23 @@ final class DateScanner {
   private @Nullable Boolean isoWeeks;
 
   DateScanner(String text, DateTemplate template, Zone session) {
+    this(text, template, session, false);
+  }
+
+  /// @param standard whether the whole text must match the whole template, as in a `jsonpath`
+  DateScanner(String text, DateTemplate template, Zone session, boolean standard) {
+    exact = standard;
     this.text = text;
     this.session = session;
     List<Part> parts = template.parts;
-    for (int i = 0; i < parts.size() && at < text.length(); i++) {
+    for (int i = 0; i < parts.size() && (standard || at < text.length()); i++) {
       Part part = parts.get(i);
       exact |= part.code() == Code.FX;
+      if (standard
+          && (at == text.length()
+              || !(part.code().isPattern() || text.startsWith(part.text(), at)))) {
+        throw invalid(part);
+      }
       if (part.code().isPattern()) {
         skipSpaces();
         read(part, part.fill() || endsAtNonDigit(parts, i));
@@ -62,6 +79,9 @@ final class DateScanner {
         }
         pass(part.code());
       }
+    }
+    if (standard && !text.substring(at).isBlank()) {
+      throw error("trailing characters remain in input string after datetime format");
     }
   }
 
@@ -249,6 +269,28 @@ final class DateScanner {
     }
     return DateTimes.checked(
         local - offsetSign * (get(Code.TZH) * 60L + get(Code.TZM)) * 60_000_000);
+  }
+
+  /// Returns a date, a time or both, with or without an offset, as the fields found imply.
+  Temporal value() {
+    boolean timed = fields.keySet().stream().anyMatch(TIME_FIELDS::contains);
+    boolean dated =
+        fields.keySet().stream()
+            .anyMatch(code -> !TIME_FIELDS.contains(code) && code != Code.TZH && code != Code.TZM);
+    boolean zoned = offsetSign != 0 || zone != null;
+    if (!timed) {
+      if (zoned || !dated) {
+        throw error("the datetime format has no time for its zone, or no field at all");
+      }
+      return date();
+    }
+    long local = DateTimes.combine(date().toEpochDay(), DateTimes.round(time(), fractionDigits));
+    LocalDateTime both = DateTimes.timestamp(local);
+    if (!zoned) {
+      return dated ? both : both.toLocalTime();
+    }
+    ZoneOffset offset = ZoneOffset.ofTotalSeconds((int) ((local - instant()) / 1_000_000));
+    return dated ? both.atOffset(offset) : both.toLocalTime().atOffset(offset);
   }
 
   /// Returns the date, and checks the time too.

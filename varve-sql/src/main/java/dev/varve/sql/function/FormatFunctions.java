@@ -4,11 +4,15 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +22,10 @@ final class FormatFunctions {
   /// `%[position$][-][width | * | *position$]type`
   private static final Pattern SPECIFIER =
       Pattern.compile("%(?:%|(?:(\\d+)\\$)?(-*)(?:(\\d+)|(\\*)(?:(\\d+)\\$)?)?([sIL]))");
+
+  private static final Pattern NAME =
+      Pattern.compile(
+          "\\s*+(?:\"((?:[^\"]++|\"\")++)\"|([a-zA-Z_\\P{ASCII}][\\w$\\P{ASCII}]*+))\\s*+(\\.)?");
 
   private final Arguments a;
   private int next = 1;
@@ -32,8 +40,31 @@ final class FormatFunctions {
         a -> a.values()[0] == null ? null : new FormatFunctions(a).format(),
         VARIADIC,
         ACCEPTS_NULL);
+    f.add("parse_ident(text, bool?) text[]", FormatFunctions::parseName);
     f.add("quote_literal(any) text", FormatFunctions::quote);
     f.add("quote_nullable(any) text", FormatFunctions::quote, ACCEPTS_NULL);
+  }
+
+  /// Splits a qualified name. Unless the second argument is false, nothing may follow it.
+  private static ArrayValue parseName(Arguments a) {
+    String text = a.text(0);
+    a.context().chargeScratch(32L * text.length());
+    List<String> parts = new ArrayList<>();
+    for (Matcher name = NAME.matcher(text);
+        name.lookingAt();
+        name.region(name.end(), text.length())) {
+      parts.add(
+          name.group(1) != null
+              ? name.group(1).replace("\"\"", "\"")
+              : name.group(2).toLowerCase(Locale.ROOT));
+      if (name.group(3) == null) {
+        if (name.end() < text.length() && (a.count() == 1 || (Boolean) a.get(1))) {
+          break;
+        }
+        return ArrayValue.of(SqlType.TEXT, parts);
+      }
+    }
+    throw Builtins.invalid("string is not a valid identifier: " + Values.describe(text));
   }
 
   private static String quote(Arguments a) {

@@ -28,8 +28,7 @@ final class JsonPathFunctions {
 
     @Override
     public Temporal parse(String text, String template) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED, "a template in .datetime() is not supported");
+      return new DateScanner(text, DateTemplate.of(template), context.zone(), true).value();
     }
 
     @Override

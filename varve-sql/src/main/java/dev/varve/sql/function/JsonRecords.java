@@ -6,7 +6,6 @@ import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.JsonValue;
 import dev.varve.sql.type.JsonValue.Shape;
-import dev.varve.sql.type.JsonbType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
@@ -100,7 +99,7 @@ final class JsonRecords {
     Object value;
     if (json == null || json.shape() == Shape.NULL) {
       value = null;
-    } else if (type.kind() == SqlType.Kind.JSON || type.isSame(JsonbType.JSONB)) {
+    } else if (type.isJson()) {
       value = JsonFunctions.part(json);
     } else if (json.shape() != Shape.STRING && type.isArray()) {
       value = array(json, type, context);

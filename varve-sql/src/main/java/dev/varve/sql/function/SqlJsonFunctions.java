@@ -11,7 +11,6 @@ import dev.varve.sql.type.JsonValue.Member;
 import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.JsonbBuilder;
-import dev.varve.sql.type.JsonbType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -31,6 +30,9 @@ final class SqlJsonFunctions {
   private static final int FORM = 3;
   private static final int ON_EMPTY = 4;
   private static final int ON_ERROR = 6;
+
+  /// The values of `JSON_EXISTS`'s last argument.
+  static final Set<String> EXISTS_ON_ERROR = Set.of("true", "false", "unknown", "error");
 
   private SqlJsonFunctions() {}
 
@@ -55,6 +57,7 @@ final class SqlJsonFunctions {
         VARIADIC,
         ACCEPTS_NULL);
     f.add("JSON_ARRAY(anyarray) json", SqlJsonFunctions::ofRows);
+    JsonTable.addTo(f);
     f.add("JSON_EXISTS(jsonb, jsonpath, jsonb, text) bool", SqlJsonFunctions::exists);
     f.add(
         "JSON_VALUE JSON_QUERY(jsonb, jsonpath, jsonb, text, bool, any, bool, any) any",
@@ -108,7 +111,7 @@ final class SqlJsonFunctions {
     return ((JsonPath) a.get(1)).select((Jsonb) a.get(0), (Jsonb) a.get(2), host, consumer);
   }
 
-  private static @Nullable Boolean exists(Arguments a) {
+  static @Nullable Boolean exists(Arguments a) {
     List<Jsonb> items = new ArrayList<>();
     boolean strict = ((JsonPath) a.get(1)).isStrict();
     SqlException error = select(a, JsonPathFunctions.firstTwo(items).and(_ -> strict));
@@ -122,7 +125,7 @@ final class SqlJsonFunctions {
     };
   }
 
-  private static @Nullable Object query(Arguments a) {
+  static @Nullable Object query(Arguments a) {
     JsonbBuilder found = JsonbBuilder.array();
     SqlException error = select(a, JsonPathFunctions.appending(found, a.context()));
     if (error != null) {
@@ -159,7 +162,7 @@ final class SqlJsonFunctions {
     }
     Jsonb item = wraps ? items.checkDepth() : items.value(0).detached();
     SqlType type = a.resultType();
-    boolean json = type.kind() == SqlType.Kind.JSON || type.isSame(JsonbType.JSONB);
+    boolean json = type.isJson();
     Object value;
     if (form.equals("scalar")) {
       if (!item.shape().isScalar()) {

@@ -109,7 +109,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public boolean isCaseSensitive(int index) throws SQLException {
-    return column(index).type().kind() == SqlType.Kind.TEXT;
+    return column(index).type().isString();
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class Immutability {
   }
 
   private static boolean isText(SqlType type) {
-    return type.kind() == SqlType.Kind.TEXT;
+    return type.isString();
   }
 
   private static boolean isTemporal(SqlType type) {

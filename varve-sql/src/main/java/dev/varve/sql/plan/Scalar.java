@@ -39,7 +39,7 @@ public sealed interface Scalar
   /// A registered function. Calls with equal names and arguments are equal.
   record Call(String name, BoundFunction function, List<Scalar> args) implements Scalar {
     /// The function to which `MATCH` is bound where a condition is expected.
-    public static final String MATCHES = "@@";
+    public static final String MATCHES = "<match>";
 
     @Override
     public SqlType type() {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -83,7 +85,9 @@ final class IndexKeys {
   Collection<byte[]> entries(StatementContext context, @Nullable Object[] row, byte[] rowKey) {
     if (!index.isOrdered()) {
       Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-      for (byte[] term : context.indexKind(index).terms(index, Keys.pick(row, positions))) {
+      @Nullable Object[] values = Keys.pick(row, positions);
+      Values.export(values, TypeContext.DEFAULT);
+      for (byte[] term : context.indexKind(index).terms(index, values)) {
         keys.add(Keys.concat(Keys.term(index, term), rowKey));
       }
       return keys;

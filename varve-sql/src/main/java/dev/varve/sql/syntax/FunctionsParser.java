@@ -19,6 +19,8 @@ record FunctionsParser(Tokens in, QueryParser queries) {
     List<Query.FunctionItem> items = new ArrayList<>();
     if (in.accept("rows", "from")) {
       in.parenthesized(this::item).forEach(item -> items.addAll(expand(item)));
+    } else if (in.accept("json_table")) {
+      items.add(new SqlJsonParser(in, queries.exprs, queries, in.position()).table());
     } else {
       items.addAll(expand(new Query.FunctionItem(call(), List.of())));
     }
@@ -40,10 +42,24 @@ record FunctionsParser(Tokens in, QueryParser queries) {
               + " function in ROWS FROM");
     }
     return new Query.Functions(
-        List.of(new Query.FunctionItem(items.getFirst().call(), definitions())),
+        List.of(new Query.FunctionItem(withoutRowType(items.getFirst().call()), definitions())),
         false,
         alias,
         List.of());
+  }
+
+  /// With a null `record`, `json_populate_record` and its relatives mean `json_to_record`.
+  private static Expr withoutRowType(Expr expr) {
+    return (expr instanceof Expr.Call call
+            && call.name().matches("jsonb?_populate_record(set)?")
+            && call.arguments().size() == 2
+            && call.arguments().getFirst() instanceof Expr.Cast cast
+            && cast.operand() instanceof Expr.Literal base
+            && base.value() == null
+            && cast.type().name().equals("record"))
+        ? new Expr.Call(
+            call.name().replace("populate", "to"), call.arguments().subList(1, 2), call.position())
+        : expr;
   }
 
   private Query.FunctionItem item() {

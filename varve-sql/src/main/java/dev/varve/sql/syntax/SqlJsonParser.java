@@ -1,7 +1,10 @@
 package dev.varve.sql.syntax;
 
+import dev.varve.sql.type.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,16 +51,102 @@ final class SqlJsonParser {
       default -> {
         Expr document = formatted(exprs.expression());
         in.expect(",");
-        List<Expr> input = List.of(document, exprs.expression(), passing());
-        yield closed(
-            name.equals("json_exists")
-                ? exists(input)
-                : query(
-                    name.equals("json_value"),
-                    input,
-                    returning(name.equals("json_value") ? "text" : "jsonb")));
+        List<Expr> arguments = new ArrayList<>(List.of(document, exprs.expression(), passing()));
+        List<Expr> clauses =
+            switch (name) {
+              case "json_exists" -> List.of(existsOnError());
+              case "json_value" -> clauses(true, returning("text"));
+              default -> clauses(false, returning("jsonb"));
+            };
+        arguments.addAll(clauses);
+        yield closed(new Expr.Call(name.toUpperCase(Locale.ROOT), arguments, at));
       }
     };
+  }
+
+  /// Parses the parentheses after `JSON_TABLE`.
+  Query.FunctionItem table() {
+    in.expect("(");
+    Expr document = formatted(exprs.expression());
+    in.expect(",");
+    Expr path = namedPath();
+    List<Expr> arguments = new ArrayList<>(List.of(document, passing()));
+    List<Query.ColumnDefinition> columns = new ArrayList<>();
+    arguments.addAll(level(path, columns));
+    boolean raises = in.at("error");
+    if (in.acceptAny("error", "empty")) {
+      in.accept("array");
+      in.expect("on", "error");
+    }
+    arguments.add(2, literal(raises));
+    return new Query.FunctionItem(closed(new Expr.Call("JSON_TABLE", arguments, at)), columns);
+  }
+
+  private Expr path(String text) {
+    return new Expr.Cast(literal(text), type("jsonpath"), at);
+  }
+
+  private Expr path() {
+    if (in.peek().kind() != Token.Kind.STRING) {
+      throw in.expected("a path in quotes");
+    }
+    return path(in.next().text());
+  }
+
+  /// The name has no effect, as in PostgreSQL.
+  private Expr namedPath() {
+    Expr path = path();
+    if (in.accept("as")) {
+      in.name();
+    }
+    return path;
+  }
+
+  /// Parses a `COLUMNS` clause. Its own columns come before those of the clauses inside it.
+  private List<Expr> level(Expr path, List<Query.ColumnDefinition> columns) {
+    int outer = in.enter();
+    List<Expr> arguments = new ArrayList<>();
+    List<Expr> nested = new ArrayList<>();
+    List<Query.ColumnDefinition> nestedColumns = new ArrayList<>();
+    long own = 0;
+    long levels = 0;
+    in.expect("columns", "(");
+    do {
+      boolean nests = in.peek(1).is("path") || in.peek(1).kind() == Token.Kind.STRING;
+      if (nests && in.accept("nested")) {
+        in.accept("path");
+        nested.addAll(level(namedPath(), nestedColumns));
+        levels++;
+      } else {
+        arguments.addAll(column(columns));
+        own++;
+      }
+    } while (in.accept(","));
+    in.expect(")");
+    in.leave(outer);
+    columns.addAll(nestedColumns);
+    arguments.addAll(0, List.of(path, literal(own), literal(levels)));
+    arguments.addAll(nested);
+    return arguments;
+  }
+
+  private List<Expr> column(List<Query.ColumnDefinition> columns) {
+    Name name = in.name();
+    boolean ordinality = in.accept("for", "ordinality");
+    TypeName type = ordinality ? type("integer") : exprs.type();
+    columns.add(new Query.ColumnDefinition(name, type));
+    boolean exists = in.accept("exists");
+    boolean json = format() || type.array() || type.name().equals("json") || isJsonb(type);
+    List<Expr> arguments = new ArrayList<>();
+    arguments.add(in.accept("path") ? path() : path("$." + Json.of(name.text())));
+    if (ordinality || exists) {
+      arguments.add(exists ? existsOnError() : literal("ordinality"));
+      arguments.addAll(Collections.nCopies(4, literal(false)));
+    } else {
+      boolean quotes = in.at("with") || in.at("without") || in.at("keep") || in.at("omit");
+      arguments.addAll(clauses(!json && !quotes, type));
+    }
+    return arguments;
   }
 
   private Expr closed(Expr result) {
@@ -199,17 +288,17 @@ final class SqlJsonParser {
     return new Expr.Call("jsonb_build_object", pairs, at);
   }
 
-  private Expr exists(List<Expr> input) {
+  private Expr existsOnError() {
     String onError = "false";
     if (in.at("true") || in.at("false") || in.at("unknown") || in.at("error")) {
       onError = in.next().text();
       in.expect("on", "error");
     }
-    return call("JSON_EXISTS", input.get(0), input.get(1), input.get(2), literal(onError));
+    return literal(onError);
   }
 
   /// Parses the clauses after `RETURNING`.
-  private Expr query(boolean scalar, List<Expr> input, TypeName type) {
+  private List<Expr> clauses(boolean scalar, TypeName type) {
     String form = scalar ? "scalar" : form();
     Fallback none = new Fallback(false, literal(null));
     Fallback first = fallback(scalar);
@@ -221,12 +310,11 @@ final class SqlJsonParser {
     } else {
       in.expect("error");
     }
-    List<Expr> arguments = new ArrayList<>(input);
-    arguments.add(literal(form));
+    List<Expr> arguments = new ArrayList<>(List.of(literal(form)));
     for (Fallback each : List.of(onEmpty, onError)) {
       arguments.addAll(List.of(literal(each.raises), new Expr.Cast(each.value, type, at)));
     }
-    return new Expr.Call(scalar ? "JSON_VALUE" : "JSON_QUERY", arguments, at);
+    return arguments;
   }
 
   /// Parses the clauses for wrappers and quotes.

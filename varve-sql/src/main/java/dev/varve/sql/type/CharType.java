@@ -102,9 +102,10 @@ public final class CharType extends DataType {
     return new Padded(text);
   }
 
+  /// A cast to text drops the padding. An exported string is only being printed, and keeps it.
   @Override
   public String text(Object value, TypeContext context) {
-    return trimmed(value);
+    return value instanceof String exported ? exported : trimmed(value);
   }
 
   @Override

@@ -64,11 +64,4 @@ final class JsonScanner {
     }
     return true;
   }
-
-  /// Estimates the memory for converting any text to `jsonb`.
-  static long parseBytes(String text) {
-    return text.length() < 1 << 14
-        ? 0
-        : 5L * text.length() + 40 * text.chars().filter(c -> c == ',').count();
-  }
 }

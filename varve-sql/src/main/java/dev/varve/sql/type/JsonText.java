@@ -20,7 +20,7 @@ final class JsonText {
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(JsonValue.DEPTH_MAX + 1)
-                  .maxNumberLength(3 * SqlType.DIGITS_MAX)
+                  .maxNumberLength(JsonValue.NUMBER_LENGTH_MAX)
                   .maxNameLength(SqlType.VALUE_BYTES_MAX)
                   .maxStringLength(SqlType.VALUE_BYTES_MAX)
                   .build())
@@ -104,24 +104,28 @@ final class JsonText {
     return out.toString();
   }
 
-  static Jsonb toJsonb(String text) {
-    return read(text, parser -> jsonb(parser, 0));
+  static Jsonb toJsonb(String text, TypeContext context) {
+    return read(text, parser -> jsonb(parser, 0, 0, context));
   }
 
-  private static Jsonb jsonb(JsonParser parser, int outer) {
+  /// @param held the memory of the enclosing containers
+  private static Jsonb jsonb(JsonParser parser, int outer, long held, TypeContext context) {
+    context.chargeScratch(held);
     int depth = nest(parser, outer);
     return switch (parser.currentToken()) {
       case START_ARRAY -> {
         JsonbBuilder array = JsonbBuilder.array();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(jsonb(parser, depth));
+          array.add(jsonb(parser, depth, held + array.memoryBytes(), context));
         }
         yield array.build();
       }
       case START_OBJECT -> {
         JsonbBuilder object = JsonbBuilder.object();
         while (parser.nextValue() != JsonToken.END_OBJECT) {
-          object.put(string(parser.currentName()), jsonb(parser, depth));
+          object.put(
+              string(parser.currentName()),
+              jsonb(parser, depth, held + object.memoryBytes(), context));
         }
         yield object.build();
       }

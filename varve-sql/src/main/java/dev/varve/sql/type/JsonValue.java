@@ -9,6 +9,9 @@ public sealed interface JsonValue permits Json, Jsonb {
   /// The maximum nesting of arrays and objects.
   int DEPTH_MAX = 500;
 
+  /// The most characters of a number, enough for every `numeric`.
+  int NUMBER_LENGTH_MAX = Decimals.WHOLE_DIGITS_MAX + Decimals.SCALE_MAX + 2;
+
   /// The kinds of JSON values, in the order of `jsonb`.
   enum Shape {
     NULL,

@@ -38,7 +38,7 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
 
   /// Parses JSON text. Of equal keys in one object, the last wins.
   public static Jsonb parse(String text) {
-    return JsonText.toJsonb(text);
+    return JsonText.toJsonb(text, TypeContext.DEFAULT);
   }
 
   /// Returns a JSON boolean.

@@ -50,8 +50,8 @@ public final class JsonbType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    context.chargeScratch(JsonScanner.parseBytes(text));
-    return Jsonb.parse(text);
+    context.chargeScratch(4L * text.length());
+    return JsonText.toJsonb(text, context);
   }
 
   @Override

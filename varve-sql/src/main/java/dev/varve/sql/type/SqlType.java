@@ -266,6 +266,16 @@ public record SqlType(
     return kind == Kind.INTEGER || kind == Kind.BIGINT || kind == Kind.SMALLINT;
   }
 
+  /// Returns whether this is `text`, `varchar`, `char` or `name`.
+  public boolean isString() {
+    return kind == Kind.TEXT || definition instanceof CharType || definition instanceof NameType;
+  }
+
+  /// Returns whether this is `json` or `jsonb`.
+  public boolean isJson() {
+    return kind == Kind.JSON || definition instanceof JsonbType;
+  }
+
   /// Returns whether this is `real` or `double precision`.
   public boolean isFloat() {
     return kind == Kind.DOUBLE || kind == Kind.REAL;

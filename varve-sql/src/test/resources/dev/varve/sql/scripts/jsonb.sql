@@ -47,3 +47,19 @@ SELECT jsonb_agg(v ORDER BY k DESC), jsonb_object_agg(k, v), jsonb_agg_strict(v 
 SELECT jsonb_object_agg_unique(1, g) FROM generate_series(1, 2) g => error 22030
 SELECT * FROM jsonb_to_recordset('[{"a":1,"b":[[1],[2]],"c":{"x":1}},{"a":"2","d":"2024-02-29","c":null}]') AS r(a int, b int[], c jsonb, d date) => 1|{{1},{2}}|{"x": 1}|NULL; 2|NULL|NULL|2024-02-29
 SELECT * FROM jsonb_to_record('{"a":[[1],2]}') AS r(a int[]) => error 22P02
+
+## Subscripts
+CREATE TABLE t (id int, j jsonb) => ok
+INSERT INTO t VALUES (1, '{"a":[1]}'), (2, NULL) => ok 2
+SELECT j['a'][0], j['a'][-1], j['b'], j['a']['0'], j[0] FROM t WHERE id = 1 => 1|1|NULL|1|NULL
+UPDATE t SET j['a'][3]['k'] = '"v"', j['z'] = NULL RETURNING j => {"a": [1, null, null, {"k": "v"}], "z": null}; {"a": [null, null, null, {"k": "v"}], "z": null}
+UPDATE t SET j['z']['y'] = '1' => error 22023
+UPDATE t SET j['a'][-9] = '1' => error 22023
+
+## Rows
+CREATE TABLE p (a int, b text[], c char(2), d jsonb) => ok
+INSERT INTO p SELECT * FROM jsonb_to_recordset('[{"a":1,"b":["x",null],"c":"y","d":{"k":1}},{"b":"{z}","e":0}]') AS r(a int, b text[], c char(2), d jsonb) => ok 2
+SELECT to_jsonb(p), row_to_json(p) FROM p => {"a": 1, "b": ["x", null], "c": "y ", "d": {"k": 1}}|{"a":1,"b":["x",null],"c":"y ","d":{"k": 1}}; {"a": null, "b": ["z"], "c": null, "d": null}|{"a":null,"b":["z"],"c":null,"d":null}
+SELECT jsonb_populate_record(p, '{"a":null,"c":"q"}'), jsonb_populate_record_valid(p, '{"c":"long"}') FROM p WHERE a = 1 => (,"{x,NULL}","q ","{""k"": 1}")|f
+SELECT * FROM json_populate_record(NULL::record, '{"x":1}') AS r(x int, y int) => 1|NULL
+SELECT ARRAY['{"b":1, "a":2}'::jsonb], jsonb_build_array(VARIADIC ARRAY[1, 2]), '{"a":1}'::jsonb ?| ARRAY['a'], jsonb_extract_path('{"a":[5]}', VARIADIC '{a,0}') => {"{\"a\": 2, \"b\": 1}"}|[1, 2]|t|5

@@ -29,6 +29,9 @@ SELECT jsonb_path_query_array('["2024-02-29","10:00:00+02","2024-02-29 10:00:00.
 SELECT jsonb_path_query_array('["2024-02-28","2024-03-01 10:00:00","10:00:00"]', '$ ? (@.datetime() > "2024-02-29".date())'), jsonb_path_query_array('"10:00:00.456"', '$.time(1)') => ["2024-03-01 10:00:00"]|["10:00:00.5"]
 SELECT jsonb_path_match('"2024-02-29"', '$.datetime() < "2024-02-29 01:00:00+00".datetime()') => error 0A000
 SELECT jsonb_path_match_tz('"2024-02-29"', '$.datetime() < "2024-02-29 01:00:00+00".datetime()') => t
+SELECT jsonb_path_query_array('["29.02.2024 10:30 -05","29.02.2024","x"]', '$[*] ? (@.datetime("dd.mm.yyyy HH24:MI TZH").type() starts with "timestamp").datetime("dd.mm.yyyy HH24:MI TZH")'), jsonb_path_query_first('"10:30"', '$.datetime("HH24:MI")'), jsonb_path_query_first('"2024/60"', '$.datetime("YYYY/DDD")') => ["2024-02-29T10:30:00-05:00"]|"10:30:00"|"2024-02-29"
+SELECT jsonb_path_query_first('"2024-02-29"', '$.datetime("YYYY/MM/DD")') => error 22007
+SELECT jsonb_path_query_first('"NaN"', '$.number()') => error 22036
 
 ## SQL/JSON
 SELECT '1' IS JSON, '{' IS JSON, '[]' IS NOT JSON OBJECT, '"a"' IS JSON SCALAR, '[{"a":1,"a":2}]' IS JSON WITH UNIQUE KEYS, NULL::text IS JSON, '[]'::jsonb IS JSON ARRAY => t|f|t|t|f|NULL|t
@@ -42,3 +45,13 @@ SELECT JSON_VALUE('[1,2]', '$[*]' ERROR ON ERROR) => error 22034
 SELECT JSON_VALUE('{}', '$.a' ERROR ON EMPTY) => error 22035
 SELECT JSON_QUERY('[1,2]', '$[*]' WITH WRAPPER), JSON_QUERY('[1]', '$[*]' WITH CONDITIONAL WRAPPER), JSON_QUERY('[1,2]', '$[*]' EMPTY OBJECT ON ERROR), JSON_QUERY('"a"', '$' RETURNING text), JSON_QUERY('"[1]"', '$' OMIT QUOTES), JSON_QUERY('[1,2]', '$' RETURNING int[]), JSON_QUERY('null', '$'), JSON_QUERY('1', '$.a' WITH WRAPPER) => [1, 2]|1|{}|"a"|[1]|{1,2}|null|NULL
 SELECT JSON_VALUE('1', '$'), JSON_QUERY('1', '$'), JSON_ARRAY() => @types json_value text, json_query jsonb, json_array json
+
+## JSON_TABLE
+CREATE TABLE t AS SELECT '[{"id":1,"tags":["a","b"],"parts":[{"n":5}],"o":{"x":1}},{"id":"x"},{"id":3,"tags":"c"}]'::jsonb AS j => ok 1
+SELECT r.* FROM t, JSON_TABLE(j, '$[*]' COLUMNS (n FOR ORDINALITY, id int DEFAULT -1 ON ERROR, o jsonb, has boolean EXISTS PATH '$.tags', tags text PATH '$.tags[*]' WITH WRAPPER)) r => 1|1|{"x": 1}|t|["a", "b"]; 2|-1|NULL|f|NULL; 3|3|NULL|t|["c"]
+SELECT r.* FROM t, JSON_TABLE(j, '$[*] ? (@.id != $skip)' AS root PASSING 3 AS skip COLUMNS (NESTED PATH '$.tags[*]' COLUMNS (i FOR ORDINALITY, tag text PATH '$'), id text, NESTED '$.parts[*]' COLUMNS (n int))) AS r => 1|1|a|NULL; 1|2|b|NULL; 1|NULL|NULL|5
+SELECT r.* FROM t, JSON_TABLE(j, '$[*]' COLUMNS (id text, NESTED '$.tags[*]' COLUMNS (tag text PATH '$'))) r(a, b) => 1|a; 1|b; x|NULL; 3|c
+SELECT * FROM JSON_TABLE('[{"a":"x"}]', '$[*]' COLUMNS (a int ERROR ON ERROR)) => error 22P02
+SELECT count(*) FROM JSON_TABLE('1', 'strict $.a' COLUMNS (a int)) => 0
+SELECT count(*) FROM JSON_TABLE('1', 'strict $.a' COLUMNS (a int) ERROR ON ERROR) => error 2203A
+SELECT JSON_ARRAY(SELECT g FROM generate_series(1, 3) g ORDER BY g DESC) => [3, 2, 1]

@@ -49,3 +49,5 @@ SELECT to_hex(255), to_hex(-1), to_hex(-1::bigint), to_bin(5), to_oct(8) => ff|f
 SELECT string_to_array('a,,b,', ','), string_to_array('a😀', NULL), string_to_array('a,b', ''), string_to_array('', ','), string_to_array('a,-', ',', '-'), string_to_array(NULL, ',') => {a,"",b,""}|{a,😀}|{"a,b"}|{}|{a,NULL}|NULL
 SELECT * FROM string_to_table('a--b--', '--', '') => a; b; NULL
 SELECT length(normalize('é', NFD)), normalize(U&'e\0301') = 'é', 'é' IS NFD NORMALIZED, 'é' IS NORMALIZED, normalize('ﬁ', NFKC) => 2|t|f|t|fi
+SELECT parse_ident('A."b""C" . d'), parse_ident('f(x)', false), format('x', VARIADIC NULL::int[]) => {a,"b\"C",d}|{f}|x
+SELECT parse_ident('a.') => error 22023

@@ -48,6 +48,9 @@ record CallNotations(Binder binder, Scope scope) {
           Map.entry("jsonb_path_query_array", PATH),
           Map.entry("jsonb_path_query_first", PATH),
           Map.entry("regexp_replace", "string pattern replacement start=1 N=1 flags"),
+          Map.entry("regexp_instr", "string pattern start=1 N=1 endoption=0 flags='' subexpr"),
+          Map.entry("regexp_substr", "string pattern start=1 N=1 flags='' subexpr"),
+          Map.entry("parse_ident", "str strict"),
           Map.entry("regexp_count", "string pattern start=1 flags"),
           Map.entry("regexp_like", "string pattern flags"),
           Map.entry("regexp_match", "string pattern flags"),
@@ -134,12 +137,14 @@ record CallNotations(Binder binder, Scope scope) {
         example.type(),
         args,
         a -> {
-          if (!(a.values()[leading.size()] instanceof ArrayValue rest)) {
+          if (!(a.values()[leading.size()] instanceof ArrayValue) && !name.equals("format")) {
             return null;
           }
           List<@Nullable Object> values =
               new ArrayList<>(Arrays.asList(a.values()).subList(0, leading.size()));
-          values.addAll(rest.elements());
+          if (a.values()[leading.size()] instanceof ArrayValue rest) {
+            values.addAll(rest.elements());
+          }
           return example.withArgumentCount(values.size()).call(a.context(), values.toArray());
         },
         traits.toArray(ScalarFunction.Trait[]::new));

@@ -18,7 +18,7 @@ final class TextOperands {
   private TextOperands() {}
 
   static boolean isJson(Scalar value) {
-    return value.type().kind() == SqlType.Kind.JSON || value.type().isSame(JSONB);
+    return value.type().isJson();
   }
 
   /// Returns whether `||` merges these documents, rather than concatenating their text.

@@ -1,6 +1,7 @@
 package dev.varve.sql.type.jsonpath;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.JsonValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -24,7 +25,7 @@ final class PathLexer {
 
   private static final String SPECIAL = "?%$.[]{}()|&!=<>@#,*:-+/\" \t\n\r\f";
   private static final List<String> PAIRS = List.of("&&", "||", "**", "<=", ">=", "==", "<>", "!=");
-  private static final String DIGITS = "\\d(?:_?\\d)*+";
+  private static final String DIGITS = "\\d++(?:_\\d++)*+";
   private static final Pattern NUMBER =
       Pattern.compile(
           "0[xX]\\p{XDigit}(?:_?\\p{XDigit})*+|0[oO][0-7](?:_?[0-7])*+|0[bB][01](?:_?[01])*+"
@@ -83,7 +84,7 @@ final class PathLexer {
     String digits = token.replace("_", "");
     int prefix = digits.length() < 2 ? -1 : "box".indexOf(Character.toLowerCase(digits.charAt(1)));
     try {
-      if (digits.length() <= 3 * SqlType.DIGITS_MAX) {
+      if (digits.length() <= JsonValue.NUMBER_LENGTH_MAX) {
         return prefix < 0
             ? new BigDecimal(digits)
             : new BigDecimal(new BigInteger(digits.substring(2), Math.max(2, 8 * prefix)));

@@ -1,6 +1,7 @@
 package dev.varve.sql.type.jsonpath;
 
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.JsonValue.Shape;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
@@ -69,7 +70,8 @@ final class PathMethods {
             : BigDecimal.valueOf(d).round(new MathContext(15)).stripTrailingZeros();
       }
       default -> {
-        if (!(cast(name, value, decimalType(method.arguments())) instanceof BigDecimal decimal)) {
+        if (!(cast(name, value, decimalType(method.arguments())) instanceof BigDecimal decimal)
+            || !Decimals.isFinite(decimal)) {
           throw unfit(name);
         }
         yield decimal;

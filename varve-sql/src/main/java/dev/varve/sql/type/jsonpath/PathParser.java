@@ -27,6 +27,7 @@ final class PathParser {
   /// Bounds the recursion over the tree. Each operator, step and parenthesis is a level.
   private static final int DEPTH_MAX = 200;
 
+  private static final int ZEROS_MAX = 1_000_000;
   private static final Set<String> METHODS =
       Set.of(
           "abs size type floor double ceiling keyvalue bigint boolean date integer number string"
@@ -36,6 +37,7 @@ final class PathParser {
   private final int depthMax;
   private int depth;
   private int deepest;
+  private int addedZeros;
   private int filters;
   private int subscripts;
 
@@ -205,7 +207,7 @@ final class PathParser {
   private PathExpr primary() {
     return switch (in.kind) {
       case STRING -> new PathExpr.Literal(Jsonb.of(in.advance()));
-      case NUMBER -> new PathExpr.Literal(Jsonb.of(PathLexer.number(in.advance())));
+      case NUMBER -> new PathExpr.Literal(number());
       case VARIABLE -> new PathExpr.Variable(in.advance());
       default -> {
         if (Set.of("true", "false", "null").contains(in.text)) {
@@ -223,6 +225,19 @@ final class PathParser {
         yield new PathExpr.Symbol(name);
       }
     };
+  }
+
+  /// The normal form writes out exponents, so a short path could otherwise have a huge text.
+  private Jsonb number() {
+    BigDecimal value = PathLexer.number(in.advance());
+    Jsonb number = Jsonb.of(value);
+    addedZeros += Math.max(0, Math.abs(value.scale()) - value.precision());
+    if (addedZeros > ZEROS_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "the exponents of a jsonpath exceed " + ZEROS_MAX + " in total");
+    }
+    return number;
   }
 
   private PathExpr chain(PathExpr first) {
