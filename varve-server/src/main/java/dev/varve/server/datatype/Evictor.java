@@ -19,7 +19,7 @@ public final class Evictor {
   private static final int SAMPLE = 64;
   private static final int CHOSEN = SAMPLE / 8;
 
-  /// The most keys that a volatile policy reads to find a sample with expiry times.
+  /// The most keys to pass over in search of a sample that may be evicted.
   private static final int SEARCH_MAX = 8 * SAMPLE;
 
   private static final int CLEANUP_STEP = 256;
@@ -33,6 +33,9 @@ public final class Evictor {
   private Accesses accesses = new Accesses(0);
   private EvictionPolicy chosenBy = EvictionPolicy.NOEVICTION;
   private long evictedKeys;
+
+/// The keys of the last sample that a transaction or migration held.
+private int reservedKeys;
 
   Evictor(Databases databases) {
     this.databases = databases;
@@ -85,7 +88,7 @@ public final class Evictor {
       databases.storage.clean(CLEANUP_STEP);
       return true;
     }
-    EvictionPolicy policy = accesses.policy();
+    EvictionPolicy policy = accesses.policy(); reservedKeys = 0;
     if (policy != chosenBy) {
       chosen.clear();
       chosenBy = policy;
@@ -99,6 +102,9 @@ public final class Evictor {
     choose(policy);
     return evictChosen(policy);
   }
+
+  /// Returns whether [#freeSome] failed only because keys are held for now.
+  public boolean isObstructed() { return reservedKeys > 0; }
 
   private boolean evictChosen(EvictionPolicy policy) {
     while (!chosen.isEmpty()) {
@@ -155,18 +161,18 @@ public final class Evictor {
     int wanted = sample.size() + count;
     Database.TimeVisitor collector =
         (name, expiresAt) -> {
-          if ((expiresAt != 0 || !policy.isVolatile()) && !databases.reserved.test(name)) {
+          if (databases.reserved.test(name)) {
+            reservedKeys++;
+          } else if (expiresAt != 0 || !policy.isVolatile()) {
             sample.add(new Candidate(new DatabaseKey(index, name), rank(policy, name, expiresAt)));
           }
-          return sample.size() < wanted;
+          return sample.size() < wanted && reservedKeys < SEARCH_MAX;
         };
     Database database = databases.get(index);
-    // A key that cannot be evicted now, such as one of a slot that has moved, may fill a range.
-    int searchMax = policy.isVolatile() ? SEARCH_MAX : Integer.MAX_VALUE;
     for (int pass = 0;
         pass < 2 && sample.size() < wanted && policy != EvictionPolicy.VOLATILE_TTL;
         pass++) {
-      positions[index] = database.visitFrom(positions[index], searchMax, collector);
+      positions[index] = database.visitFrom(positions[index], SEARCH_MAX, collector);
     }
     if (sample.size() < wanted && policy.isVolatile()) {
       database.visitExpiring(collector);

@@ -60,12 +60,10 @@ final class Capacity {
         return false;
       }
       boolean measuring = shard.view().removing(true, evictor::measure);
-      if (evictor.storedBytes() > limit && !service.dispatcher.checkPause()) {
-        evict(limit);
-      }
+      boolean freed = evictor.storedBytes() > limit && !service.dispatcher.checkPause() && evict(limit);
       level = evictor.storedBytes();
       failing = false;
-      return measuring || (level > limit && !full);
+      return measuring || (freed && level > limit);
     } catch (RuntimeException e) {
       shard.view().rollback(0);
       LOG.log(
@@ -78,7 +76,8 @@ final class Capacity {
   }
 
   /// Frees at least as much as was added since the last call, so that writes cannot outrun it.
-  private void evict(long limit) {
+/// Returns false if nothing more can be freed now.
+private boolean evict(long limit) { boolean progress = true;
     long began = System.nanoTime();
     long discards = shard.view().discards();
     for (int steps = 0;
@@ -87,11 +86,10 @@ final class Capacity {
             && discards == shard.view().discards();
         steps++) {
       if (!shard.view().removing(true, evictor::freeSome)) {
-        full = true;
-        break;
+        full = !evictor.isObstructed(); progress = false; break;
       }
       shard.endCommand();
     }
-    service.latency.offer("eviction-cycle", System.nanoTime() - began);
+    service.latency.offer("eviction-cycle", System.nanoTime() - began); return progress;
   }
 }

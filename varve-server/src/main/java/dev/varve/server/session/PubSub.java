@@ -184,7 +184,8 @@ final class PubSub {
     address(index(kind).sessionsOf(channel), sender, kind.prefix + "message", channel, payload);
     if (kind == Kind.CHANNEL) {
       for (String pattern : index(Kind.PATTERN).keys()) {
-        if (Texts.matches(pattern, channel)) {
+        // The channel of a keyspace event may be as long as a key.
+if ((long) pattern.length() * channel.length() <= NAME_BYTES_MAX * NAME_BYTES_MAX && Texts.matches(pattern, channel)) {
           address(
               index(Kind.PATTERN).sessionsOf(pattern),
               sender,

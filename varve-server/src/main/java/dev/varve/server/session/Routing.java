@@ -51,7 +51,7 @@ final class Routing {
   private final Map<Integer, Long> leaderSeenAt = new HashMap<>();
 
   /// The discards of each shard that this node led at the last tick.
-  private Map<Partition, Long> led = Map.of();
+  private Map<Partition, Long> led = new HashMap<>();
 
   private long messageNumber;
   private long checkedTerm;
@@ -348,6 +348,16 @@ final class Routing {
       service.sessions.values().forEach(this::recheck);
     }
     service.blocking.retryRerouted();
+  }
+
+  /// Returns whether a command ran on its shard's leader. If so, tracking clients are told when that
+  /// leadership ends.
+  boolean vouchesFor(Call call) {
+    if (call.route instanceof Route.Local local && local.partition().leads()) {
+      led.putIfAbsent(local.partition(), local.discards());
+      return true;
+    }
+    return false;
   }
 
   /// Another leader may have changed the keys that clients have cached from this node.

@@ -97,7 +97,7 @@ final class Tracking {
   /// Only the leader of a key's shard sees its changes.
   private boolean leads(Call call) {
     return service.routing == null
-        || (call.route instanceof Route.Local local && local.partition().leads());
+        || service.routing.vouchesFor(call);
   }
 
   private void remember(Session session, List<String> names) {
