@@ -1,6 +1,7 @@
 package dev.varve.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.kv.StoreOptions;
@@ -31,6 +32,14 @@ final class InfoTest {
     client.expect("CLIENT UNBLOCK " + id, "1");
     client.expect("BLPOP a 0.001", "null");
     client.expectPart("INFO commandstats", "cmdstat_blpop:calls=2,");
+  }
+
+  @Test
+  void paused_client_counts_as_blocked() {
+    client.call("CLIENT PAUSE 100000 WRITE");
+    server.connect().send("SET k v");
+    TestServer.await(() -> client.call("INFO clients").contains("blocked_clients:1"));
+    assertTrue(client.call("CLIENT UNPAUSE", "INFO clients").contains("blocked_clients:0"));
   }
 
   @Test

@@ -35,6 +35,11 @@ public interface Context {
     return false;
   }
 
+  /// Returns the number of entries in whose multiples a stream is trimmed with `~`.
+  default long streamTrimUnit() {
+    return 100;
+  }
+
   /// Returns the client's selected database.
   default Database db() {
     return databases().get(selected());

@@ -50,7 +50,8 @@ public enum Setting {
   MAXMEMORY_POLICY(Kind.POLICY, "noeviction"),
   NOTIFY_KEYSPACE_EVENTS(Kind.EVENTS, ""),
   TRACKING_TABLE_MAX_KEYS(Kind.NATURAL, "1000000"),
-  LATENCY_MONITOR_THRESHOLD(Kind.NATURAL, "0");
+  LATENCY_MONITOR_THRESHOLD(Kind.NATURAL, "0"),
+  STREAM_NODE_MAX_ENTRIES(Kind.COUNT, "100");
 
   /// The classes of keyspace events that `A` stands for. Varve has no modules, whose class is `d`.
   public static final String COMMON_EVENTS = "g$lshzxetd";
@@ -121,6 +122,7 @@ public enum Setting {
           NOTIFY_KEYSPACE_EVENTS,
           TRACKING_TABLE_MAX_KEYS,
           LATENCY_MONITOR_THRESHOLD,
+          STREAM_NODE_MAX_ENTRIES,
           SLOWLOG_LOG_SLOWER_THAN,
           SLOWLOG_MAX_LEN ->
           true;

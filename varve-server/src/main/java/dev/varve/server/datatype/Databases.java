@@ -189,6 +189,7 @@ public final class Databases {
   public void flush(int index) {
     Database database = databases[index];
     if (database.size() == 0) {
+      listener.flushedEmpty();
       return;
     }
     byte[] prefix = database.prefix();

@@ -34,8 +34,8 @@ public final class Evictor {
   private EvictionPolicy chosenBy = EvictionPolicy.NOEVICTION;
   private long evictedKeys;
 
-/// The keys of the last sample that a transaction or migration held.
-private int reservedKeys;
+  /// The keys of the last sample that a transaction or migration held.
+  private int reservedKeys;
 
   Evictor(Databases databases) {
     this.databases = databases;
@@ -88,7 +88,8 @@ private int reservedKeys;
       databases.storage.clean(CLEANUP_STEP);
       return true;
     }
-    EvictionPolicy policy = accesses.policy(); reservedKeys = 0;
+    EvictionPolicy policy = accesses.policy();
+    reservedKeys = 0;
     if (policy != chosenBy) {
       chosen.clear();
       chosenBy = policy;
@@ -104,7 +105,9 @@ private int reservedKeys;
   }
 
   /// Returns whether [#freeSome] failed only because keys are held for now.
-  public boolean isObstructed() { return reservedKeys > 0; }
+  public boolean isObstructed() {
+    return reservedKeys > 0;
+  }
 
   private boolean evictChosen(EvictionPolicy policy) {
     while (!chosen.isEmpty()) {

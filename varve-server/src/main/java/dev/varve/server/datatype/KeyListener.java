@@ -16,4 +16,7 @@ public interface KeyListener {
 
   /// Reports a keyspace event.
   default void announced(KeyEvent event) {}
+
+  /// Reports a flush of a database that was empty already.
+  default void flushedEmpty() {}
 }

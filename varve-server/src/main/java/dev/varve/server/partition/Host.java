@@ -3,6 +3,7 @@ package dev.varve.server.partition;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Handler;
+import dev.varve.server.config.ServerConfig;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// What a [Partition] needs from its server.
 public interface Host {
   Sharding sharding();
+
+  ServerConfig config();
 
   /// Returns the handler of a data command, or null.
   @Nullable Handler handler(Args args);

@@ -5,6 +5,7 @@ import dev.varve.kv.LimitException;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
 import dev.varve.server.command.Handler;
+import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.Effects;
@@ -150,6 +151,11 @@ final class Interpreter implements Context {
   public void block(List<byte[]> keys, long timeoutMillis, Args again) {
     blockMillis = timeoutMillis;
     retry = again.from(0);
+  }
+
+  @Override
+  public long streamTrimUnit() {
+    return partition.host.config().number(Setting.STREAM_NODE_MAX_ENTRIES);
   }
 
   @Override

@@ -89,6 +89,11 @@ public final class Partition {
     }
 
     @Override
+    public void flushedEmpty() {
+      server.flushedEmpty();
+    }
+
+    @Override
     public boolean wants(EventClass type) {
       return server.wants(type);
     }

@@ -81,6 +81,15 @@ final class Blocking {
     return waiters.keys().size();
   }
 
+  /// Counts the keys that `XREADGROUP` waits on, whose deletion also ends the wait.
+  long keysOfGroups() {
+    return byDeadline.stream()
+        .filter(wait -> wait.call.entry.name().equals("xreadgroup"))
+        .flatMap(wait -> waiters.keysOf(wait.call.session).stream())
+        .distinct()
+        .count();
+  }
+
   /// Counts the clients that wait with a timeout.
   long timed() {
     return byDeadline.stream().filter(wait -> wait.deadline < Long.MAX_VALUE / 2).count();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Context;
+import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.Reply;
@@ -114,6 +115,11 @@ final class Call implements Context {
   @Override
   public boolean inScript() {
     return script != null;
+  }
+
+  @Override
+  public long streamTrimUnit() {
+    return service.config().number(Setting.STREAM_NODE_MAX_ENTRIES);
   }
 
   @Override

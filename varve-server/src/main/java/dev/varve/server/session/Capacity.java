@@ -60,7 +60,8 @@ final class Capacity {
         return false;
       }
       boolean measuring = shard.view().removing(true, evictor::measure);
-      boolean freed = evictor.storedBytes() > limit && !service.dispatcher.checkPause() && evict(limit);
+      boolean freed =
+          evictor.storedBytes() > limit && !service.dispatcher.checkPause() && evict(limit);
       level = evictor.storedBytes();
       failing = false;
       return measuring || (freed && level > limit);
@@ -76,8 +77,9 @@ final class Capacity {
   }
 
   /// Frees at least as much as was added since the last call, so that writes cannot outrun it.
-/// Returns false if nothing more can be freed now.
-private boolean evict(long limit) { boolean progress = true;
+  /// Returns false if nothing more can be freed now.
+  private boolean evict(long limit) {
+    boolean progress = true;
     long began = System.nanoTime();
     long discards = shard.view().discards();
     for (int steps = 0;
@@ -86,10 +88,13 @@ private boolean evict(long limit) { boolean progress = true;
             && discards == shard.view().discards();
         steps++) {
       if (!shard.view().removing(true, evictor::freeSome)) {
-        full = !evictor.isObstructed(); progress = false; break;
+        full = !evictor.isObstructed();
+        progress = false;
+        break;
       }
       shard.endCommand();
     }
-    service.latency.offer("eviction-cycle", System.nanoTime() - began); return progress;
+    service.latency.offer("eviction-cycle", System.nanoTime() - began);
+    return progress;
   }
 }

@@ -13,6 +13,8 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ final class Dispatcher {
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
+  private final Set<Session> paused = new HashSet<>();
   private long pausedUntil;
   private boolean pausesReads;
   private @Nullable Session running;
@@ -337,6 +340,7 @@ final class Dispatcher {
   void unpause() {
     pausedUntil = 0;
     pausesReads = false;
+    paused.clear();
     service.sessions.values().forEach(Session::schedule);
   }
 
@@ -353,7 +357,20 @@ final class Dispatcher {
       return true;
     }
     CommandTable.Entry entry = pausedUntil == 0 ? null : service.commands.find(args);
-    if (entry == null || entry.name().equals("client|unpause")) {
+    if (entry == null || !entry.command().accepts(args.size()) || !pauses(session, entry, args)) {
+      return false;
+    }
+    paused.add(session);
+    return true;
+  }
+
+  /// Counts the clients that `CLIENT PAUSE` holds back.
+  long pausedClients() {
+    return paused.stream().filter(Session::isOpen).count();
+  }
+
+  private boolean pauses(Session session, CommandTable.Entry entry, Args args) {
+    if (entry.name().equals("client|unpause")) {
       return false;
     }
     return pausesReads

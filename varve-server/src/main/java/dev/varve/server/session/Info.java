@@ -99,7 +99,9 @@ final class Info {
     return new Fields()
         .put("connected_clients", service.stats().connectedClients)
         .put("maxclients", service.config().number(Setting.MAX_CLIENTS))
-        .put("blocked_clients", service.stats().blockedClients)
+        .put(
+            "blocked_clients",
+            service.stats().blockedClients.get() + service.dispatcher.pausedClients())
         .put("tracking_clients", service.tracking.clients())
         .put(
             "pubsub_clients",
@@ -109,7 +111,8 @@ final class Info {
             service.transactions.watchers()
                 + service.sessions.values().stream().filter(each -> !each.stamps.isEmpty()).count())
         .put("clients_in_timeout_table", service.blocking.timed())
-        .put("total_blocking_keys", service.blocking.keys());
+        .put("total_blocking_keys", service.blocking.keys())
+        .put("total_blocking_keys_on_nokey", service.blocking.keysOfGroups());
   }
 
   private static long heapBytes() {

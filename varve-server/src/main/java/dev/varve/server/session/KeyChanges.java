@@ -25,6 +25,11 @@ record KeyChanges(Service service, Shard shard) implements KeyListener {
   }
 
   @Override
+  public void flushedEmpty() {
+    service.tracking.replaced(shard);
+  }
+
+  @Override
   public boolean wants(EventClass type) {
     return service.notifications.wants(type);
   }

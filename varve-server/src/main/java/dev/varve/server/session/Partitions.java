@@ -8,6 +8,7 @@ import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Handler;
+import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.partition.Host;
@@ -145,6 +146,11 @@ public final class Partitions implements Host {
   @Override
   public Sharding sharding() {
     return sharding;
+  }
+
+  @Override
+  public ServerConfig config() {
+    return service.config();
   }
 
   @Override

@@ -185,7 +185,8 @@ final class PubSub {
     if (kind == Kind.CHANNEL) {
       for (String pattern : index(Kind.PATTERN).keys()) {
         // The channel of a keyspace event may be as long as a key.
-if ((long) pattern.length() * channel.length() <= NAME_BYTES_MAX * NAME_BYTES_MAX && Texts.matches(pattern, channel)) {
+        if ((long) pattern.length() * channel.length() <= NAME_BYTES_MAX * NAME_BYTES_MAX
+            && Texts.matches(pattern, channel)) {
           address(
               index(Kind.PATTERN).sessionsOf(pattern),
               sender,

@@ -350,8 +350,8 @@ final class Routing {
     service.blocking.retryRerouted();
   }
 
-  /// Returns whether a command ran on its shard's leader. If so, tracking clients are told when that
-  /// leadership ends.
+  /// Returns whether a command ran on its shard's leader. If so, tracking clients are told when
+  /// that leadership ends.
   boolean vouchesFor(Call call) {
     if (call.route instanceof Route.Local local && local.partition().leads()) {
       led.putIfAbsent(local.partition(), local.discards());

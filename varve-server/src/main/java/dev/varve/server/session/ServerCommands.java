@@ -13,8 +13,10 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -245,6 +247,7 @@ final class ServerCommands {
           List.of("resetpass", args.get(3).length == 0 ? "nopass" : ">" + args.text(3)));
     }
     Map<String, String> hints = new TreeMap<>();
+    Set<String> seen = new HashSet<>();
     ServerConfig config = call.service.config();
     for (int i = 2; i < args.size(); i += 2) {
       String key = ALIASES.getOrDefault(args.word(i), args.word(i));
@@ -253,6 +256,8 @@ final class ServerCommands {
       if (present == null) {
         throw CommandException.error(
             "Unknown option or number of arguments for CONFIG SET - '" + args.word(i) + "'");
+      } else if (!seen.add(key)) {
+        throw CommandException.error(failed + "duplicate parameter");
       } else if (Setting.find(key).filter(Setting::isDynamic).isPresent()) {
         try {
           config = config.with(key, args.text(i + 1));

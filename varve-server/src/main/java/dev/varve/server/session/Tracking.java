@@ -96,8 +96,7 @@ final class Tracking {
 
   /// Only the leader of a key's shard sees its changes.
   private boolean leads(Call call) {
-    return service.routing == null
-        || service.routing.vouchesFor(call);
+    return service.routing == null || service.routing.vouchesFor(call);
   }
 
   private void remember(Session session, List<String> names) {

@@ -134,7 +134,7 @@ final class StreamCommands {
       return Reply.NULL;
     }
     stream.append(nextId(stream.lastId(), wanted, text), args.from(idAt + 1));
-    long trimmed = trim.apply(stream);
+    long trimmed = trim.apply(stream, context.streamTrimUnit());
     stream.save();
     stream.announce("xadd");
     if (trimmed > 0) {
@@ -163,7 +163,7 @@ final class StreamCommands {
     }
     trim.check(true);
     StreamValue stream = open(context, args, 1);
-    return saveRemoval(stream, trim.apply(stream), "xtrim");
+    return saveRemoval(stream, trim.apply(stream, context.streamTrimUnit()), "xtrim");
   }
 
   private static Reply remove(Context context, Args args) {

@@ -9,10 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The trimming options of `XADD` and `XTRIM`.
 final class StreamTrim {
-  /// Approximate trimming removes multiples of this, as Redis does with its default node size.
-  private static final long BLOCK = 100;
-
-  private static final long DEFAULT_LIMIT = 100 * BLOCK;
+  /// Without `LIMIT`, approximate trimming removes at most this many units.
+  private static final long DEFAULT_UNITS = 100;
 
   private long maxLength = -1;
   private @Nullable StreamId minId;
@@ -73,16 +71,16 @@ final class StreamTrim {
   }
 
   /// Trims the stream and returns the number of entries removed.
-  long apply(StreamValue stream) {
+  long apply(StreamValue stream, long unit) {
     if (!hasThreshold()) {
       return 0;
     }
     long count = minId != null ? stream.countBefore(minId) : Math.max(0, stream.size() - maxLength);
     if (approximate && limit != 0) {
-      count = Math.min(count, limit < 0 ? DEFAULT_LIMIT : limit);
+      count = Math.min(count, limit < 0 ? DEFAULT_UNITS * unit : limit);
     }
     if (approximate && count < stream.size()) {
-      count -= count % BLOCK;
+      count -= count % unit;
     }
     stream.removeOldest(count);
     return count;
