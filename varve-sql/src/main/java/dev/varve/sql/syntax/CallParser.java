@@ -58,6 +58,14 @@ final class CallParser {
     };
   }
 
+  /// Parses a call whose name is quoted, and so has no special syntax.
+  Expr quoted() {
+    int at = in.position();
+    String name = in.label().text();
+    in.expect("(");
+    return ordinary(name.equals("position") ? "strpos" : name, at);
+  }
+
   private <T> T closed(T result) {
     in.expect(")");
     return result;

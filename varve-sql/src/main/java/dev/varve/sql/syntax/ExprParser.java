@@ -269,7 +269,10 @@ final class ExprParser {
       case HEX -> hex(at);
       case PARAMETER -> composites.path(in.parameter());
       case WORD -> word(at);
-      case QUOTED_NAME -> TypeParser.atTypedLiteral(in) ? typedLiteral(at) : column(at);
+      case QUOTED_NAME ->
+          TypeParser.atTypedLiteral(in)
+              ? typedLiteral(at)
+              : in.peek(1).is("(") ? calls.quoted() : column(at);
       default -> bracketed(at);
     };
   }

@@ -9,6 +9,9 @@ SELECT 'a0eebc99'::uuid => error 22P02
 SELECT int4 '7' AS a, double precision '1.5' AS b, numeric(5, 2) '1.005' AS c, varchar(2) 'abc' AS d, pg_catalog.int2 '3' AS e => 7|1.5|1.01|ab|3
 SELECT int4 '7' AS a, double precision '1.5' AS b, varchar(2) 'abc' AS d => @types a int4, b float8, d varchar
 SELECT 'abc' ~~ 'a%', 'abc' !~~ 'a%', 'abc' ~~* 'A%', 1 OPERATOR(pg_catalog.+) 2 => t|f|t|3
+## Quoted names of functions
+SELECT "left"('abc', 2), "substring"('abc', 2, 1), "position"('abc', 'c'), pg_catalog."upper"('a'), "count"(*) => ab|b|3|A|1
+SELECT "ABS"(1) => error 42883
 ## Connections
 CREATE TABLE t (id int PRIMARY KEY, tags text[]) => ok
 INSERT INTO t VALUES (1, '{a,"b c",NULL}'), (2, NULL) => ok 2
