@@ -268,7 +268,7 @@ final class Backend {
       Statement statement = command.target().statement();
       try (SqlResult result = start(command, values, last)) {
         RowFormat format = RowFormat.of(result.columns(), false);
-        format.describe(out);
+        format.describe(out, true);
         tag = tag(statement).apply(sendRows(result, format, 0));
       }
     } else {
@@ -429,14 +429,15 @@ final class Backend {
     if (namesPortal()) {
       String name = in.string();
       List<ResultColumn> cursor = portals.containsKey(name) ? null : client.findCursor(name);
-      (cursor != null ? RowFormat.of(cursor, false) : portal(name).format).describe(out);
+      (cursor != null ? RowFormat.of(cursor, false) : portal(name).format)
+          .describe(out, cursor != null || portal(name).query.isQuery());
       return;
     }
     PreparedQuery query = statement(in.string());
     out.begin('t').int16(query.parameters().size());
     query.parameters().forEach(type -> out.int32(type.oid()));
     out.end();
-    RowFormat.of(query.description().columns(), false).describe(out);
+    RowFormat.of(query.description().columns(), false).describe(out, query.isQuery());
   }
 
   private boolean namesPortal() {

@@ -81,4 +81,9 @@ record PreparedQuery(
   long bytes() {
     return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());
   }
+
+  /// Returns whether the statement has a result set.
+  boolean isQuery() {
+    return command != null && command.returnsRows();
+  }
 }

@@ -19,9 +19,10 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
     return new RowFormat(columns, all);
   }
 
-  /// Adds a RowDescription, or NoData if there are no columns.
-  void describe(MessageWriter out) {
-    if (columns.isEmpty()) {
+  /// Adds a RowDescription, or NoData for a statement without a result set. A query may have no
+  /// columns.
+  void describe(MessageWriter out, boolean returnsRows) {
+    if (columns.isEmpty() && !returnsRows) {
       out.begin('n').end();
       return;
     }

@@ -121,6 +121,18 @@ final class PgJdbcTest {
   }
 
   @Test
+  void a_query_without_columns_has_a_result_set() throws SQLException {
+    for (String mode : List.of("preferQueryMode=simple", "prepareThreshold=-1")) {
+      try (Connection connection = connect(server, mode);
+          PreparedStatement query = connection.prepareStatement("SELECT");
+          ResultSet rows = query.executeQuery()) {
+        assertEquals(0, rows.getMetaData().getColumnCount());
+        assertTrue(rows.next());
+      }
+    }
+  }
+
+  @Test
   void every_type_survives_in_text_and_binary() throws SQLException {
     for (String mode :
         List.of(

@@ -57,11 +57,16 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
     NTH_VALUE
   }
 
-  /// A function with a small state for each group.
+  /// A function with a state for each group.
   @FunctionalInterface
   public non-sealed interface Fold extends Method {
     /// Returns the state of an empty group.
     State start();
+
+    /// Returns whether the state grows with the input, so that groups must be built one at a time.
+    default boolean grows() {
+      return false;
+    }
   }
 
   /// The rows that a [Fold] has seen.
@@ -82,7 +87,8 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
   }
 
   /// A function that reads a whole group at once. The rows go through the external sort, so that
-  /// only one result is built at a time, and the rows read are charged to the statement.
+  /// only one result is built at a time, and the rows read are charged to the statement. In a
+  /// window it reads the frame again for each row.
   @FunctionalInterface
   public non-sealed interface Reduction extends Method {
     /// Returns the result for a group.

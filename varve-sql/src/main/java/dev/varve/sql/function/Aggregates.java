@@ -43,7 +43,7 @@ final class Aggregates {
       table.add("bit_xor" + signature, combining((a, b) -> (Long) a ^ (Long) b));
     }
     table.add(
-        "string_agg group_concat(text, text?) text", AggregateFunction.of(Aggregates::joinText));
+        "string_agg group_concat(text, text?) text", AggregateFunction.folding(new Joining()));
     table.add("string_agg(bytea, bytea) bytea", AggregateFunction.of(Aggregates::joinBytes));
     addWindowFunctions(table);
     Statistics.addTo(table);
@@ -110,17 +110,50 @@ final class Aggregates {
     }
   }
 
-  private static String joinText(Group group) {
-    StringBuilder text = new StringBuilder();
-    boolean first = true;
-    for (@Nullable Object[] row : group) {
-      if (!first) {
-        text.append(row.length == 1 ? "," : Objects.toString(row[1], ""));
-      }
-      checkLength(text.append(row[0]).length());
-      first = false;
+  /// `string_agg` of text.
+  private record Joining() implements AggregateFunction.Fold {
+    @Override
+    public State start() {
+      return new JoinedText();
     }
-    return text.toString();
+
+    @Override
+    public boolean grows() {
+      return true;
+    }
+  }
+
+  /// Each value is stored after its separator, and the first separator is cut off.
+  private static final class JoinedText implements State {
+    private final StringBuilder text = new StringBuilder();
+    private int start = -1;
+
+    @Override
+    public void add(@Nullable Object[] row) {
+      String separator = row.length == 1 ? "," : Objects.toString(row[1], "");
+      append(separator + row[0], separator.length());
+    }
+
+    @Override
+    public void merge(State later) {
+      append(((JoinedText) later).text, ((JoinedText) later).start);
+    }
+
+    private void append(CharSequence more, int separatorLength) {
+      checkLength(text.length() + more.length());
+      start = start < 0 ? separatorLength : start;
+      text.append(more);
+    }
+
+    @Override
+    public String result() {
+      return text.substring(start);
+    }
+
+    @Override
+    public long bytes() {
+      return 64 + 3L * text.length();
+    }
   }
 
   private static byte[] joinBytes(Group group) {

@@ -82,11 +82,11 @@ final class ArrayFunctions {
         "generate_subscripts(anyarray, integer, boolean?) integer",
         TableFunction.values(ArrayFunctions::subscripts));
     table.add(
-        "array_agg(anyarray) anyarray", AggregateFunction.of(ArrayFunctions::stack), ACCEPTS_NULL);
-    table.add(
         "array_agg(anynonarray) anyarray",
         AggregateFunction.of(group -> ArrayValue.of(group.resultType().element(), collect(group))),
         ACCEPTS_NULL);
+    table.add(
+        "array_agg(anyarray) anyarray", AggregateFunction.of(ArrayFunctions::stack), ACCEPTS_NULL);
   }
 
   private static List<@Nullable Object> collect(AggregateFunction.Group group) {

@@ -82,8 +82,7 @@ class JdbcStatement extends Unwrappable implements Statement {
   final boolean advance() throws SQLException {
     JdbcResultSet previous = resultSet;
     SqlResult next = pending.poll();
-    resultSet =
-        next == null || next.columns().isEmpty() ? null : new JdbcResultSet(this, next, maxRows);
+    resultSet = next == null || !next.returnsRows() ? null : new JdbcResultSet(this, next, maxRows);
     updateCount = next == null || resultSet != null ? -1 : next.updateCount();
     if (previous != null) {
       previous.close();

@@ -14,6 +14,11 @@ public interface SqlResult extends AutoCloseable {
   /// Returns the columns, or an empty list for a statement without rows.
   List<ResultColumn> columns();
 
+  /// Returns whether the statement has a result set. That of `SELECT FROM t` has no columns.
+  default boolean returnsRows() {
+    return !columns().isEmpty();
+  }
+
   /// Returns the number of rows inserted, updated or deleted.
   long updateCount();
 

@@ -118,4 +118,9 @@ final class StreamingResult implements SqlResult {
       }
     }
   }
+
+  @Override
+  public boolean returnsRows() {
+    return true;
+  }
 }

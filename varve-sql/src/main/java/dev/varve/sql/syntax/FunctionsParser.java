@@ -70,6 +70,7 @@ record FunctionsParser(Tokens in, QueryParser queries) {
     if (!isNext(in)) {
       throw in.expected("a function call");
     }
+    in.accept("public", ".");
     return queries.exprs.operand();
   }
 

@@ -56,3 +56,17 @@ SELECT sum(id) OVER (ROWS NULL PRECEDING) FROM w => error 22004
 SELECT sum(id) OVER (ORDER BY id::text RANGE 1 PRECEDING) FROM w => error 0A000
 SELECT ntile(0) OVER () FROM w => error 22014
 SELECT nth_value(id, 0) OVER () FROM w => error 22016
+
+## RANGE frames at the edges of a type
+SELECT count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' PRECEDING), count(*) OVER (ORDER BY v RANGE BETWEEN 1 PRECEDING AND 'Infinity' FOLLOWING) FROM unnest('{-Infinity,1,Infinity,NaN}'::numeric[]) v ORDER BY v => 1|3; 1|2; 3|1; 1|1
+SELECT count(*) OVER (ORDER BY v DESC RANGE BETWEEN 'infinity' FOLLOWING AND 'infinity' FOLLOWING) FROM unnest('{-infinity,2024-01-01,infinity}'::timestamp[]) v ORDER BY v => 1; 1; 3
+SELECT count(*) OVER (ORDER BY v RANGE BETWEEN '1 hour' PRECEDING AND '1 hour' FOLLOWING) FROM unnest('{00:10+00,02:00+01,23:30+00,24:00+00}'::timetz[]) v ORDER BY v => 2; 2; 2; 2
+SET TIME ZONE 'Europe/Berlin' => ok
+SELECT count(*) OVER (ORDER BY v RANGE '1 day' PRECEDING) FROM unnest('{2024-10-26 12:00,2024-10-27 12:00}'::timestamptz[]) v ORDER BY v => 1; 2
+SELECT array_agg(v) FROM (SELECT NULL AS v) t => {NULL}
+SELECT float8(count(*)), int4(2.5), int8('3') => 1|3|3
+
+## Forms of earlier releases
+SELECT lag(v, 1.0) OVER (), nth_value(v, 2e0) OVER (), ntile(2.0) OVER () FROM generate_series(1, 2) v => @varve NULL|2|1; 1|2|2
+SELECT group_concat(v), string_agg(v, '-') WITHIN GROUP (ORDER BY v DESC) FROM public.generate_series(1, 2) v => @varve 1,2|2-1
+SELECT * FROM generate_series(0, 1, 0.5::float8) => @varve 0; 0.5; 1

@@ -28,6 +28,7 @@ public class Accumulator {
     return call.distinct()
             || !call.order().isEmpty()
             || call.function().method() instanceof AggregateFunction.Reduction
+            || (call.function().method() instanceof AggregateFunction.Fold fold && fold.grows())
         ? new SortingAccumulator(call, args, workspace)
         : streaming(call, args);
   }

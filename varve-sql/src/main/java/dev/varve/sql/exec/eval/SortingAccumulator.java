@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate whose state has no fixed size: `DISTINCT`, an order, or a reduction. Its input goes
-/// through an external sort, and the groups are computed one after the other.
+/// An aggregate whose state has no fixed size: `DISTINCT`, an order, a reduction or a growing
+/// state. Its input goes through an external sort, and the groups are computed one after the other.
 final class SortingAccumulator extends Accumulator {
   /// The size of the table that removes frequent duplicates before the sort.
   private static final int SEEN_BYTES = 1 << 20;
@@ -137,6 +137,7 @@ final class SortingAccumulator extends Accumulator {
     function.clear(0);
     while (nextOfGroup()) {
       function.add(current, at, 0);
+      memory.require(function.bytes(), "one result of an aggregate");
     }
     return function.result(0);
   }

@@ -60,7 +60,8 @@ final class Window extends Operator.Pipe {
             rows,
             spec,
             spec.order().isEmpty() ? -1 : layout.indexOf(spec.order().getFirst().column()),
-            Evaluator.values(offsets));
+            Evaluator.values(offsets),
+            workspace.functions());
     for (SetCall call : calls) {
       functions.add(
           new WindowFunction(

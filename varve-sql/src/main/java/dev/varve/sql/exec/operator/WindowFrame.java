@@ -6,11 +6,19 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Arithmetic;
+import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeTz;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +28,8 @@ final class WindowFrame {
   /// More rows than any input has, and small enough to add to a position.
   static final long FAR = Long.MAX_VALUE / 4;
 
-  private static final long DAY_MICROS = 86_400_000_000L;
+  /// A bound on a time of day, which does not wrap around at midnight.
+  private record Clock(double micros) {}
 
   /// A bound outside the range of the key's type.
   private enum Beyond {
@@ -33,6 +42,7 @@ final class WindowFrame {
   long current = -1;
   long peersStart;
   long denseRank;
+  private final TypeContext context;
   private final Rel.WindowSpec spec;
   private final int orderColumn;
   private final @Nullable Object[] offsets;
@@ -41,8 +51,14 @@ final class WindowFrame {
   private long end;
 
   /// `offsets` holds the values of the start's and the end's offset.
-  WindowFrame(WindowRows rows, Rel.WindowSpec spec, int orderColumn, @Nullable Object[] offsets) {
+  WindowFrame(
+      WindowRows rows,
+      Rel.WindowSpec spec,
+      int orderColumn,
+      @Nullable Object[] offsets,
+      TypeContext context) {
     this.rows = rows;
+    this.context = context;
     this.spec = spec;
     this.orderColumn = orderColumn;
     this.offsets = offsets;
@@ -61,7 +77,9 @@ final class WindowFrame {
   }
 
   private static boolean isNaN(Object value) {
-    return value instanceof Double number && number.isNaN();
+    return value instanceof Double number
+        ? number.isNaN()
+        : value instanceof BigDecimal decimal && Decimals.isNaN(decimal);
   }
 
   /// Moves to the next row, or returns false at the end of the input.
@@ -109,6 +127,15 @@ final class WindowFrame {
     return spec.exclusion() != Expr.Exclusion.NO_OTHERS;
   }
 
+  /// Returns the first of the rows to which `EXCLUDE` applies.
+  long excludedStart() {
+    return spec.exclusion() == Expr.Exclusion.CURRENT_ROW ? current : peersStart;
+  }
+
+  long excludedEnd() {
+    return spec.exclusion() == Expr.Exclusion.CURRENT_ROW ? current + 1 : peersEnd();
+  }
+
   /// Returns the first row from this one on that `EXCLUDE` does not remove.
   long included(long row) {
     return switch (spec.exclusion()) {
@@ -154,24 +181,46 @@ final class WindowFrame {
     boolean descending = spec.order().getFirst().descending();
     char op = (direction > 0) == descending ? '-' : '+';
     Beyond overflow = op == '+' ? Beyond.ABOVE : Beyond.BELOW;
-    if (key instanceof Double number) {
-      double target = op == '+' ? number + (Double) offset : number - (Double) offset;
-      // An infinite offset from an infinite key leaves this side of the frame open.
-      return Double.isNaN(target) && !number.isNaN()
-          ? ((side == 0) == descending ? Beyond.ABOVE : Beyond.BELOW)
-          : (Object) target;
+    int sign = op == '+' ? 1 : -1;
+    if (infinity(offset) > 0 && infinity(key) == -sign) {
+      // An infinite offset from the opposite infinity leaves this side of the frame open.
+      return (side == 0) == descending ? Beyond.ABOVE : Beyond.BELOW;
     }
-    if (key instanceof LocalTime time) {
-      long micros = ((Interval) offset).micros();
-      long target = time.toNanoOfDay() / 1000 + (op == '+' ? micros : -micros);
-      return target >= 0 && target < DAY_MICROS ? LocalTime.ofNanoOfDay(target * 1000) : overflow;
+    if (key instanceof LocalTime || key instanceof TimeTz) {
+      Interval distance = (Interval) offset;
+      return distance.isFinite()
+          ? new Clock(micros(key) + (double) sign * distance.micros())
+          : overflow;
+    }
+    if (key instanceof Double number) {
+      return number + sign * (Double) offset;
     }
     SqlType type = Arithmetic.resultType(op, Values.typeOf(key), Values.typeOf(offset));
     try {
-      return Arithmetic.apply(op, key, offset, type);
+      return Arithmetic.apply(op, key, offset, type, context);
     } catch (SqlException _) {
       return overflow;
     }
+  }
+
+  /// Returns the sign of an infinite value, and 0 for any other.
+  private static int infinity(Object value) {
+    return switch (value) {
+      case Double number -> number.isInfinite() ? (int) Math.signum(number) : 0;
+      case BigDecimal number ->
+          Decimals.isFinite(number) || Decimals.isNaN(number) ? 0 : number.signum();
+      case Interval interval -> interval.isFinite() ? 0 : interval.signum();
+      case LocalDate date -> DateTimes.isFinite(date) ? 0 : Long.signum(date.toEpochDay());
+      case LocalDateTime _, Instant _ ->
+          DateTimes.isFinite(DateTimes.micros(value)) ? 0 : Long.signum(DateTimes.micros(value));
+      default -> 0;
+    };
+  }
+
+  private static long micros(Object time) {
+    return time instanceof TimeTz zoned
+        ? zoned.utcMicros()
+        : DateTimes.microsOfDay((LocalTime) time);
   }
 
   private int compare(long row, Object target) {
@@ -181,9 +230,11 @@ final class WindowFrame {
       return key.nullsFirst() ? -1 : 1;
     }
     int order =
-        target instanceof Beyond
-            ? (target == Beyond.BELOW || isNaN(value) ? 1 : -1)
-            : Integer.signum(Values.compare(value, target));
+        switch (target) {
+          case Beyond beyond -> beyond == Beyond.BELOW || isNaN(value) ? 1 : -1;
+          case Clock clock -> Double.compare((double) micros(value), clock.micros);
+          default -> Integer.signum(Values.compare(value, target));
+        };
     return key.descending() ? -order : order;
   }
 }

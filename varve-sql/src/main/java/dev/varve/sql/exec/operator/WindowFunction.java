@@ -13,14 +13,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Computes one window function for each row in turn.
-///
-/// A sliding aggregate takes constant amortized time for any frame. The frame is split at `middle`:
-/// each row before it has the aggregate from itself to `middle`, and one running aggregate covers
-/// the rest. With `EXCLUDE`, and for a reduction, the frame is read again for each row.
 final class WindowFunction {
-  private static final int TAIL = 0;
-  private static final int RESULT = 1;
-
   private final SetCall call;
   private final Workspace workspace;
   private final @Nullable Intrinsic function;
@@ -28,12 +21,10 @@ final class WindowFunction {
   private final int[] args;
   private final WindowFrame frame;
   private final Workspace.Account memory;
-  private final @Nullable Accumulator aggregate;
+  private final @Nullable SlidingAggregate aggregate;
 
-  /// The first row in [#TAIL], and the row after its last.
-  private long middle;
-
-  private long added;
+  /// The next row that a reduction reads.
+  private long next;
 
   /// The last frame that was read whole, and its result.
   private long lastStart = -1;
@@ -54,7 +45,7 @@ final class WindowFunction {
     aggregate =
         function != null || call.function().method() instanceof AggregateFunction.Reduction
             ? null
-            : Accumulator.streaming(call, args);
+            : new SlidingAggregate(Accumulator.streaming(call, args), frame, memory);
     reductions = new Reductions(call, workspace, memory);
   }
 
@@ -72,9 +63,7 @@ final class WindowFunction {
 
   @Nullable Object value() {
     if (function == null) {
-      return aggregate == null || frame.hasExclusion()
-          ? reread()
-          : slide(aggregate, frame.start(), frame.end());
+      return aggregate == null ? reduce() : aggregate.value();
     }
     long before = frame.peersStart - frame.partitionStart;
     return switch (function) {
@@ -144,7 +133,7 @@ final class WindowFunction {
     return row >= start ? frame.rows.value(row, args[0]) : null;
   }
 
-  private @Nullable Object reread() {
+  private @Nullable Object reduce() {
     long start = frame.start();
     long end = frame.end();
     if (start == lastStart && end == lastEnd && !frame.hasExclusion()) {
@@ -153,69 +142,20 @@ final class WindowFunction {
     workspace.checkCancelled();
     lastStart = start;
     lastEnd = end;
-    added = start;
-    if (aggregate == null) {
-      lastResult = reductions.apply(-1, this::nextArguments);
-      return lastResult;
-    }
-    aggregate.reserve(1);
-    aggregate.clear(TAIL);
-    for (long row = frame.included(start); row < end; row = frame.included(row + 1)) {
-      add(aggregate, row, TAIL);
-    }
-    return aggregate.result(TAIL);
+    next = start;
+    lastResult = reductions.apply(-1, this::nextArguments);
+    return lastResult;
   }
 
   private @Nullable Object @Nullable [] nextArguments() {
-    for (long row = frame.included(added); row < lastEnd; row = frame.included(row + 1)) {
+    for (long row = frame.included(next); row < lastEnd; row = frame.included(row + 1)) {
       PagedRows.Page page = frame.rows.pages().page(row);
       if (!page.rows().columns[args[0]].nulls[page.index(row)]) {
-        added = row + 1;
+        next = row + 1;
         return Reductions.arguments(page.rows(), page.index(row), args, call.firstPassed());
       }
     }
     return null;
-  }
-
-  private @Nullable Object slide(Accumulator state, long start, long end) {
-    state.reserve(RESULT + 1);
-    if (start > middle) {
-      split(state, start);
-    }
-    for (; added < end; added++) {
-      add(state, added, TAIL);
-    }
-    if (start == middle) {
-      return state.result(TAIL);
-    }
-    state.clear(RESULT);
-    state.merge(RESULT, suffix(start));
-    state.merge(RESULT, TAIL);
-    return state.result(RESULT);
-  }
-
-  private void split(Accumulator state, long start) {
-    added = Math.max(added, start);
-    middle = added;
-    state.clear(TAIL);
-    for (long row = middle - 1; row >= start; row--) {
-      state.reserve(suffix(row) + 1);
-      state.clear(suffix(row));
-      add(state, row, suffix(row));
-      if (row + 1 < middle) {
-        state.merge(suffix(row), suffix(row + 1));
-      }
-    }
-  }
-
-  private int suffix(long row) {
-    return RESULT + (int) (middle - row);
-  }
-
-  private void add(Accumulator state, long row, int group) {
-    PagedRows.Page page = frame.rows.pages().page(row);
-    state.add(page.rows(), page.index(row), group);
-    memory.require(state.bytes(), "a sliding window frame");
   }
 
   void close() {

@@ -32,6 +32,9 @@ final class SetCallBinder {
   private static final Set<String> HYPOTHETICAL =
       Set.of("rank", "dense_rank", "percent_rank", "cume_dist");
 
+  /// The functions whose second argument counts rows, and may be any number.
+  private static final Set<String> COUNTING = Set.of("lag", "lead", "nth_value");
+
   private final Binder binder;
   private final Coercion types;
   private final ExprBinder exprs;
@@ -148,6 +151,10 @@ final class SetCallBinder {
           args.getFirst().type().kind() == SqlType.Kind.TEXT
               ? args.getFirst()
               : types.cast(args.getFirst(), SqlType.TEXT));
+    }
+    int count = name.equals("ntile") ? 0 : COUNTING.contains(name) ? 1 : args.size();
+    if (count < args.size() && args.get(count).type().isNumeric()) {
+      args.set(count, types.cast(args.get(count), SqlType.BIGINT));
     }
     BoundFunction bound = binder.functions.resolve(name, types.argumentTypes(args));
     for (int i = 0; i < args.size(); i++) {

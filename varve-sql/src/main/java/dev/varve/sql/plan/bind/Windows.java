@@ -15,6 +15,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeTzType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -147,6 +148,7 @@ final class Windows {
       if (!key.isNumeric()
           && !key.isDateTime()
           && key.kind() != SqlType.Kind.TIME
+          && !key.isSame(TimeTzType.TYPE)
           && key.kind() != SqlType.Kind.INTERVAL) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
