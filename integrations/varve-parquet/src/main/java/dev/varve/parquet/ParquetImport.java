@@ -29,7 +29,7 @@ public final class ParquetImport {
     /// Reports an invalid row, counted from 1. Returns true to continue, or false to end the load
     /// and keep the earlier rows. By default it throws.
     default boolean rejected(long row, SqlException cause) {
-      throw new SqlException(cause.state(), "row " + row + ": " + cause.reason(), cause);
+      throw new SqlException(cause.state(), "row " + row + ": " + cause.reasonAndDetail(), cause);
     }
 
     /// Reports how many of the file's rows were read.

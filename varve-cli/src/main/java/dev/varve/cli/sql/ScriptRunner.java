@@ -115,7 +115,7 @@ public final class ScriptRunner implements AutoCloseable {
     int lineStart = text.lastIndexOf('\n', at - 1) + 1;
     long line = firstLine + text.chars().limit(at).filter(c -> c == '\n').count();
     console.error(
-        failure.reason()
+        failure.reasonAndDetail()
             + " (line "
             + line
             + ", column "

@@ -200,7 +200,7 @@ public final class TableLoad {
 
     @Override
     public boolean skip(SqlException cause) {
-      reject(new InputRecord.Malformed(row.line(), cause.reason(), false));
+      reject(new InputRecord.Malformed(row.line(), cause.reasonAndDetail(), false));
       return !settings.strict();
     }
 

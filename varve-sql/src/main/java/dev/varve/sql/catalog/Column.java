@@ -70,6 +70,11 @@ public record Column(
     return autoIncrement && defaultSql == null;
   }
 
+  /// Returns whether the value is computed on each read instead of being stored.
+  public boolean isVirtual() {
+    return generation == Generation.VIRTUAL;
+  }
+
   /// Returns whether writes must not store a null.
   public boolean rejectsNull() {
     return notNull || notNullName != null;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
@@ -81,7 +82,8 @@ public final class PgCatalog {
         "pg_attribute",
         "#attrelid attname #attnum #atttypid #attlen #atttypmod ?attnotnull ?atthasdef attidentity"
             + " attgenerated ?attisdropped=false #attcollation=0 attstorage=p attcompression="
-            + " #attstattarget=-1 #attndims=0 attacl=null attoptions=null",
+            + " #attstattarget=-1 #attndims=0 attacl=null attoptions=null"
+            + " ?attislocal=true #attinhcount=0",
         rows -> rows.relations().forEach(rows::attributes));
     define("pg_attrdef", "#adrelid #adnum adbin", rows -> rows.relations().forEach(rows::defaults));
     define(
@@ -94,7 +96,8 @@ public final class PgCatalog {
         "pg_constraint",
         "#oid conname contype #conrelid #conindid conkey #confrelid confkey confupdtype confdeltype"
             + " #connamespace #contypid ?condeferrable ?condeferred ?convalidated ?conenforced"
-            + " confmatchtype confdelsetcols #conparentid=0",
+            + " confmatchtype confdelsetcols #conparentid=0"
+            + " ?conislocal=true #coninhcount=0",
         rows -> rows.objects.constraints.forEach(rows::constraint));
     define(
         "pg_sequence",
@@ -433,7 +436,7 @@ public final class PgCatalog {
                 .values().stream()
                     .map(IndexShape.Expression::sql)
                     .collect(Collectors.joining(", ")),
-        shape.predicate() == null ? null : "(" + shape.predicate() + ")");
+        shape.predicate() == null ? null : Identifiers.parenthesize(shape.predicate()));
   }
 
   private void constraint(PgObjects.Constraint constraint) {

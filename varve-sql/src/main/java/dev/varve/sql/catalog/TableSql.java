@@ -39,7 +39,7 @@ public final class TableSql {
         + included(table, index)
         + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
         + options
-        + (predicate == null ? "" : " WHERE (" + predicate + ")");
+        + (predicate == null ? "" : " WHERE " + Identifiers.parenthesize(predicate));
   }
 
   /// Returns a part of an index's key: a column, a call, or another expression in parentheses.

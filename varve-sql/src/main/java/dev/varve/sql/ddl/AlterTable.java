@@ -32,6 +32,8 @@ final class AlterTable {
   private enum Pass {
     DROP,
     TYPE,
+    /// The columns that a `USING` expression still reads.
+    LATE_DROP,
     ADD_COLUMN,
     ATTRIBUTE,
     KEY,
@@ -63,7 +65,9 @@ final class AlterTable {
   void apply(List<Ddl.Change> written) {
     List<Ddl.Change> changes = new ArrayList<>(written);
     if (canReorder(changes)) {
-      changes.sort(Comparator.comparing(AlterTable::pass));
+      changes.sort(
+          Comparator.comparing(
+              change -> isReadByUsing(change, written) ? Pass.LATE_DROP : pass(change)));
     }
     for (int i = 0; i < changes.size(); i++) {
       Ddl.Change change = changes.get(i);
@@ -107,6 +111,16 @@ final class AlterTable {
                 });
   }
 
+  private static boolean isReadByUsing(Ddl.Change change, List<Ddl.Change> all) {
+    return change instanceof Ddl.DropColumn drop
+        && all.stream()
+            .anyMatch(
+                other ->
+                    other instanceof Ddl.SetType set
+                        && set.using() != null
+                        && Identifiers.names(set.using().text()).contains(drop.column().text()));
+  }
+
   private static Pass pass(Ddl.Change change) {
     return switch (change) {
       case Ddl.DropColumn _, Ddl.DropConstraint _, Ddl.DropIdentity _ -> Pass.DROP;
@@ -146,6 +160,7 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");
       case Ddl.Hint hint -> {
         Optional.ofNullable(hint.column()).ifPresent(draft()::position);
         Optional.ofNullable(hint.index()).ifPresent(new IndexDefinitions(draft())::find);
@@ -165,6 +180,17 @@ final class AlterTable {
               "index",
               name,
               "must be created again to change its options");
+        }
+      } else if (change instanceof Ddl.IndexStatistics statistics) {
+        List<Integer> parts = new IndexDefinitions(draft()).find(name).columns();
+        if (statistics.part() < 1
+            || statistics.part() > parts.size()
+            || parts.get(statistics.part() - 1) != Index.EXPRESSION) {
+          throw error(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "index",
+              name,
+              "has no expression at position " + statistics.part());
         }
       } else if (!(change instanceof Ddl.Hint)) {
         throw error(SqlState.WRONG_OBJECT_TYPE, "relation", name, "is an index, not a table");
@@ -234,7 +260,7 @@ final class AlterTable {
     }
     Column column = draft.column(name);
     RowExpression initial = column.defaultSql() == null ? null : definitions.checkDefault(column);
-    if (add.column().generator() != null
+    if ((add.column().generator() != null && !column.isVirtual())
         || column.type().domain() != null
         || ObjectIdType.isIn(column.type())
         || (initial != null && initial.isVolatile())) {
@@ -245,7 +271,8 @@ final class AlterTable {
               ? null
               : Casts.assign(
                   initial.evaluate(ddl.statement(), new Object[0]), column.type(), ddl.statement());
-      draft.change(name, c -> c.withMissing(value == null ? null : Values.toText(value)));
+      draft.change(
+          name, c -> c.withMissing(value == null ? null : Values.toText(value, column.type())));
       Table saved = draft.save();
       if (value == null && column.notNull()) {
         ddl.editor().validateNotNull(saved, draft.position(name));
@@ -306,6 +333,12 @@ final class AlterTable {
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           draft.describe(name) + " is not a generated column",
           name);
+    } else if (set.expression() == null && column.isVirtual()) {
+      throw error(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "column",
+          name,
+          "is virtual, so it has no values to keep");
     } else if (set.expression() == null) {
       draft.change(name, c -> c.withGeneration(Column.Generation.NONE, null));
       draft.save();

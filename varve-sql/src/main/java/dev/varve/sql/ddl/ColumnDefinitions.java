@@ -68,11 +68,28 @@ record ColumnDefinitions(TableDraft draft) {
     draft.change(
         name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));
     at(source.position(), () -> checkDefault(draft.column(name)));
+    String pinned =
+        at(
+            source.position(),
+            () -> new PinnedLiterals(draft.ddl, List.of()).pinDefault(sql, old.type()));
+    draft.change(name, c -> c.withDefault(pinned));
   }
 
   /// Checks the type of a default. Only a literal is evaluated.
   RowExpression checkDefault(Column column) {
-    RowExpression value = draft.ddl.compile(requireNonNull(column.defaultSql()), List.of());
+    RowExpression value;
+    try {
+      value = draft.ddl.compile(requireNonNull(column.defaultSql()), List.of());
+    } catch (SqlException e) {
+      throw e.state() != SqlState.UNDEFINED_COLUMN
+          ? e
+          : new SqlException(
+                  SqlState.FEATURE_NOT_SUPPORTED,
+                  "cannot use column reference in DEFAULT expression",
+                  e)
+              .withHint("Text needs single quotes.")
+              .at(e.position());
+    }
     requireAssignable(column, value, "default");
     if (value.isConstant() && column.type().kind() != SqlType.Kind.TEXT) {
       Casts.assign(
@@ -100,7 +117,7 @@ record ColumnDefinitions(TableDraft draft) {
                 + " in column generation expression");
       }
     }
-    if (!value.isImmutable()) {
+    if (!(value.isConstant() || value.isImmutableAs(column.type()))) {
       throw new SqlException(
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
@@ -23,6 +24,9 @@ final class CreateTable {
 
   private final TableDraft draft;
   private final List<Copied> copied = new ArrayList<>();
+
+  /// The comments that `LIKE` copies, by part.
+  private final Map<String, String> comments = new HashMap<>();
 
   CreateTable(TableDraft draft) {
     this.draft = draft;
@@ -57,6 +61,9 @@ final class CreateTable {
     // A foreign key may refer to a key of the same table that is declared after it.
     add(constraints, c -> c instanceof Ddl.ForeignKey);
     draft.save();
+    comments.forEach(
+        (part, text) ->
+            draft.ddl.put(draft.ddl.schema().entry(draft.original.id()).withComment(part, text)));
   }
 
   private void add(List<Ddl.Constraint> constraints, Predicate<Ddl.Constraint> wanted) {
@@ -117,6 +124,7 @@ final class CreateTable {
     for (Column source : entry.definition().columns()) {
       Name name = new Name(source.name(), like.source().position());
       draft.addColumn(name, source.type());
+      copyComment(like.included(), entry, Entry.part(source), Entry.part(draft.column(name)));
       if (source.rejectsNull()) {
         draft.requireNotNull(draft.position(name));
       }
@@ -132,6 +140,7 @@ final class CreateTable {
   }
 
   private void copyConstraints(Copied like) {
+    Entry entry = draft.ddl.schema().entry(like.source().id());
     if (like.included().contains("constraints")) {
       for (Check check : like.source().checks()) {
         String name = new ConstraintNames(draft).choose(new Name(check.name(), -1), List.of(), "");
@@ -140,12 +149,21 @@ final class CreateTable {
                 name,
                 check.sql(),
                 check.validity().enforced() ? Validity.VALID : check.validity()));
+        copyComment(like.included(), entry, Entry.constraintPart(name), Entry.constraintPart(name));
       }
     }
     if (like.included().contains("indexes")) {
-      like.source()
-          .finishedIndexes()
-          .forEach(index -> new IndexDefinitions(draft).copy(index, like.offset()));
+      for (Index index : like.source().finishedIndexes()) {
+        Index copy = new IndexDefinitions(draft).copy(index, like.offset());
+        copyComment(like.included(), entry, Entry.part(index), Entry.part(copy));
+      }
+    }
+  }
+
+  private void copyComment(Set<String> included, Entry source, String from, String to) {
+    String text = source.comments().get(from);
+    if (text != null && included.contains("comments")) {
+      comments.put(to, text);
     }
   }
 }

@@ -148,7 +148,9 @@ public final class DdlExecutor {
     } else if (alter.kind() == Ddl.ObjectKind.SEQUENCE
         || (entry != null && entry.kind() == EntryKind.SEQUENCE)) {
       new SequenceDefinitions(ddl).rename(name, alter.changes());
-    } else if (alter.kind() == Ddl.ObjectKind.TABLE && ddl.schema().findIndexOwner(name) == null) {
+    } else if (ddl.schema().findIndexOwner(name) == null
+        && (alter.kind() == Ddl.ObjectKind.TABLE
+            || (entry != null && alter.changes().getFirst() instanceof Ddl.RenameTo))) {
       new AlterTable(ddl, ddl.lock(name).id()).apply(alter.changes());
     } else {
       new AlterTable(ddl, ddl.editor().lock(indexOwner(name)).id())

@@ -119,6 +119,11 @@ record ForeignKeyDefinitions(TableDraft draft) {
 
   /// No action may assign to a generated column.
   private void requireWritable(ForeignKey key) {
+    if (key.columns().stream().anyMatch(i -> draft.columns.get(i).isVirtual())) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a foreign key cannot use a virtual column; declare it STORED");
+    }
     boolean assigns =
         key.onUpdate() == ForeignKey.Action.CASCADE
             || Stream.of(key.onUpdate(), key.onDelete())

@@ -113,7 +113,7 @@ record IndexDefinitions(TableDraft draft) {
   }
 
   /// Adds a copy of another table's index, whose columns are at `offset` in the draft.
-  void copy(Index source, int offset) {
+  Index copy(Index source, int offset) {
     Index moved =
         source.withPositions(columns -> columns.stream().map(i -> i < 0 ? i : i + offset).toList());
     boolean primary = source.origin() == Index.Origin.PRIMARY_KEY;
@@ -131,7 +131,7 @@ record IndexDefinitions(TableDraft draft) {
     Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(source.kind());
     String name =
         name(null, words, moved.shape(), primary ? "pkey" : source.isConstraint() ? "key" : "idx");
-    add(
+    return add(
         new Index(
             space.id(),
             name,
@@ -304,7 +304,10 @@ record IndexDefinitions(TableDraft draft) {
     }
     Table table = draft.build();
     String problem = null;
-    if (!index.isOrdered()) {
+    if (IntStream.range(0, draft.columns.size())
+        .anyMatch(i -> draft.columns.get(i).isVirtual() && draft.uses(index, i))) {
+      problem = "an index cannot use a virtual column; declare it STORED";
+    } else if (!index.isOrdered()) {
       if (index.unique()
           || index.descending().contains(true)
           || !index.shape().equals(IndexShape.PLAIN)) {

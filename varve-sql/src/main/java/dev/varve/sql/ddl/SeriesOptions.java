@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.syntax.Name;
@@ -91,6 +92,9 @@ final class SeriesOptions {
 
   static void validate(TableDraft draft) {
     TimeSeries series = draft.series;
+    if (series != null && draft.columns.stream().anyMatch(Column::isVirtual)) {
+      throw draft.invalid("is a time series, whose generated columns must be STORED");
+    }
     if (series != null
         && draft.columns.stream()
             .noneMatch(

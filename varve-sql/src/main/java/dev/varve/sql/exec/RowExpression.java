@@ -9,12 +9,14 @@ import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Immutability;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,6 +70,27 @@ public final class RowExpression {
   /// Returns whether the value depends on the row alone, in every session and at any time.
   public boolean isImmutable() {
     return Immutability.holds(value);
+  }
+
+  /// Like [#isImmutable], for the value converted to a type.
+  public boolean isImmutableAs(SqlType type) {
+    return Immutability.holds(Scalars.cast(value, type));
+  }
+
+  /// Returns the conversions of those literals whose meaning depends on the session, such as a time
+  /// without a zone.
+  public List<Scalar> sessionLiterals() {
+    List<Scalar> found = new ArrayList<>();
+    Scalars.visit(
+        value,
+        part -> {
+          if (part.is(Op.CAST)
+              && part.arg(0) instanceof Scalar.Constant(String _, _)
+              && !Immutability.holds(part)) {
+            found.add(part);
+          }
+        });
+    return found;
   }
 
   /// Returns the positions of the columns that the expression reads.

@@ -6,6 +6,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
@@ -46,6 +47,13 @@ final class SequenceFunctions {
               .estimating(_ -> 1),
           VOLATILE);
     }
+    table.add(
+        "pg_sequence_parameters(bigint) bigint",
+        TableFunction.rows(
+            "start_value bigint, minimum_value bigint, maximum_value bigint, increment bigint,"
+                + " cycle_option boolean, cache_size bigint, data_type integer",
+            a -> Collections.singletonList(parameters(a)).iterator()),
+        STABLE);
     table.add("lastval() bigint", SequenceFunctions::last, VOLATILE);
     table.add("pg_get_serial_sequence(text, text) text", SequenceFunctions::serialSequence, STABLE);
   }
@@ -106,6 +114,20 @@ final class SequenceFunctions {
     access(a)
         .set(find(a, Privilege.UPDATE).id(), new SequenceAccess.Position(a.integer(1), called));
     return a.integer(1);
+  }
+
+  private static Object[] parameters(Arguments a) {
+    Sequence s =
+        (Sequence) find(a, Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE).definition();
+    return new Object[] {
+      s.start(),
+      s.min(),
+      s.max(),
+      s.increment(),
+      s.cycle(),
+      s.cache(),
+      (long) PgType.of(s.type()).oid()
+    };
   }
 
   private static Object[] data(Arguments a) {

@@ -1,16 +1,13 @@
 package dev.varve.sql.plan;
 
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.type.SqlType;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// Decides whether an expression has the same value in every session and at any time, as those of
 /// indexes and generated columns must.
 public final class Immutability {
-  /// The functions whose result on a `timestamptz` does not depend on the session's time zone.
-  private static final Set<String> ZONE_FREE =
-      Set.of("timezone", "greatest", "least", "nullif", "isfinite", "to_micros");
-
   private Immutability() {}
 
   /// Returns whether the value depends on the columns alone.
@@ -20,28 +17,46 @@ public final class Immutability {
 
   private static boolean varies(Scalar node) {
     if (node instanceof Scalar.Call call) {
+      List<SqlType> parameters = call.function().parameterTypes();
+      boolean mayFormat =
+          !call.type().isNumeric()
+              && !isTemporal(call.type())
+              && !call.type().isArray()
+              && !call.type().equals(SqlType.BOOLEAN);
       return !call.function().deterministic()
-          || (hasZone(call) && !ZONE_FREE.contains(call.name()));
+          || IntStream.range(0, call.args().size())
+              .anyMatch(
+                  i ->
+                      converts(call.arg(i).type(), parameters.get(i))
+                          || (mayFormat && isTemporal(call.arg(i).type())));
     }
     if (!(node instanceof Scalar.Apply apply)) {
       return node instanceof Subquery;
     }
     if (apply.is(Op.CAST)) {
-      SqlType from = apply.arg(0).type();
-      boolean throughText =
-          (isText(from) && isTemporal(apply.type())) || (isTemporal(from) && isText(apply.type()));
-      return !(apply.arg(0) instanceof Scalar.Constant)
-          && (throughText || isInstant(from) != isInstant(apply.type()));
+      return converts(apply.arg(0).type(), apply.type());
     }
     // Comparing or subtracting two instants needs no time zone, but mixing them with others does.
-    return apply.args().stream().anyMatch(arg -> isInstant(arg.type()))
+    return !apply.is(Op.CASE)
+        && apply.args().stream().anyMatch(arg -> isInstant(arg.type()))
         && apply.args().stream().anyMatch(arg -> isTemporal(arg.type()) && !isInstant(arg.type()));
   }
 
-  private static boolean hasZone(Scalar.Call call) {
-    return Stream.concat(call.args().stream().map(Scalar::type), Stream.of(call.type()))
-            .anyMatch(Immutability::isInstant)
-        && call.args().stream().anyMatch(arg -> !arg.type().isNumeric());
+  /// Returns whether a conversion depends on the time zone, a date style or an enum's labels.
+  private static boolean converts(SqlType from, SqlType to) {
+    if (from.isArray() && to.isArray()) {
+      return converts(from.element(), to.element());
+    }
+    if (isTemporal(from) && isTemporal(to)) {
+      return isInstant(from) != isInstant(to);
+    }
+    return (isText(from) && hasVaryingText(to)) || (isText(to) && hasVaryingText(from));
+  }
+
+  private static boolean hasVaryingText(SqlType type) {
+    return isTemporal(type)
+        || UserTypes.id(type.base()) != 0
+        || (type.isArray() && hasVaryingText(type.element()));
   }
 
   private static boolean isInstant(SqlType type) {

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Name;
@@ -150,18 +151,26 @@ final class DeferredChecks {
     examined = 0;
   }
 
+  /// Returns the tables that have a constraint of this name, in the first schema that has any.
   private static List<Table> tablesWith(Schema schema, Name name, boolean mustBeDeferrable) {
+    List<Namespace> path =
+        name.schema() == null
+            ? schema.searchedSchemas(true)
+            : List.of(schema.namespace(name.schema(), name.position()));
     List<Table> found = new ArrayList<>();
-    for (Table table : schema.tables()) {
-      Deferral deferral = deferralOf(table, name.text());
-      if (deferral == Deferral.NOT_DEFERRABLE && mustBeDeferrable) {
-        throw new SqlException(
-                SqlState.WRONG_OBJECT_TYPE,
-                "constraint " + Names.quote(name.text()) + " is not deferrable")
-            .at(name.position());
-      }
-      if (deferral != null) {
-        found.add(table);
+    for (int i = 0; i < path.size() && found.isEmpty(); i++) {
+      for (int id : schema.catalog().dependents(path.get(i).id()).keySet()) {
+        Table table = schema.findTable(id);
+        Deferral deferral = table == null ? null : deferralOf(table, name.text());
+        if (deferral == Deferral.NOT_DEFERRABLE && mustBeDeferrable) {
+          throw new SqlException(
+                  SqlState.WRONG_OBJECT_TYPE,
+                  "constraint " + Names.quote(name.text()) + " is not deferrable")
+              .at(name.position());
+        }
+        if (table != null && deferral != null) {
+          found.add(table);
+        }
       }
     }
     if (found.isEmpty()) {

@@ -42,6 +42,10 @@ final class RowCodec {
   private int size;
 
   byte[] encode(Table table, @Nullable Object[] row) {
+    return encode(table, row, false);
+  }
+
+  byte[] encode(Table table, @Nullable Object[] row, boolean withVirtual) {
     start();
     int slot = 0;
     for (int i = 0; i < row.length; i++) {
@@ -51,7 +55,7 @@ final class RowCodec {
         buffer[size++] = 0;
       }
       Object value = row[i];
-      if (value == null) {
+      if (value == null || (column.isVirtual() && !withVirtual)) {
         buffer[size++] = 0;
       } else if (value instanceof Double d) {
         putBits(Double.doubleToLongBits(d), Long.BYTES);

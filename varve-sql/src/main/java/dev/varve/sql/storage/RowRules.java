@@ -114,13 +114,25 @@ public final class RowRules {
     throw new IllegalArgumentException(index.name());
   }
 
-  static RowRules of(Table table, WriteSet rows, Schema schema) {
-    RowRules rules = rows.space.rules;
+  /// @param cache the state of the table's space, or null if a later change has dropped it
+  static RowRules of(Table table, @Nullable SpaceState cache, SqlStore store, Schema schema) {
+    RowRules rules = cache == null ? null : cache.rules;
     if (rules == null || rules.table != table) {
-      rules = new RowRules(table, schema, rows.owner.store.compiler(schema));
-      rows.space.rules = rules;
+      rules = new RowRules(table, schema, store.compiler(schema));
+      if (cache != null) {
+        cache.rules = rules;
+      }
     }
     return rules;
+  }
+
+  /// Fills in the columns that a stored row lacks.
+  void computeVirtual(StatementContext context, @Nullable Object[] row) {
+    for (int i : generated) {
+      if (columns[i].isVirtual()) {
+        row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
+      }
+    }
   }
 
   /// Fills in defaults and generated columns, converts the values to their columns' types and
@@ -171,15 +183,11 @@ public final class RowRules {
   /// Takes a value from a column's sequence, unless one is given.
   private @Nullable Object number(
       StatementContext context, Column column, @Nullable Object given, Purpose purpose) {
-    Sequences sequences = new Sequences(context);
-    boolean follows = purpose == Purpose.INSERT && followsValues(column);
-    if (given != TableWriter.DEFAULT && (given != null || !follows)) {
-      Object value = convert(context, given, column);
-      if (follows && value instanceof Long id) {
-        sequences.raise(column.sequenceId(), id);
-      }
-      return value;
+    if (given != TableWriter.DEFAULT
+        && (given != null || purpose != Purpose.INSERT || !followsValues(column))) {
+      return convert(context, given, column);
     }
+    Sequences sequences = new Sequences(context);
     if (!column.autoIncrement()
         && !sequences.allows(column.sequenceId(), Privilege.USAGE, Privilege.UPDATE)) {
       throw new SqlException(
@@ -193,10 +201,12 @@ public final class RowRules {
     return convert(context, next, column);
   }
 
-  /// Raises the sequences of the columns that an update changes.
-  void follow(StatementContext context, Object[] old, @Nullable Object[] row) {
+  /// Raises the sequences of the columns to which a stored row gave values of its own.
+  void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
     for (int i : numbered) {
-      if (row[i] instanceof Long id && !id.equals(old[i])) {
+      if (row[i] instanceof Long id
+          && (old == null || !id.equals(old[i]))
+          && !context.transaction.interrupts.sequences.isLast(columns[i].sequenceId(), id)) {
         new Sequences(context).raise(columns[i].sequenceId(), id);
       }
     }

@@ -217,6 +217,8 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       return null;
     }
     chargeScratch(2L * stored.length);
+    stored =
+        VirtualColumns.among(table, columns) ? VirtualColumns.fill(this, table, stored) : stored;
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
     return row;
@@ -335,7 +337,14 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
 
   private RowCursor cursor(Table table, Entries entries, int[] columns) {
     transaction.observe(table.space());
-    RowCursor cursor = new RowCursor(this, table, entries, columns);
+    RowCursor cursor =
+        new RowCursor(
+            this,
+            table,
+            VirtualColumns.among(table, columns)
+                ? new VirtualColumns(this, table, entries)
+                : entries,
+            columns);
     cursors.add(cursor);
     return cursor;
   }

@@ -35,7 +35,7 @@ final class TableRows {
     this.writes = writes;
     transaction = writes.owner;
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
-    rules = RowRules.of(table, writes, schema);
+    rules = RowRules.of(table, writes.space, transaction.store, schema);
     secondary = rules.secondary;
   }
 

@@ -85,6 +85,7 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.requireParents(null, row, false);
     }
+    rows.rules.follow(context, null, row);
     report(row);
   }
 
@@ -138,7 +139,12 @@ public final class TableWriter {
 
   Object @Nullable [] read(Node node) {
     byte[] stored = rows.writes.latest(node);
-    return stored == null ? null : RowCodec.decode(table, stored);
+    if (stored == null) {
+      return null;
+    }
+    Object[] row = RowCodec.decode(table, stored);
+    rows.rules.computeVirtual(context, row);
+    return row;
   }
 
   void remove(Node node, Object[] old) {
@@ -150,7 +156,7 @@ public final class TableWriter {
 
   void change(Node node, Object[] old, @Nullable Object[] row) {
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
-    rows.rules.follow(context, old, row);
+
     boolean moves =
         table.series() != null && TableRows.differ(old, row, List.of(table.timeColumn()));
     for (IndexKeys keys : rows.rules.immediateKeys) {
@@ -165,6 +171,7 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.requireParents(old, row, moves);
     }
+    rows.rules.follow(context, old, row);
   }
 
   private void move(Node node, Object[] old, @Nullable Object[] row) {

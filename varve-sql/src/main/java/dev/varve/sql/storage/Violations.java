@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.List;
 import java.util.StringJoiner;
@@ -72,8 +73,10 @@ record Violations(StatementContext context, Table table) {
     }
     List<String> parts =
         IntStream.range(0, values.length).mapToObj(i -> TableSql.part(table, index, i)).toList();
+    List<SqlType> types =
+        IntStream.range(0, values.length).mapToObj(i -> index.type(table, i)).toList();
     return error.withDetail(
-        key(parts, values) + (existing ? " is duplicated." : " already exists."));
+        key(parts, types, values) + (existing ? " is duplicated." : " already exists."));
   }
 
   SqlException noParent(ForeignKey key, @Nullable Object[] row) {
@@ -87,10 +90,7 @@ record Violations(StatementContext context, Table table) {
         .withDetail(
             Keys.hasNull(row, key.columns())
                 ? "MATCH FULL does not allow mixing of null and nonnull key values."
-                : key(table, key.columns(), Keys.pick(row, key.columns()))
-                    + " is not present in table "
-                    + parent
-                    + ".");
+                : key(table, key.columns(), key, row) + " is not present in table " + parent + ".");
   }
 
   SqlException stillReferenced(ForeignKey key, @Nullable Object[] row) {
@@ -99,7 +99,7 @@ record Violations(StatementContext context, Table table) {
     return error(SqlState.FOREIGN_KEY_VIOLATION, message, parent.name(), key.name(), table.name())
         .withConstraint(key.name())
         .withDetail(
-            key(parent, parent.index(key.parentIndexId()).columns(), Keys.pick(row, key.columns()))
+            key(parent, parent.index(key.parentIndexId()).columns(), key, row)
                 + " is still referenced from table "
                 + Names.quote(table.name())
                 + ".");
@@ -113,25 +113,35 @@ record Violations(StatementContext context, Table table) {
 
   private SqlException withRow(SqlException error, @Nullable Object[] row) {
     return mayRead(table)
-        ? error.withDetail("Failing row contains " + list(row, VALUE_LENGTH_MAX) + ".")
+        ? error.withDetail(
+            "Failing row contains "
+                + list(table.columns().stream().map(Column::type).toList(), row, VALUE_LENGTH_MAX)
+                + ".")
         : error;
   }
 
-  private String key(Table owner, List<Integer> columns, @Nullable Object[] values) {
-    return mayRead(owner) ? key(owner.columnNames(columns), values) : "Key";
+  /// Names the columns of `owner` with the values that a child row has in a foreign key.
+  private String key(Table owner, List<Integer> columns, ForeignKey key, @Nullable Object[] row) {
+    List<SqlType> types = key.columns().stream().map(i -> table.columns().get(i).type()).toList();
+    return mayRead(owner)
+        ? key(owner.columnNames(columns), types, Keys.pick(row, key.columns()))
+        : "Key";
   }
 
-  private String key(List<String> parts, @Nullable Object[] values) {
-    return "Key (" + String.join(", ", parts) + ")=" + list(values, KEY_LENGTH_MAX);
+  private String key(List<String> parts, List<SqlType> types, @Nullable Object[] values) {
+    return "Key (" + String.join(", ", parts) + ")=" + list(types, values, KEY_LENGTH_MAX);
   }
 
-  private String list(@Nullable Object[] values, int lengthMax) {
+  private String list(List<SqlType> types, @Nullable Object[] values, int lengthMax) {
     StringJoiner list = new StringJoiner(", ", "(", ")");
-    for (Object value : values) {
+    for (int i = 0; i < values.length; i++) {
+      Object value = values[i];
       String text =
           value == null
               ? "null"
-              : value instanceof Boolean flag ? (flag ? "t" : "f") : Values.toText(value);
+              : value instanceof Boolean flag
+                  ? (flag ? "t" : "f")
+                  : Values.toText(value, types.get(i), context);
       list.add(
           text.length() > lengthMax && text.codePointCount(0, text.length()) > lengthMax
               ? text.substring(0, text.offsetByCodePoints(0, lengthMax)) + "..."

@@ -25,10 +25,10 @@ final class AlterTableParser {
     }
     if (in.accept("alter")) {
       in.accept("column");
-      in.integer(Short.MAX_VALUE);
+      int part = (int) in.integer(Short.MAX_VALUE);
       in.expect("set", "statistics");
       in.optionValue();
-      return new Ddl.Hint(null, null);
+      return new Ddl.IndexStatistics(part);
     }
     if (!in.acceptAny("set", "reset")) {
       throw in.expected("RENAME, SET or RESET");

@@ -261,6 +261,9 @@ public sealed interface Ddl extends Statement {
   /// `VALIDATE CONSTRAINT`.
   record ValidateConstraint(Name name) implements Change {}
 
+  /// `SET STATISTICS` for a part of an index, counted from 1. It is a hint.
+  record IndexStatistics(int part) implements Change {}
+
   /// An action that cannot change a result, and the column or index that it names.
   record Hint(@Nullable Name column, @Nullable Name index) implements Change {}
 

@@ -45,6 +45,13 @@ public final class Identifiers {
     };
   }
 
+  /// Puts an expression in parentheses, unless it is in them already.
+  public static String parenthesize(String expression) {
+    return expression.startsWith("(") && isCall("f" + expression)
+        ? expression
+        : "(" + expression + ")";
+  }
+
   /// Returns whether an expression is one name with a list in parentheses.
   public static boolean isCall(String expression) {
     Tokens in = new Tokens(expression, 0, _ -> {});
@@ -103,13 +110,26 @@ public final class Identifiers {
   /// Replaces each occurrence of a name for which `isReference` accepts the text with only that
   /// occurrence replaced. Strings and comments stay as they are.
   public static String rename(String sql, String from, String to, Predicate<String> isReference) {
+    return replace(
+        sql, Set.of(Token.Kind.WORD, Token.Kind.QUOTED_NAME), from, Parser.quote(to), isReference);
+  }
+
+  /// Like [#rename], for the value of a string.
+  public static String replaceString(String sql, String from, String to, Predicate<String> wanted) {
+    return replace(sql, Set.of(Token.Kind.STRING), from, "'" + to.replace("'", "''") + "'", wanted);
+  }
+
+  private static String replace(
+      String sql,
+      Set<Token.Kind> kinds,
+      String from,
+      String quoted,
+      Predicate<String> isReference) {
     StringBuilder result = new StringBuilder();
-    String quoted = Parser.quote(to);
     Lexer lexer = new Lexer(sql);
     int copied = 0;
     for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      boolean isName = token.kind() == Token.Kind.WORD || token.kind() == Token.Kind.QUOTED_NAME;
-      if (isName
+      if (kinds.contains(token.kind())
           && token.text().equals(from)
           && isReference.test(
               sql.substring(0, token.start()) + quoted + sql.substring(token.end()))) {

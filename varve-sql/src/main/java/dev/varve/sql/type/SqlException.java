@@ -154,8 +154,13 @@ public final class SqlException extends RuntimeException {
     return String.valueOf(super.getMessage());
   }
 
+  /// Returns the reason followed by the detail, for a report that has no other place for it.
+  public String reasonAndDetail() {
+    return detail == null ? reason() : reason() + ". " + detail.replaceFirst("\\.$", "");
+  }
+
   @Override
   public String getMessage() {
-    return reason() + location;
+    return reason() + location + (detail == null ? "" : ". " + detail);
   }
 }

@@ -69,10 +69,14 @@ final class BadInputTest {
       strings = {
         "aggregates",
         "changes",
+        "constraints",
         "grouping-sets",
+        "indexes",
         "merge",
         "select",
+        "sequences",
         "table-functions",
+        "tables",
         "with"
       })
   void mutated_scripts_cause_no_internal_error(String script) throws IOException {

@@ -69,12 +69,37 @@ class CrashTest {
           "CREATE SPATIAL INDEX IF NOT EXISTS place ON s (at)",
           "CREATE INDEX IF NOT EXISTS earth ON s USING geographic (at)");
 
-  private record Image(MemoryFileSystem files, int earliest, int latest, String label) {}
+  private static final List<String> KEYS =
+      List.of(
+          "INSERT INTO k (n, up) VALUES (#, NULL), (#, NULL)",
+          "INSERT INTO k (id, n) OVERRIDING SYSTEM VALUE VALUES (-nextval('ids'), #)",
+          "UPDATE k SET up = (SELECT max(id) FROM k), tag = nextval('ids') WHERE n < #",
+          "UPDATE k SET n = 19 - n",
+          "DELETE FROM k WHERE n = #",
+          "SELECT max(nextval('ids')) FROM generate_series(0, # * 9)",
+          "CREATE UNIQUE INDEX IF NOT EXISTS partial ON k (abs(tag)) WHERE n > #",
+          "CREATE INDEX IF NOT EXISTS computed ON k ((n % 3) DESC NULLS LAST, twice)",
+          "DROP INDEX IF EXISTS partial, computed",
+          "ALTER TABLE k ALTER twice SET EXPRESSION AS (n * #)",
+          "ALTER TABLE k ALTER id SET INCREMENT BY 1#",
+          "ALTER TABLE k ADD COLUMN IF NOT EXISTS extra serial, ADD CHECK (n < 99) NOT VALID",
+          "TRUNCATE k RESTART IDENTITY");
+
+  private record Image(
+      MemoryFileSystem files, int earliest, int latest, long handedOut, String label) {}
 
   private final List<Image> images = new CopyOnWriteArrayList<>();
   private final List<String> states = new ArrayList<>();
   private volatile int acknowledged;
+  private volatile long handedOut;
   private boolean series;
+  private boolean keys;
+
+  @Test
+  void power_cuts_repeat_no_sequence_value_and_keep_computed_indexes_whole() {
+    keys = true;
+    crash(3, 50, Samples.size(5, 2));
+  }
 
   @Test
   void power_cuts_keep_time_series_and_spatial_indexes_whole() {
@@ -93,6 +118,7 @@ class CrashTest {
     for (int seed = 0; seed < Integer.getInteger("seeds", 20); seed++) {
       CrashTest test = new CrashTest();
       test.series = seed % 4 == 1;
+      test.keys = seed % 4 == 2;
       test.crash(seed, test.series ? 40 : 120, 1);
     }
   }
@@ -128,17 +154,29 @@ class CrashTest {
     if (operation.kind().changes() && random.nextInt(oneIn) == 0) {
       CrashImage image = new CrashImage(random.nextLong(), MODES.get(random.nextInt(MODES.size())));
       int earliest = acknowledged;
+      long seen = handedOut;
       MemoryFileSystem files = disk.crash(image);
-      images.add(new Image(files, earliest, acknowledged + 1, image + " at " + operation));
+      images.add(new Image(files, earliest, acknowledged + 1, seen, image + " at " + operation));
     }
   }
 
   private void transaction(Session session, int step, Random random) {
-    if (step == 0 && series) {
+    if (step == 0 && keys) {
+      session.atomically(
+          () -> {
+            run(session, "CREATE SEQUENCE ids");
+            run(
+                session,
+                "CREATE TABLE k (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n INT, twice INT"
+                    + " GENERATED ALWAYS AS (n * 2) STORED, half INT GENERATED ALWAYS AS (n / 2),"
+                    + " tag BIGINT UNIQUE DEFERRABLE, up INT REFERENCES k ON DELETE SET NULL"
+                    + " INITIALLY DEFERRED)");
+          });
+    } else if (step == 0 && series) {
       run(session, "CREATE TABLE s (ts TIMESTAMP, n INT, at POINT) TIMESERIES(ts)");
     } else if (step == 0) {
       run(session, "CREATE TABLE p (id SERIAL PRIMARY KEY, a INT, s TEXT)");
-    } else if (step == 1 && !series) {
+    } else if (step == 1 && !series && !keys) {
       run(
           session,
           "CREATE TABLE c (p INT REFERENCES p ON DELETE CASCADE, n INT) WITH (engine = lsm)");
@@ -150,13 +188,17 @@ class CrashTest {
   }
 
   private void statement(Session session, Random random) {
-    List<String> pool = series ? SERIES : random.nextInt(3) == 0 ? DDL : DML;
+    List<String> pool = keys ? KEYS : series ? SERIES : random.nextInt(3) == 0 ? DDL : DML;
     String result =
         outcome(
             session,
             Pattern.compile("#")
                 .matcher(pool.get(random.nextInt(pool.size())))
                 .replaceAll(_ -> "" + random.nextInt(20)));
+    if (keys && result.matches("\\d+")) {
+      handedOut = Long.parseLong(result);
+      return;
+    }
     assertTrue(result.matches("|!(23505|42P0|4270).*"), result);
   }
 
@@ -179,6 +221,15 @@ class CrashTest {
             image.label());
         if (session.schema().findTable("p") != null) {
           run(session, "INSERT INTO p (a) VALUES (-1)");
+        }
+        if (session.schema().findTable("k") != null) {
+          long next = Long.parseLong(run(session, "SELECT nextval('ids')"));
+          assertTrue(next > image.handedOut(), image.label());
+          assertEquals(
+              "0",
+              run(session, "SELECT count(*) FROM k WHERE tag >= ? OR -id >= ?", next, next),
+              image.label());
+          run(session, "INSERT INTO k (n) VALUES (0)");
         }
         if (session.schema().findTable("s") != null) {
           run(session, "INSERT INTO s VALUES (timestamp_secs(0), 0, point(4, 9))");

@@ -52,11 +52,7 @@ public final class Scripts {
       if (e.state() == SqlState.INTERNAL_ERROR) {
         throw new AssertionError(sql, e);
       }
-      return "!"
-          + e.state().code()
-          + " "
-          + e.getMessage()
-          + (e.detail() == null ? "" : " " + e.detail());
+      return "!" + e.state().code() + " " + e.getMessage();
     }
   }
 

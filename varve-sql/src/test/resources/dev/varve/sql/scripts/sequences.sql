@@ -130,3 +130,25 @@ CREATE TABLE counted (id int AUTO_INCREMENT = 8, n int) => @varve ok
 INSERT INTO counted (n) VALUES (1) RETURNING id => @varve 8
 ALTER TABLE counted ALTER id SET GENERATED ALWAYS => @varve ok
 INSERT INTO counted (n) VALUES (2) RETURNING id, currval('counted_id_seq') => @varve 9|9
+## schemas and temporary sequences
+CREATE SCHEMA app => ok
+CREATE TABLE app.t (id serial, n int) => ok
+CREATE SEQUENCE codes => ok
+CREATE TABLE app.u (code text DEFAULT 'c' || nextval('codes')) => ok
+ALTER SCHEMA app RENAME TO shop => ok
+SELECT column_default FROM information_schema.columns WHERE table_name = 't' AND column_name = 'id' => nextval('shop.t_id_seq'::regclass)
+ALTER TABLE shop.t SET SCHEMA public => ok
+SELECT column_default, pg_get_serial_sequence('t', 'id') FROM information_schema.columns WHERE table_name = 't' AND column_name = 'id' => nextval('t_id_seq'::regclass)|public.t_id_seq
+ALTER SEQUENCE codes RENAME TO numbers => ok
+SET search_path = shop => ok
+INSERT INTO u DEFAULT VALUES RETURNING code => c1
+INSERT INTO public.t (n) VALUES (1) RETURNING id => 1
+DROP SEQUENCE public.numbers => error 2BP01
+DROP SEQUENCE public.numbers CASCADE => ok
+INSERT INTO u DEFAULT VALUES RETURNING code => NULL
+CREATE TEMP SEQUENCE mine => ok
+CREATE TEMP TABLE scratch (id serial) => ok
+BEGIN READ ONLY => ok
+INSERT INTO scratch DEFAULT VALUES RETURNING id, nextval('mine') => 1|1
+COMMIT => ok
+b: SELECT nextval('mine') => error 42P01

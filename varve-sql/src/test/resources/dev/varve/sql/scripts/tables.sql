@@ -46,7 +46,9 @@ CREATE UNIQUE INDEX ON source (abs(n)) WHERE n > 1 => ok
 CREATE TABLE bare (first text, LIKE source, last text) => ok
 INSERT INTO bare (id, n) VALUES (1, -1), (1, NULL) RETURNING * => NULL|1|-1|NULL|NULL; NULL|1|NULL|NULL|NULL
 INSERT INTO bare DEFAULT VALUES => error 23502
+COMMENT ON COLUMN source.n IS 'count' => ok
 CREATE TABLE complete (first text, LIKE source INCLUDING ALL EXCLUDING CONSTRAINTS) => ok
+SELECT col_description('complete'::regclass, 3), col_description('bare'::regclass, 3) => count|NULL
 INSERT INTO complete (n) VALUES (DEFAULT), (-4) RETURNING * => NULL|1|4|8; NULL|2|-4|-8
 INSERT INTO complete DEFAULT VALUES => @detail error 23505 complete||complete_abs_idx|Key (abs(n))=(4) already exists.
 CREATE TABLE twice (id int, LIKE source) => error 42701
@@ -81,3 +83,49 @@ CREATE TABLE bad (a int, b int GENERATED ALWAYS AS (c) STORED, c int GENERATED A
 CREATE TABLE bad (a float GENERATED ALWAYS AS (random()) STORED) => error 42P17
 CREATE TABLE bad (a timestamptz, b date GENERATED ALWAYS AS (a::date) STORED) => error 42P17
 CREATE TABLE bad (a int, b int DEFAULT 1 GENERATED ALWAYS AS (a) STORED) => error 42601
+## virtual columns
+CREATE TABLE t (id int PRIMARY KEY, n int, next int GENERATED ALWAYS AS (n + 1) VIRTUAL CHECK (next < 50)) => ok
+INSERT INTO t VALUES (1, 10), (2, NULL) => ok 2
+SELECT next FROM t WHERE id = 1 => 11
+SELECT sum(next), count(*) FROM t WHERE next > 5 OR next IS NULL => 11|2
+UPDATE t SET n = next * 2 WHERE id = 1 RETURNING old.next, new.next => 11|23
+INSERT INTO t VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET n = t.next + excluded.next RETURNING next => 25
+UPDATE t SET n = 49 => error 23514
+ALTER TABLE t ADD wide text GENERATED ALWAYS AS (repeat('x', n)) VIRTUAL NOT NULL => error 23502
+ALTER TABLE t ADD CHECK (next > 40) => error 23514
+DELETE FROM t WHERE id = 1 RETURNING * => 1|24|25
+CREATE INDEX ON t (next) => error 0A000
+ALTER TABLE t ALTER next DROP EXPRESSION => error 0A000
+## stored expressions mean the same in every session
+SET TIME ZONE 'Asia/Tokyo' => ok
+CREATE TABLE t (id int, at timestamptz DEFAULT '2030-01-01 09:00' CHECK (at >= '2030-01-01'), note text CHECK (note <> '2030-01-01')) => ok
+CREATE UNIQUE INDEX ON t (id) WHERE at > '2030-01-01 08:00' AND note <> '2030-01-01 08:00' => ok
+CREATE INDEX ON t ((at AT TIME ZONE 'UTC')) => ok
+CREATE INDEX ON t (date_trunc('day', at)) => error 42P17
+CREATE INDEX ON t ((at + interval '1 day')) => error 42P17
+CREATE INDEX ON t ((at::text)) => error 42P17
+b: INSERT INTO t (id, note) VALUES (1, 'a') RETURNING at => 2030-01-01 00:00:00+00
+b: INSERT INTO t VALUES (2, '2029-12-31 15:00', 'a') => ok 1
+b: INSERT INTO t VALUES (1, '2029-12-31 23:30', 'a') => error 23505
+INSERT INTO t VALUES (3, '2029-12-31 23:00') => @detail error 23514 t||t_at_check|Failing row contains (3, 2029-12-31 23:00:00+09, null).
+## a failed row does not raise a sequence, and USING reads a dropped column
+CREATE TABLE t (id serial CHECK (id < 10), a int, b int) => ok
+INSERT INTO t VALUES (50, 1, 2) => error 23514
+INSERT INTO t (a, b) VALUES (1, 2) RETURNING id => 1
+ALTER TABLE t DROP b, ALTER a TYPE text USING a + b => ok
+SELECT * FROM t => 1|3
+ALTER TABLE t DROP id, DROP a => ok
+SELECT count(*) FROM (SELECT * FROM t) none => 1
+## the catalog describes sequences, constraints and indexes
+CREATE SEQUENCE s AS integer START 3 INCREMENT 2 CYCLE => ok
+CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY (START 4) PRIMARY KEY DEFERRABLE, a int CHECK (a > 0) NOT ENFORCED, b int GENERATED ALWAYS AS (a) STORED) => ok
+CREATE UNIQUE INDEX i ON t (abs(a), b NULLS FIRST) INCLUDE (id) NULLS NOT DISTINCT WHERE a > 1 => ok
+SELECT nextval('s') => 3
+SELECT sequencename, data_type, start_value, max_value, increment_by, cycle, last_value FROM pg_sequences ORDER BY 1 => s|integer|3|2147483647|2|t|3; t_id_seq|integer|4|2147483647|1|f|NULL
+SELECT sequence_name, data_type, numeric_precision, start_value, increment, cycle_option FROM information_schema.sequences => s|integer|32|3|2|YES
+SELECT column_name, is_identity, identity_generation, identity_start, is_generated FROM information_schema.columns WHERE table_name = 't' ORDER BY ordinal_position => id|YES|ALWAYS|4|NEVER; a|NO|NULL|NULL|NEVER; b|NO|NULL|NULL|ALWAYS
+SELECT attidentity, attgenerated, atthasdef FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum => a|''|f; ''|''|f; ''|s|t
+SELECT conname, contype, conkey, condeferrable, convalidated, conenforced FROM pg_constraint WHERE conrelid = 't'::regclass ORDER BY 1 => t_a_check|c|{2}|f|f|f; t_id_not_null|n|{1}|f|t|t; t_pkey|p|{1}|t|t|t
+SELECT constraint_name, constraint_type, is_deferrable, enforced FROM information_schema.table_constraints WHERE table_name = 't' ORDER BY 1 => t_a_check|CHECK|NO|NO; t_id_not_null|CHECK|NO|YES; t_pkey|PRIMARY KEY|YES|YES
+SELECT indnatts, indnkeyatts, indkey, indoption, indisprimary, indimmediate, indnullsnotdistinct FROM pg_index WHERE indrelid = 't'::regclass ORDER BY 1 => 1|1|1|0|t|f|f; 3|2|0 3 1|0 2|f|t|t
+SELECT pg_get_indexdef('i'::regclass) => CREATE UNIQUE INDEX i ON public.t USING btree (abs(a), b NULLS FIRST) INCLUDE (id) NULLS NOT DISTINCT WHERE (a > 1)

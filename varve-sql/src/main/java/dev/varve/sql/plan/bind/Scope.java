@@ -49,6 +49,9 @@ final class Scope {
   final @Nullable Scope parent;
   final List<Field> fields;
 
+  /// Whether `*` is allowed even if it stands for no column.
+  boolean hasFrom;
+
   /// The readers of `WITH` queries. One that returns null leaves the name to the scopes around it.
   final Map<String, Supplier<@Nullable Relation>> commonTables = new HashMap<>();
 
@@ -173,6 +176,9 @@ final class Scope {
       if (!found.isEmpty()) {
         return found.stream().filter(f -> (table != null || !f.hidden) && f.isInStar()).toList();
       }
+    }
+    if (table == null && hasFrom) {
+      return List.of();
     }
     throw table == null
         ? new SqlException(SqlState.SYNTAX_ERROR, "SELECT * needs a FROM clause").at(position)

@@ -38,6 +38,7 @@ final class SelectBinder {
             ? new FromBinder.Source(new Rel.Rows(List.of(), List.of(List.of())), List.of())
             : new FromBinder(binder).bind(select.from(), outer, List.of());
     scope = new Scope(outer, from.fields());
+    scope.hasFrom = select.from() != null;
     exprs = new ExprBinder(binder, scope);
     rows = latest(Rels.filter(from.plan(), exprs.conditions(select.where())));
     grouping = new Grouping(rows, scope);
