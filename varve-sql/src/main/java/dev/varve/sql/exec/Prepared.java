@@ -3,16 +3,11 @@ package dev.varve.sql.exec;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.exec.batch.Workspace;
-import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
-import dev.varve.sql.plan.PlanText;
 import dev.varve.sql.plan.Rel;
-import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
@@ -30,7 +25,6 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 public final class Prepared {
-  private static final List<ResultColumn> PLAN_COLUMNS =
-      List.of(new ResultColumn("plan", SqlType.TEXT, "", false));
-
   /// A plan is replaced when a table has grown or shrunk by this factor.
   private static final int DRIFT = 3;
 
@@ -165,7 +156,7 @@ public final class Prepared {
 
   /// Returns the columns of the result.
   public List<ResultColumn> columns() {
-    return explain == null ? command.columns() : PLAN_COLUMNS;
+    return explain == null ? command.columns() : Explanation.columns(explain);
   }
 
   /// Returns whether the statement has a result set.
@@ -222,7 +213,7 @@ public final class Prepared {
               + " has not been populated; run REFRESH MATERIALIZED VIEW");
     }
     if (explain != null) {
-      return explain(context, parameters, explain.analyze());
+      return new Explanation(explain, command, estimates).run(context, parameters);
     }
     if (reusable == null || !reusable.isIdle()) {
       reusable = instantiate();
@@ -232,43 +223,5 @@ public final class Prepared {
 
   private Execution instantiate() {
     return new Execution(command, null, () -> reusable = null);
-  }
-
-  private Result explain(StatementContext context, @Nullable Object[] parameters, boolean analyze) {
-    IdentityHashMap<Rel, Measurement> measured = new IdentityHashMap<>();
-    List<String> totals = analyze ? List.of(measure(context, parameters, measured)) : List.of();
-    List<String> plan =
-        PlanText.lines(
-            command,
-            rel ->
-                "  (rows="
-                    + Math.round(estimates.getOrDefault(rel, 1.0))
-                    + (measured.containsKey(rel) ? ", " + measured.get(rel) : "")
-                    + ")");
-    Batch lines = new Batch(List.of(SqlType.TEXT));
-    Rels.concat(plan, totals).forEach(line -> lines.appendValues(new Object[] {line}));
-    return new StreamResult(lines.read(), -1, _ -> {});
-  }
-
-  private String measure(
-      StatementContext context,
-      @Nullable Object[] parameters,
-      IdentityHashMap<Rel, Measurement> measured) {
-    Execution execution = new Execution(command, measured, () -> {});
-    long start = System.nanoTime();
-    try (Result result = execution.run(context, parameters)) {
-      long rows = 0;
-      while (result.next() != null) {
-        rows++;
-      }
-      Workspace used = execution.environment.workspace;
-      return String.format(
-          Locale.ROOT,
-          "Total: rows=%d time=%.2f ms memory=%d KiB spilled=%d KiB",
-          Math.max(rows, result.updateCount()),
-          (System.nanoTime() - start) / 1e6,
-          used.peakBytes() >> 10,
-          used.spilledBytes() >> 10);
-    }
   }
 }

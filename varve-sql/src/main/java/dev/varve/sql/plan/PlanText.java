@@ -7,63 +7,70 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Renders plans and expressions for `EXPLAIN`.
 public final class PlanText {
   private static final int MAX_LISTED = 12;
 
-  private final Function<Rel, String> annotation;
-  private final List<String> lines = new ArrayList<>();
+  private final List<Line> lines = new ArrayList<>();
   private final Set<Subquery> shown = new HashSet<>();
 
-  private PlanText(Function<Rel, String> annotation) {
-    this.annotation = annotation;
-  }
+  /// An operator or a heading. It belongs to the nearest earlier line with a smaller depth.
+  public record Line(int depth, String title, @Nullable Rel operator) {}
 
-  /// Returns one line for each operator of an optimized command, with inputs indented.
-  public static List<String> lines(Command command, Function<Rel, String> annotation) {
-    PlanText text = new PlanText(annotation);
-    switch (command.change()) {
-      case null -> {}
-      case Command.Insert c -> text.lines.add("Insert into " + c.target().table().name());
-      case Command.Update c -> text.lines.add("Update " + c.target().table().name());
-      case Command.Delete c -> text.lines.add("Delete from " + c.target().table().name());
-      case Command.Merge c -> text.lines.add("Merge into " + c.target().table().name());
-      case Command.Lock _ -> {}
-    }
-    text.add(command.source(), text.lines.isEmpty() ? "" : "  ", false);
-    text.addSubqueries(command.expressions(), "  ");
-    for (Command.Nested nested : command.nested()) {
-      text.lines.add("  CTE " + nested.rows());
-      lines(nested.command(), annotation).forEach(line -> text.lines.add("    " + line));
-    }
+  private PlanText() {}
+
+  /// Returns one line for each operator of an optimized command.
+  public static List<Line> lines(Command command) {
+    PlanText text = new PlanText();
+    text.add(command, 0);
     return text.lines;
   }
 
-  private void add(Rel rel, String indent, boolean limited) {
-    lines.add(
-        indent
-            + (limited && rel instanceof Rel.Sort ? "Top-K " : "")
-            + title(rel)
-            + annotation.apply(rel));
-    for (Rel input : Rels.inputs(rel)) {
-      add(input, indent + "  ", rel instanceof Rel.Limit);
+  private void add(Command command, int depth) {
+    String heading =
+        switch (command.change()) {
+          case null -> null;
+          case Command.Insert c -> "Insert into " + c.target().table().name();
+          case Command.Update c -> "Update " + c.target().table().name();
+          case Command.Delete c -> "Delete from " + c.target().table().name();
+          case Command.Merge c -> "Merge into " + c.target().table().name();
+          case Command.Lock _ -> null;
+        };
+    if (heading != null) {
+      lines.add(new Line(depth, heading, null));
     }
-    addSubqueries(Rels.expressions(rel), indent + "  ");
+    add(command.source(), heading == null ? depth : depth + 1, false);
+    addSubqueries(command.expressions(), depth + 1);
+    for (Command.Nested nested : command.nested()) {
+      lines.add(new Line(depth + 1, "CTE " + nested.rows(), null));
+      add(nested.command(), depth + 2);
+    }
   }
 
-  private void addSubqueries(List<Scalar> expressions, String indent) {
+  private void add(Rel rel, int depth, boolean limited) {
+    lines.add(
+        new Line(depth, (limited && rel instanceof Rel.Sort ? "Top-K " : "") + title(rel), rel));
+    for (Rel input : Rels.inputs(rel)) {
+      add(input, depth + 1, rel instanceof Rel.Limit);
+    }
+    addSubqueries(Rels.expressions(rel), depth + 1);
+  }
+
+  private void addSubqueries(List<Scalar> expressions, int depth) {
     for (Subquery subquery : Scalars.subqueries(expressions)) {
       if (shown.add(subquery)) {
         lines.add(
-            indent
-                + (subquery.correlation().isEmpty()
+            new Line(
+                depth,
+                subquery.correlation().isEmpty()
                     ? "Subquery, run once"
-                    : "Subquery for each " + list(subquery.correlation(), ", ")));
-        add(subquery.plan(), indent + "  ", false);
+                    : "Subquery for each " + list(subquery.correlation(), ", "),
+                null));
+        add(subquery.plan(), depth + 1, false);
       }
     }
   }

@@ -117,12 +117,7 @@ public final class Parser {
 
   private Statement statement() {
     if (in.accept("explain")) {
-      boolean parenthesized = in.accept("(", "analyze");
-      if (parenthesized) {
-        in.expect(")");
-      }
-      boolean analyze = parenthesized || in.accept("analyze");
-      return new Statement.Explain(queryOrDml(false), analyze);
+      return new ExplainParser(in, queries).explain(() -> queryOrDml(false));
     }
     if (in.accept("copy")) {
       return new CopyParser(in, queries, () -> queryOrDml(false)).statement();

@@ -95,8 +95,8 @@ final class QueryParser {
     if (statement != null && !top) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
-              "WITH can change rows only at the top level of a query, INSERT, UPDATE, DELETE or"
-                  + " MERGE")
+              "WITH can change rows only at the top level of a statement, and not in a view or"
+                  + " cursor")
           .at(name.position());
     }
     statement = statement == null ? query(with) : statement;

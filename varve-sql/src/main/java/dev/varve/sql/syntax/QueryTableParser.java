@@ -48,7 +48,7 @@ record QueryTableParser(Tokens in, QueryParser queries) {
     if (!in.accept("as")) {
       throw in.expected("a list of columns with their types, or AS");
     }
-    Ddl.Source query = in.source(queries::query);
+    Ddl.Source query = in.source(() -> queries.query(queries.with(kind == ObjectKind.TABLE)));
     return new CatalogCommand.CreateFromQuery(
         kind, persistence, name, ifNotExists, columns, options, query, withData());
   }

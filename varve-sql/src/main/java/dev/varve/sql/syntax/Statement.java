@@ -108,8 +108,16 @@ public sealed interface Statement
   /// NOTHING`.
   record When(Match match, @Nullable Expr condition, @Nullable Dml action) {}
 
-  /// `EXPLAIN [ANALYZE]` of a query or of DML.
-  record Explain(Statement statement, boolean analyze) implements Statement {}
+  /// `EXPLAIN` of a query or of DML. `costs`, `timing` and `summary` say whether it shows
+  /// estimates, times and totals.
+  record Explain(
+      Statement statement,
+      boolean analyze,
+      boolean costs,
+      boolean timing,
+      boolean summary,
+      boolean json)
+      implements Statement {}
 
   /// A statement about the session or its transaction.
   sealed interface Control extends Statement {}

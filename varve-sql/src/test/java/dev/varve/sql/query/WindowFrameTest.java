@@ -48,8 +48,9 @@ final class WindowFrameTest {
                     FROM t WINDOW w AS (PARTITION BY p ORDER BY k %s)) s
                   WHERE (coalesce(slid, ''), n, first, last) IS DISTINCT FROM
                     (coalesce(array_to_string(whole, ','), ''), coalesce(cardinality(whole), 0), whole[1], whole[n])
-                  """;
-              assertEquals("0", db.text(sql.formatted(frame)), frame);
+                  """
+                      .formatted(frame);
+              assertEquals("0", db.text(sql), frame);
             }
           }
         }

@@ -60,7 +60,12 @@ class ViewBarrierTest {
           "SELECT k, (SELECT max(id) FROM v WHERE amount = real AND $) FROM mine",
           "SELECT k, id FROM mine, LATERAL (SELECT id FROM v WHERE id = k AND $) l",
           "UPDATE mine SET real = real FROM v WHERE id = k AND $ RETURNING k",
-          "DELETE FROM mine USING v WHERE id = k + 100 AND $");
+          "DELETE FROM mine USING v WHERE id = k + 100 AND $",
+          "SELECT count(*) FROM v GROUP BY ROLLUP ((id, name, amount, day)) HAVING $",
+          "SELECT id, g FROM v, generate_series(1, id) g WHERE $",
+          "WITH u AS (UPDATE mine SET real = real FROM v WHERE id = k AND $ RETURNING k) TABLE u",
+          "MERGE INTO mine USING v ON id = k AND $ WHEN MATCHED THEN UPDATE SET real = real"
+              + " RETURNING k");
 
   private static final List<String> FAILING =
       List.of(

@@ -43,3 +43,12 @@ UPDATE bare SET x = 1 => error 42703
 INSERT INTO bare VALUES (1) => error 42601
 INSERT INTO bare DEFAULT VALUES RETURNING 1 => 1
 DELETE FROM bare RETURNING 2 => 2; 2
+
+## Options of EXPLAIN
+EXPLAIN (COSTS OFF, VERBOSE) SELECT * FROM generate_series(1, 3) => @varve Function Scan on generate_series(1, 3)
+EXPLAIN (ANALYZE, TIMING false, SUMMARY 0) VALUES (1), (2) => @varve Values  (rows=2, actual rows=2 loops=1)
+EXPLAIN (FORMAT JSON) (VALUES (1) UNION ALL VALUES (2)) LIMIT 1 => @varve [{"Plan": {"Node Type": "Limit 1", "Plan Rows": 1, "Plans": [{"Node Type": "Append", "Plan Rows": 2, "Plans": [{"Node Type": "Values", "Plan Rows": 1}, {"Node Type": "Values", "Plan Rows": 1}]}]}}]
+EXPLAIN (ANALYZE, FORMAT JSON, COSTS OFF) VALUES (1) => @varve [{"Plan": {"Node Type": "Values", "Actual Rows": 1.00, "Actual Loops": 1, "Actual Total Time": <<[0-9.]+>>}, "Execution Time": <<[0-9.]+>>}]
+EXPLAIN (VALUES (1)) => @varve Values  (rows=1)
+EXPLAIN (COLOUR) SELECT 1 => error 42601
+EXPLAIN (COSTS maybe) SELECT 1 => error 42601

@@ -33,16 +33,27 @@ public final class Measurement {
     };
   }
 
-  @Override
-  public String toString() {
+  public long rows() {
+    return rows;
+  }
+
+  public long loops() {
+    return loops;
+  }
+
+  public double millis() {
+    return nanos / 1e6;
+  }
+
+  /// Returns the counts as `EXPLAIN ANALYZE` prints them.
+  public String describe(boolean timing) {
     return loops == 0
         ? "never run"
-        : String.format(
-            Locale.ROOT,
-            "actual rows=%d loops=%d time=%.2f ms%s",
-            rows,
-            loops,
-            nanos / 1e6,
-            scan != null && scan.abandonedIndex() ? ", switched to a table scan" : "");
+        : "actual rows="
+            + rows
+            + " loops="
+            + loops
+            + (timing ? String.format(Locale.ROOT, " time=%.2f ms", millis()) : "")
+            + (scan != null && scan.abandonedIndex() ? ", switched to a table scan" : "");
   }
 }
