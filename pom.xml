@@ -338,7 +338,11 @@
           <configuration>
             <!-- Tests look inside packages; the module boundary is tested with the packaged jar. -->
             <useModulePath>false</useModulePath>
-            <argLine>-ea -Xmx2g -Dvarve.invariants=true ${varve.jit} ${varve.testArgs}</argLine>
+            <argLine>-ea -Xmx2g -Duser.timezone=UTC -Dvarve.invariants=true ${varve.jit} ${varve.testArgs}</argLine>
+            <!-- Embedded SQL sessions have the JVM's zone, also in processes that tests start. -->
+            <environmentVariables>
+              <TZ>UTC</TZ>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- The default order depends on the file system, and so differs between clones. -->
             <runOrder>alphabetical</runOrder>

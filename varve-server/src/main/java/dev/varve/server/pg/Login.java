@@ -13,6 +13,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Zone;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,11 +113,18 @@ final class Login {
           switch (name) {
             case "user", "database" -> {}
             case "options" -> applyOptions(value.strip(), settings);
-            // Drivers send their own zone, and then follow the one that the server reports.
-            case "TimeZone", "timezone" -> {}
+            case "TimeZone", "timezone" -> offerZone(value, settings);
             default -> settings.start(name, value);
           }
         });
+  }
+
+  /// Drivers send their own zone and then follow the one that the server reports, so a zone that
+  /// this JDK does not know is no reason to reject them.
+  private static void offerZone(String name, Settings settings) {
+    if (Zone.ofSetting(name) != null) {
+      settings.offerZone(name);
+    }
   }
 
   private static void applyOptions(String options, Settings settings) {

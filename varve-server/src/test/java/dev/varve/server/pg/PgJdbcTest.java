@@ -188,6 +188,27 @@ final class PgJdbcTest {
   }
 
   @Test
+  void the_session_has_the_zone_of_its_login_also_in_copy() throws Exception {
+    try (Connection connection = connect(server, "options=-c%20timezone=Asia/Tokyo")) {
+      run(connection, "CREATE TABLE t (at timestamptz, n numeric, day date, clock timetz)");
+      CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
+      copy.copyIn(
+          "COPY t FROM STDIN", new StringReader("2026-03-01 09:00\tNaN\t-infinity\t24:00\n"));
+      ByteArrayOutputStream binary = new ByteArrayOutputStream();
+      copy.copyOut("COPY t TO STDOUT (FORMAT binary)", binary);
+      copy.copyIn(
+          "COPY t FROM STDIN (FORMAT binary)", new ByteArrayInputStream(binary.toByteArray()));
+      run(connection, "SET TIME ZONE 'Europe/Berlin'");
+      StringWriter text = new StringWriter();
+      copy.copyOut("COPY t TO STDOUT", text);
+      assertEquals(
+          "2026-03-01 01:00:00+01\tNaN\t-infinity\t24:00:00+09\n".repeat(2), text.toString());
+      assertEquals(
+          "Europe/Berlin", connection.unwrap(PGConnection.class).getParameterStatus("TimeZone"));
+    }
+  }
+
+  @Test
   void copy_round_trips_in_every_format() throws Exception {
     try (Connection connection = connect(server)) {
       run(connection, TYPES);
@@ -284,7 +305,7 @@ final class PgJdbcTest {
       run(connection, "DISCARD ALL");
       run(connection, "CREATE TABLE t (n INT)");
       assertEquals("42704", state(connection, "SHOW my.other"));
-      assertEquals("22023", state(connection, "SET TIME ZONE 'Asia/Tokyo'"));
+      assertEquals("22023", state(connection, "SET TIME ZONE 'Asia/Atlantis'"));
     }
   }
 

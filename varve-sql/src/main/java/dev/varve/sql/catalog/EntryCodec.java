@@ -88,6 +88,7 @@ public final class EntryCodec {
   private static void writeDefinition(Writer out, Definition definition) {
     switch (definition) {
       case Table table -> TableCodec.write(out, table);
+      case DatabaseSettings settings -> settings.write(out);
       case Sequence sequence -> sequence.write(out);
       case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
       case View view ->
@@ -128,6 +129,7 @@ public final class EntryCodec {
   private static Definition readDefinition(EntryKind kind, Reader in) {
     return switch (kind) {
       case TABLE -> TableCodec.read(in);
+      case DATABASE -> DatabaseSettings.read(in);
       case SEQUENCE -> Sequence.read(in);
       case SCHEMA -> new Namespace(in.integer(1), in.text(2));
       case VIEW ->

@@ -11,16 +11,17 @@ public enum EntryKind {
   SEQUENCE,
   ENUM,
   COMPOSITE,
-  DOMAIN;
+  DOMAIN,
+  DATABASE;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {
-    return this != SCHEMA && this != ENUM && this != DOMAIN;
+    return this != SCHEMA && this != ENUM && this != DOMAIN && this != DATABASE;
   }
 
   /// Returns whether the name is among those of types. A table's name is that of its row type.
   public boolean isType() {
-    return this != SCHEMA && this != SEQUENCE;
+    return this != SCHEMA && this != SEQUENCE && this != DATABASE;
   }
 
   /// Returns whether the entry is a type and nothing else.

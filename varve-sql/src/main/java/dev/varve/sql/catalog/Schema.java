@@ -64,8 +64,11 @@ public final class Schema {
     return catalog.entries().stream().filter(this::isVisible).toList();
   }
 
-  /// Returns whether an entry is permanent or belongs to this session.
+  /// Returns whether an entry is an object that is permanent or belongs to this session.
   public boolean isVisible(Entry entry) {
+    if (entry.id() == DatabaseSettings.ID) {
+      return false;
+    }
     Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);
     return !home.isTemporary()
         || home.id() == path.temporary()

@@ -36,6 +36,7 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.AlterType alter -> new TypeDefinitions(ddl).alter(alter);
       case CatalogCommand.Rename rename -> rename(rename);
       case CatalogCommand.SetSchema set -> setSchema(set);
+      case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);
       case CatalogCommand.SetLogged set -> setLogged(set);
       case CatalogCommand.SetOwner set -> {
         Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());

@@ -63,7 +63,7 @@ record ColumnDefinitions(TableDraft draft) {
     int id = entry != null && entry.kind() == EntryKind.SEQUENCE ? entry.id() : 0;
     String sql =
         id == 0
-            ? draft.ddl.stored(source, List.of())
+            ? draft.ddl.storedDefault(source, old.type())
             : new SequenceDefinitions(draft.ddl).nextValueSql(id);
     draft.change(
         name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));

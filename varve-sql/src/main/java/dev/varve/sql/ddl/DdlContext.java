@@ -16,6 +16,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
@@ -239,6 +240,13 @@ record DdlContext(
   String stored(Ddl.Source source, List<Column> columns) {
     return functions.withPluginNotes(
         at(source.position(), () -> StoredExpressions.qualify(this, source.text(), columns)));
+  }
+
+  /// Like [#stored], for the default of a type, which may be a bare literal.
+  String storedDefault(Ddl.Source source, SqlType type) {
+    String sql =
+        at(source.position(), () -> SessionLiterals.rewrite(source.text(), type, statement));
+    return stored(new Ddl.Source(sql, source.position()), List.of());
   }
 
   /// Compiles stored text.

@@ -96,7 +96,7 @@ record Domains(DdlContext ddl) {
   }
 
   private String defaultSql(Domain domain, Ddl.Source source) {
-    String sql = ddl.stored(source, List.of());
+    String sql = ddl.storedDefault(source, domain.base());
     RowExpression value = ddl.compile(sql, List.of());
     if (!Casts.canCast(value.type(), domain.base())) {
       throw new SqlException(

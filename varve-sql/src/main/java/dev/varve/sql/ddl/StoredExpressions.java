@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
@@ -116,7 +117,9 @@ final class StoredExpressions {
 
   /// Returns the stored text of an expression whose names follow the session's search path.
   static String qualify(DdlContext ddl, String sql, List<Column> columns) {
-    return rewritten(ddl.schema(), bind(ddl, ddl.schema(), sql, columns));
+    SessionLiterals literals = new SessionLiterals(ddl.statement());
+    Binder.forExpressions(ddl.schema(), ddl.functions()).reading(literals).resolve(sql, columns);
+    return rewritten(ddl.schema(), bind(ddl, ddl.schema(), literals.rewrite(sql), columns));
   }
 
   private static StoredQuery bind(DdlContext ddl, Schema schema, String sql, List<Column> columns) {

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand.Persistence;
 import dev.varve.sql.syntax.Ddl;
@@ -86,8 +87,18 @@ record Views(DdlContext ddl) {
   /// Records what the names in a query mean now.
   StoredQuery resolve(Ddl.Source query) {
     String sql = ddl.functions().withPluginNotes(query.text());
-    return at(
-        query.position(), () -> new Binder(ddl.schema(), ddl.functions(), List.of()).resolve(sql));
+    SessionLiterals literals = new SessionLiterals(ddl.statement());
+    StoredQuery written =
+        at(
+            query.position(),
+            () ->
+                new Binder(ddl.schema(), ddl.functions(), List.of())
+                    .reading(literals)
+                    .resolve(sql));
+    String neutral = literals.rewrite(sql);
+    return neutral.equals(sql)
+        ? written
+        : new Binder(ddl.schema(), ddl.functions(), List.of()).resolve(neutral);
   }
 
   /// Finds out which columns a released view uses.

@@ -14,8 +14,10 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +51,7 @@ public final class RowExpression {
     return new RowExpression(
         layout,
         Binder.forExpressions(schema.forStoredText(), functions)
+            .reading(new SessionLiterals(TypeContext.DEFAULT))
             .bind(Parser.parseExpression(sql), layout));
   }
 

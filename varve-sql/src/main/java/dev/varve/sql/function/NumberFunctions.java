@@ -32,6 +32,12 @@ final class NumberFunctions {
       addIntegers(f, type);
     }
     addDecimals(f);
+    for (String name : List.of("int2", "int4", "int8", "float4", "float8", "numeric")) {
+      SqlType type = SqlType.named(name, List.of());
+      f.add(
+          name + (name.equals("numeric") ? "_send(" : "send(") + name + ") bytea",
+          a -> type.definition().send(a.get(0), type, a.context()));
+    }
     for (String type : List.of("numeric", "int", "bigint", "double", "real")) {
       f.add("to_char(" + type + ", text) text", a -> format(a, type.equals("real") ? 6 : 15));
     }

@@ -75,7 +75,7 @@ final class TimeFunctions {
       f.add(clock, a -> Casts.assign(a.context().now(), a.resultType(), a.context()), STABLE);
     }
     f.add("statement_timestamp() timestamptz", a -> a.context().statementStart(), STABLE);
-    f.add("clock_timestamp() timestamptz", _ -> Values.of(Instant.now()), VOLATILE);
+    f.add("clock_timestamp() timestamptz", TimeFunctions::clock, VOLATILE);
     f.add(
         "timeofday() text",
         a ->
@@ -84,6 +84,12 @@ final class TimeFunctions {
                 a.context().zone(),
                 DateTemplate.of("Dy Mon DD HH24:MI:SS.US YYYY TZ")),
         VOLATILE);
+  }
+
+  /// The starts of the transaction and the statement are read on first use, and must not be later.
+  private static Object clock(Arguments a) {
+    long start = DateTimes.micros(a.context().statementStart());
+    return DateTimes.instant(Math.max(start, DateTimes.micros(Instant.now())));
   }
 
   private static void addZones(Builtins f) {

@@ -144,6 +144,11 @@ final class JdbcValues {
       Object value, SqlType type, Class<?> target, @Nullable Calendar zone, TypeContext session)
       throws SQLException {
     try {
+      if (target == Boolean.class
+          && value instanceof Number n
+          && (n.doubleValue() == 0 || n.doubleValue() == 1)) {
+        return n.doubleValue() == 1;
+      }
       SqlType direct = DIRECT.get(target);
       return direct != null
           ? Casts.convert(value, direct)

@@ -5,6 +5,7 @@ import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.ddl.TemporaryObjects;
@@ -20,6 +21,7 @@ import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Zone;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.ServiceLoader;
@@ -120,16 +122,22 @@ public final class Database implements AutoCloseable {
     shared.tables.register(kind);
   }
 
-  /// Opens a session in auto-commit mode.
+  /// Opens a session in auto-commit mode. It has the database's time zone, or else the JVM's.
   public Session session() {
-    return session(new Settings());
+    return session(new Settings(), Zone.ofJvm());
   }
 
-  /// Opens a session that takes over the given settings.
-  public synchronized Session session(Settings settings) {
+  /// Opens a session that takes over a client's settings. The default time zone is UTC.
+  public Session session(Settings settings) {
+    return session(settings, Zone.UTC);
+  }
+
+  private synchronized Session session(Settings settings, Zone home) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
+    DatabaseSettings database = DatabaseSettings.of(shared.tables.schema().catalog());
+    settings.inherit(database.values(), database.keepsUtc(), home);
     Session session = new Session(shared.tables, shared.functions, settings, this::release);
     sessions.add(session);
     return session;

@@ -176,6 +176,7 @@ final class Transactions {
     if (open == null) {
       settings.commit();
       open = create();
+      var _ = open.now();
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one session's settings. Changes belong to the transaction: the session calls
@@ -111,6 +112,11 @@ public final class Settings implements TypeContext {
 
   private Mark committed = new Mark(initial, initial);
   private Mark state = committed;
+
+  /// The lower-case names that the client has set, which a database's settings do not override.
+  private final Set<String> chosen = new HashSet<>();
+
+  private boolean zoneOffered;
   private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
 
   /// Creates the default settings.
@@ -198,6 +204,8 @@ public final class Settings implements TypeContext {
     Setting<?> setting = SettingTable.find(name);
     if (setting != null) {
       parseAndSet(setting, text, local);
+      chosen.add(name.toLowerCase(Locale.ROOT));
+      zoneOffered &= setting != SettingTable.TIME_ZONE;
       return;
     }
     String key = declare(name);
@@ -246,6 +254,58 @@ public final class Settings implements TypeContext {
     set(name, text, false);
     commit();
     initial = state.current;
+  }
+
+  /// Notes the zone that a client sends without being asked to. Unlike a parameter given to
+  /// [#start], it does not apply in a database that keeps UTC.
+  public void offerZone(String name) {
+    if (!chosen.contains("timezone")) {
+      start(SettingTable.TIME_ZONE.name(), name);
+      zoneOffered = true;
+    }
+  }
+
+  /// Applies a database's settings, except for those that the client has chosen already.
+  ///
+  /// @param home the zone if neither the database nor the client has one
+  public void inherit(Map<String, String> database, boolean keepsUtc, Zone home) {
+    if (!chosen.contains("timezone") || (keepsUtc && zoneOffered)) {
+      setInitial(SettingTable.TIME_ZONE, keepsUtc ? Zone.UTC : home);
+    }
+    database.forEach(
+        (name, text) -> {
+          if (!chosen.contains(name.toLowerCase(Locale.ROOT)) && !customNames.contains(name)) {
+            Setting<?> setting = SettingTable.find(name);
+            if (setting != null) {
+              setInitial(setting, text);
+            } else if (name.contains(".")) {
+              changeAll(values -> values.withCustom(declare(name), text));
+            }
+          }
+        });
+  }
+
+  /// A stored value that this version or JDK cannot read must not keep everyone from connecting.
+  private <T> void setInitial(Setting<T> setting, String text) {
+    try {
+      setInitial(setting, setting.parse(text, get(setting)));
+    } catch (SqlException e) {
+      System.getLogger(Settings.class.getName())
+          .log(System.Logger.Level.WARNING, "a setting of the database is ignored: " + e.reason());
+    }
+  }
+
+  private <T> void setInitial(Setting<T> setting, T value) {
+    if (!value.equals(initial.get(setting))) {
+      changeAll(values -> values.with(setting, value).withDefaultModes());
+    }
+  }
+
+  private void changeAll(UnaryOperator<Snapshot> change) {
+    initial = change.apply(initial);
+    Snapshot changed = change.apply(state.lasting);
+    committed = new Mark(changed, changed);
+    state = committed;
   }
 
   /// Changes a setting in a way that a rollback of the open transaction does not undo.

@@ -48,6 +48,12 @@ final class CatalogLocks {
     }
   }
 
+  /// Keeps others from creating or changing the entry with a fixed id.
+  void slot(int id) {
+    lock(key(id), WriteSet.WRITE);
+    require(latest().find(id) == seen.find(id));
+  }
+
   /// Keeps others from redefining or dropping an entry.
   private void shared(int id) {
     Entry known = seen.find(id);

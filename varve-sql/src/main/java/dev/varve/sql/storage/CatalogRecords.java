@@ -4,6 +4,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.ReleasedCatalog;
@@ -44,14 +45,18 @@ record CatalogRecords(Keyspace keyspace) {
 
   /// @param ids allocates ids for the views of a released catalog
   Catalog readCatalog(IntSupplier ids) {
-    return isReleased()
-        ? ReleasedCatalog.read(values('t'), values('v'), values('g'), ids)
-        : Catalog.of(
-            EntryCodec.decodeAll(
-                keyspace.entries(range('e'), Integer.MAX_VALUE).stream()
-                    .collect(
-                        Collectors.toMap(
-                            each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()))));
+    if (!isReleased()) {
+      return Catalog.of(
+          EntryCodec.decodeAll(
+              keyspace.entries(range('e'), Integer.MAX_VALUE).stream()
+                  .collect(
+                      Collectors.toMap(
+                          each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()))));
+    }
+    Catalog released = ReleasedCatalog.read(values('t'), values('v'), values('g'), ids);
+    return keyspace.get(HEADER) == null
+        ? released
+        : released.with(DatabaseSettings.ID, DatabaseSettings.RELEASED.entry()).committed();
   }
 
   /// A catalog without a header is read as an empty released one.
@@ -91,6 +96,16 @@ record CatalogRecords(Keyspace keyspace) {
     batch.delete(keyspace, key('c', space.id()));
   }
 
+  /// Returns a table's [lag][ZoneLags] in seconds.
+  int readLag(int table) {
+    byte[] lag = keyspace.get(key('z', table));
+    return lag == null ? 0 : ByteBuffer.wrap(lag).getInt();
+  }
+
+  void putLag(WriteBatch batch, int table, int seconds) {
+    batch.put(keyspace, key('z', table), ByteBuffer.allocate(4).putInt(seconds).array());
+  }
+
   /// Writes a catalog's changes. The first change of a released catalog converts all of it.
   void putChanges(WriteBatch batch, Catalog after, List<Catalog.Change> changes, int lastId) {
     if (isReleased()) {
@@ -107,6 +122,9 @@ record CatalogRecords(Keyspace keyspace) {
   private void put(WriteBatch batch, int id, @Nullable Entry entry) {
     if (entry == null) {
       batch.delete(keyspace, key('e', id));
+      if (readLag(id) != 0) {
+        batch.delete(keyspace, key('z', id));
+      }
     } else {
       batch.put(keyspace, key('e', id), EntryCodec.encode(entry));
     }

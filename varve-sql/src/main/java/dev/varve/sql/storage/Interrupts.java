@@ -26,6 +26,7 @@ public final class Interrupts implements LockOwner {
   private Caller caller = Caller.EMBEDDED;
   final SessionSequences sequences = new SessionSequences();
   final SessionSchema names = new SessionSchema();
+  final ZoneLags zoneLags = new ZoneLags();
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
   long observed;

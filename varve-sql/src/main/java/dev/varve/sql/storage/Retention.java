@@ -100,7 +100,9 @@ final class Retention {
       // The summary has noted deletes that were undone.
       orders.remove(table.space());
     }
-    return deleteChunk(context, table, horizon);
+    // Read after the snapshot, so that it covers every row that the snapshot has.
+    long lag = horizon == Long.MIN_VALUE ? 0 : ZoneLags.micros(store, table);
+    return deleteChunk(context, table, horizon - lag);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")

@@ -138,6 +138,9 @@ public final class RowRules {
   /// Fills in defaults and generated columns, converts the values to their columns' types and
   /// checks the row.
   void complete(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
+    if (ZoneLags.apply(table)) {
+      context.transaction.interrupts.zoneLags.note(table, context.zone());
+    }
     boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
       Column column = columns[i];

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
@@ -63,6 +64,11 @@ public final class SchemaEditor {
       names.first(null);
     }
     context.schema(schema());
+  }
+
+  /// Keeps others from changing the database's settings, whose entry may not exist yet.
+  public void lockDatabaseSettings() {
+    locks.slot(DatabaseSettings.ID);
   }
 
   /// Allocates the id of an entry that has no space.

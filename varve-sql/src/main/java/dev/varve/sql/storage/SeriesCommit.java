@@ -45,7 +45,7 @@ final class SeriesCommit {
   }
 
   /// Returns whether the commit exceeds the table's size limit or adds an expired row.
-  boolean write() {
+  boolean write(SqlStore store) {
     try (Cursor segments = view.segments()) {
       for (WriteSet.Node node = writes.first(); node != null; ) {
         node = node.version == null ? node.next : writeSpan(segments, node);
@@ -53,8 +53,9 @@ final class SeriesCommit {
     }
     batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
     TimeSeries series = requireNonNull(table.series());
+    long horizon = Retention.horizon(series, System.currentTimeMillis());
     return (series.maxBytes() > 0 && size > series.maxBytes())
-        || oldest < Retention.horizon(series, System.currentTimeMillis());
+        || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
   }
 
   /// Writes the changes in the span of `first`, and returns the node after them.

@@ -295,6 +295,7 @@ public final class SqlStore {
         merged == null ? List.of() : merged.changesSince(schema.catalog());
     Schema changed = merged == null ? null : new Schema(merged.committed(), SearchPath.PUBLIC);
     Set<Space> unused = changed == null ? Set.of() : unused(changes, transaction.obsolete);
+    transaction.interrupts.zoneLags.write(this, batch, changed == null ? schema : changed);
     transaction.writeSeries(batch, changed == null ? schema : changed);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
     long number = commits + 1;

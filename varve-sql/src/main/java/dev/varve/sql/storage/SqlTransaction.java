@@ -90,7 +90,7 @@ public final class SqlTransaction implements AutoCloseable {
   private final ArrayList<WriteSet.Node> written = new ArrayList<>();
   private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
   private @Nullable ReadView view;
-  private @Nullable Instant now;
+  @Nullable Instant now;
 
   private long credit = RESERVATION_STEP;
   private long reserved;
@@ -212,7 +212,7 @@ public final class SqlTransaction implements AutoCloseable {
     return statement;
   }
 
-  Instant now() {
+  public Instant now() {
     if (now == null) {
       now = Instant.now().truncatedTo(ChronoUnit.MICROS);
     }
@@ -560,7 +560,7 @@ public final class SqlTransaction implements AutoCloseable {
       Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
       WriteSet writes = table == null ? null : sets.get(table.space());
       if (table != null && writes != null) {
-        retentionDue |= new SeriesCommit(table, writes, batch).write();
+        retentionDue |= new SeriesCommit(table, writes, batch).write(store);
       }
     }
   }

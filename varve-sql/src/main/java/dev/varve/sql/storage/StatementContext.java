@@ -25,6 +25,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,6 +59,8 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   private final List<TableWriter> writers = new ArrayList<>();
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
+  private final boolean startsClock;
+  private @Nullable Instant start;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -69,6 +72,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     this.view = view;
     this.lastInsertId = lastInsertId;
     generatedId = lastInsertId;
+    startsClock = transaction.now == null;
     statement = transaction.nextStatement();
     schema = transaction.schemaOver(view.schema);
   }
@@ -131,6 +135,15 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   @Override
   public Instant now() {
     return transaction.now();
+  }
+
+  @Override
+  public Instant statementStart() {
+    if (start == null) {
+      Instant first = now();
+      start = startsClock ? first : Instant.now().truncatedTo(ChronoUnit.MICROS);
+    }
+    return start;
   }
 
   @Override

@@ -56,6 +56,18 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// `ALTER DATABASE ... SET` or `RESET`.
+  ///
+  /// @param setting null for all
+  /// @param values null to reset it
+  record SetDatabase(Name name, @Nullable Name setting, @Nullable List<String> values)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "ALTER DATABASE";
+    }
+  }
+
   /// `REFRESH MATERIALIZED VIEW`.
   record Refresh(Name name, boolean concurrently, boolean withData) implements CatalogCommand {
     @Override

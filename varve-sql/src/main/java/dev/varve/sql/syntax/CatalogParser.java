@@ -29,6 +29,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (in.at("create")) {
       return create();
     }
+    if (in.accept("alter", "database")) {
+      return new Ddl.OfCatalog(new SessionParser(in).alterDatabase());
+    }
     if (in.at("alter")) {
       return alter();
     }

@@ -379,7 +379,7 @@ final class ExprParser {
 
   private Expr typedLiteral(int at) {
     TypeName type = type();
-    return new Expr.Cast(new Expr.Literal(in.next().text(), at), type, at);
+    return new Expr.Cast(primary(), type, at);
   }
 
   private Expr column(int at) {

@@ -210,4 +210,19 @@ public final class Identifiers {
     }
     return offsets;
   }
+
+  /// Replaces the contents of the string literals that start at the given offsets.
+  public static String replaceStrings(String sql, Map<Integer, String> contents) {
+    StringBuilder text = new StringBuilder(sql);
+    new TreeMap<>(contents)
+        .descendingMap()
+        .forEach(
+            (start, value) -> {
+              Token token = new Lexer(sql, start).next();
+              if (token.kind() == Token.Kind.STRING) {
+                text.replace(start, token.end(), "'" + value.replace("'", "''") + "'");
+              }
+            });
+    return text.toString();
+  }
 }

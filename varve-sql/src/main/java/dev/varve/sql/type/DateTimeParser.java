@@ -158,6 +158,9 @@ final class DateTimeParser {
       parser.setToday(0);
     }
     int offset = parser.offsetAt(parser.month == 0 ? 0 : parser.local());
+    if (Math.abs(offset) >= 16 * 3600) {
+      throw displacement(text);
+    }
     return new TimeTz(parser.time, offset);
   }
 
@@ -388,23 +391,29 @@ final class DateTimeParser {
   }
 
   /// Reads `+h`, `+hhmm`, `+h:m` or `+h:m:s` as seconds east of UTC.
-  static int parseOffset(String text, int max) {
+  private static int parseOffset(String text, int max) {
     String[] parts = text.substring(1).split(":", -1);
     expect(parts.length <= 3);
     long hours = integer(parts[0], 0, parts[0].length());
-    long minutes = parts.length > 1 ? integer(parts[1], 0, parts[1].length()) : 0;
-    long seconds = parts.length > 2 ? integer(parts[2], 0, parts[2].length()) : 0;
+    long minutes =
+        parts.length > 1 && !parts[1].isEmpty() ? integer(parts[1], 0, parts[1].length()) : 0;
+    long seconds =
+        parts.length > 2 && !parts[2].isEmpty() ? integer(parts[2], 0, parts[2].length()) : 0;
     if (parts.length == 1 && text.length() > 3) {
       minutes = hours % 100;
       hours /= 100;
     }
     long total = (hours * 60 + minutes) * 60 + seconds;
     if (minutes > 59 || seconds > 59 || total > max) {
-      throw new SqlException(
-          SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
-          "time zone displacement out of range: " + Values.describe(text));
+      throw displacement(text);
     }
     return (int) (text.charAt(0) == '-' ? -total : total);
+  }
+
+  private static SqlException displacement(String text) {
+    return new SqlException(
+        SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
+        "time zone displacement out of range: " + Values.describe(text));
   }
 
   private void word(String word) {

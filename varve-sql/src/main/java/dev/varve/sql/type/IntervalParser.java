@@ -94,6 +94,7 @@ final class IntervalParser {
     boolean allNegative =
         tokens.getFirst().sign.equals("-")
             && tokens.stream().skip(1).allMatch(token -> token.sign.isEmpty())
+            && !tokens.stream().skip(1).allMatch(Token::isWord)
             && context.intervalStyle() == IntervalStyle.SQL_STANDARD;
     CalendarUnit unit = requireNonNull(CalendarUnit.named(fields.last()));
     Set<CalendarUnit> seen = EnumSet.noneOf(CalendarUnit.class);

@@ -49,16 +49,14 @@ final class RegionZone extends Zone {
   /// Today's names, which hold only while the standard offset is today's.
   private record ShortNames(String standard, String daylight, int offset, long firstChange) {}
 
-  RegionZone(String name, ZoneId id) {
+  private RegionZone(String name) {
     super(name);
-    rules = id.getRules();
+    rules = ZoneId.of(name, ZoneId.SHORT_IDS).getRules();
   }
 
   static @Nullable Zone named(String name) {
     String id = Ids.ALL.get(name.toLowerCase(Locale.ROOT));
-    return id == null
-        ? null
-        : LOADED.computeIfAbsent(id, _ -> new RegionZone(id, ZoneId.of(id, ZoneId.SHORT_IDS)));
+    return id == null ? null : LOADED.computeIfAbsent(id, RegionZone::new);
   }
 
   @Override
@@ -103,7 +101,9 @@ final class RegionZone extends Zone {
       names =
           new ShortNames(
               numeric ? "" : shortName(zone, false),
-              numeric ? "" : shortName(zone, true),
+              numeric || shortName(zone, true).equals(shortName(zone, false))
+                  ? ""
+                  : shortName(zone, true),
               zone.getRawOffset() / 1000,
               changes.isEmpty() ? Long.MIN_VALUE : changes.getFirst().toEpochSecond());
       shortNames = names;

@@ -23,6 +23,11 @@ public final class TimeArithmetic {
     return type.definition() instanceof ClockType || type.kind() == Kind.INTERVAL;
   }
 
+  /// Returns whether a type is a date, time, timestamp or interval.
+  public static boolean isTemporal(SqlType type) {
+    return hasSeconds(type) || type.kind() == Kind.DATE;
+  }
+
   /// Returns the type of `a op b`, or null. The caller tries the other order for `+` and `*`.
   static @Nullable SqlType resultType(char op, SqlType a, SqlType b) {
     if (op != '+' && op != '-') {

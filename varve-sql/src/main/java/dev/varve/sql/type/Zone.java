@@ -1,8 +1,8 @@
 package dev.varve.sql.type;
 
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Locale;
+import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -123,16 +123,15 @@ public abstract class Zone {
     return fixed("<" + east + ">" + west, east, seconds);
   }
 
-  /// Converts one of Java's zones.
-  public static Zone of(ZoneId id) {
-    Zone region = id.getId().equals("UTC") ? UTC : RegionZone.named(id.getId());
-    if (region != null) {
-      return region;
+  /// Returns the JVM's default zone.
+  public static Zone ofJvm() {
+    TimeZone jvm = TimeZone.getDefault();
+    if (jvm.getID().equals("UTC") || jvm.getID().equals("Etc/UTC")) {
+      return UTC;
     }
-    if (id.normalized() instanceof ZoneOffset offset) {
-      return offset.getTotalSeconds() == 0 ? UTC : ofOffset(offset.getTotalSeconds());
-    }
-    return new RegionZone(id.getId(), id);
+    // Java's `GMT+02:00` is east of Greenwich, so it must not be read as a POSIX rule.
+    Zone region = RegionZone.named(ZoneId.SHORT_IDS.getOrDefault(jvm.getID(), jvm.getID()));
+    return region != null ? region : ofOffset(jvm.getRawOffset() / 1000);
   }
 
   /// Returns the name, which [#find] accepts.

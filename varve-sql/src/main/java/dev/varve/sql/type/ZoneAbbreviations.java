@@ -54,6 +54,36 @@ final class ZoneAbbreviations {
     add(STANDARD);
   }
 
+  /// An abbreviation that follows a region. A skipped local time has the offset after the change.
+  private static final class Regional extends Zone {
+    private final Zone region;
+
+    Regional(String name, Zone region) {
+      super(name);
+      this.region = region;
+    }
+
+    @Override
+    public boolean isFixed() {
+      return false;
+    }
+
+    @Override
+    public int offsetAt(long epochSecond) {
+      return region.offsetAt(epochSecond);
+    }
+
+    @Override
+    public String abbreviationAt(long epochSecond) {
+      return name();
+    }
+
+    @Override
+    public int offsetOfLocal(long localSecond) {
+      return region.offsetAt(localSecond - region.offsetOfLocal(localSecond));
+    }
+  }
+
   private ZoneAbbreviations() {}
 
   private static void add(String table) {
@@ -77,7 +107,8 @@ final class ZoneAbbreviations {
     String upper = name.toUpperCase(Locale.ROOT);
     String meaning = MEANINGS.get(name);
     if (meaning != null && meaning.contains("/")) {
-      return RegionZone.named(meaning);
+      Zone region = RegionZone.named(meaning);
+      return region == null ? null : new Regional(upper, region);
     }
     for (long second : SAMPLES) {
       if (session.abbreviationAt(second).equalsIgnoreCase(name)) {

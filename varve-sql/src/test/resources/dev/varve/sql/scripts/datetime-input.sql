@@ -42,6 +42,7 @@ SELECT timestamp '2024-03-08 23:30:00-08', timestamp '20240308T233000', timestam
 SELECT timestamp '2024-03-08 10:00:00.1234565', timestamp '0044-03-15 12:00 BC', timestamp '200000-01-01', timestamp 'J2460378.25', timestamp 'epoch' => 2024-03-08 10:00:00.123456|0044-03-15 12:00:00 BC|200000-01-01 00:00:00|2024-03-08 06:00:00|1970-01-01 00:00:00
 SELECT timestamptz '2024-03-08 23:30 -08', timestamptz '2024-03-08T23:30:00+0530', timestamptz '2024-03-08 23:30 JST', timestamptz '2024-07-08 23:30 europe/berlin' => 2024-03-09 07:30:00+00|2024-03-08 18:00:00+00|2024-03-08 14:30:00+00|2024-07-08 21:30:00+00
 SELECT timestamptz '2024-03-08 233000-08', timestamptz '2024-03-08 10:00 UTC+3', timestamptz '2024-07-08 10:00 CET DST', timestamptz '2012-07-08 10:00 MSK', timestamptz '2024-07-08 10:00 Japan' => 2024-03-09 07:30:00+00|2024-03-08 13:00:00+00|2024-07-08 08:00:00+00|2012-07-08 06:00:00+00|2024-07-08 01:00:00+00
+SELECT timestamptz '2011-03-27 02:30 MSK', timestamptz '2011-03-27 02:30 Europe/Moscow' => 2011-03-26 22:30:00+00|2011-03-26 23:30:00+00
 SELECT timestamptz '2024-03-08 10:00 Mars/Olympus' => error 22023
 SELECT timestamptz '2024-03-08 10:00 XYZ' => error 22007
 SELECT timestamptz '2024-03-08 infinity' => error 22007

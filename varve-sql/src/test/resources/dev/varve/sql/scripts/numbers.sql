@@ -87,6 +87,7 @@ SELECT 2147483647.5::int => error 22003
 ## Floats
 SELECT 1e15::float8, 1e14::float8, 0.0001::float8, 0.00001::float8, 1e23::float8, 5e-324::float8, '-0'::float8, 1000000::real, 123456.7::real, 1.4e-45::real, 33554448::real => 1e+15|100000000000000|0.0001|1e-05|9.999999999999999e+22|5e-324|-0|1e+06|123456.7|1e-45|3.3554448e+07
 SELECT 0.1::real + 0.2::real, 0.1::real + 0.2::float8, 16777216::real + 1::real, 'nan'::float8 / 0, power(1, 'nan'::float8), power(-1, 'inf'::float8), sign('nan'::float8) => 0.3|0.30000000149011613|1.6777216e+07|NaN|1|1|0
+SELECT float4send(1.5), int2send(-2::int2), numeric_send(-12345.06), numeric_send(0.00), numeric_send('NaN') => \x3fc00000|\xfffe|\x0003000140000002000109290258|\x0000000000000002|\x00000000c0000000
 SELECT 3e38::real * 10::real => error 22003
 SELECT 1e308::float8 * 10 => error 22003
 SELECT exp(1000::float8) => error 22003

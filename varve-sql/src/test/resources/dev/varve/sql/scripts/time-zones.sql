@@ -70,3 +70,32 @@ SET timezone = 'America/Lima' => ok
 SELECT timestamptz '2024-07-01', date '1/2/3', timestamptz '2024-07-01 00:00Z'::text => 2024-07-01 00:00:00-05|2003-01-02|2024-06-30 19:00:00-05
 SELECT timestamptz 'now' = now() => t
 SELECT timestamptz 'now' = now() => t
+
+## Stored SQL keeps the meaning that its literals had
+SET timezone = 'Asia/Tokyo' => ok
+SET DateStyle = 'ISO, DMY' => ok
+CREATE TABLE offers (n int, starts timestamptz DEFAULT '2024-07-01' CHECK (starts >= '2024-07-01'), day date DEFAULT date '1/2/2024', made timestamptz DEFAULT 'now') => ok
+CREATE INDEX ON offers (n) WHERE starts > '2024-08-01' => ok
+CREATE INDEX ON offers (date_trunc('day', starts, 'UTC')) => ok
+CREATE INDEX ON offers (date_trunc('day', starts)) => error 42P17
+CREATE VIEW early AS SELECT n, timestamptz '2024-07-01 09:00' AS nine FROM offers WHERE starts < '2024-07-01 01:00' => ok
+b: INSERT INTO offers (n) VALUES (1) => ok 1
+b: INSERT INTO offers (n, starts) VALUES (2, '2024-06-30 16:00') => ok 1
+b: INSERT INTO offers (n, starts) VALUES (3, '2024-06-30 14:59') => error 23514
+b: SELECT n, starts, day FROM offers ORDER BY n => 1|2024-06-30 15:00:00+00|2024-02-01; 2|2024-06-30 16:00:00+00|2024-02-01
+b: SELECT count(DISTINCT made) FROM offers => 1
+b: SELECT * FROM early => 1|2024-07-01 00:00:00+00
+
+## Text and JSON
+SET timezone = 'Asia/Kolkata' => ok
+CREATE TABLE one AS SELECT timestamptz '2024-07-01 00:00Z' AS t => ok 1
+SELECT 'at ' || t, concat(t), concat_ws(',', t), format('%s %L', t, t), ARRAY[t], ROW(t), array_to_string(ARRAY[t], ''), quote_literal(t) FROM one => at 2024-07-01 05:30:00+05:30|2024-07-01 05:30:00+05:30|2024-07-01 05:30:00+05:30|2024-07-01 05:30:00+05:30 '2024-07-01 05:30:00+05:30'|{"2024-07-01 05:30:00+05:30"}|("2024-07-01 05:30:00+05:30")|2024-07-01 05:30:00+05:30|'2024-07-01 05:30:00+05:30'
+SELECT to_json(t), to_jsonb(t), json_build_object(t, t), row_to_json(one), to_json(timestamptz 'infinity'), to_json(timestamp '0044-03-15 BC'), to_json('NaN'::numeric) FROM one => "2024-07-01T05:30:00+05:30"|"2024-07-01T05:30:00+05:30"|{"2024-07-01T05:30:00+05:30" : "2024-07-01T05:30:00+05:30"}|{"t":"2024-07-01T05:30:00+05:30"}|"infinity"|"0044-03-15T00:00:00 BC"|"NaN"
+SELECT '{2024-07-01}'::timestamptz[], ARRAY[t]::date[], ARRAY[t]::text[], t = ANY (ARRAY[timestamp '2024-07-01 05:30']), t::timestamp = ANY (ARRAY[t]) FROM one => {"2024-07-01 00:00:00+05:30"}|{2024-07-01}|{"2024-07-01 05:30:00+05:30"}|t|t
+SELECT nullif(t, timestamp '2024-07-01 05:30'), CASE t WHEN timestamp '2024-07-01 05:30' THEN 1 END, t IS DISTINCT FROM timestamp '2024-07-01 05:30', (t, 1) = (timestamp '2024-07-01 05:30', 1) FROM one => NULL|1|f|t
+SELECT t FROM one UNION SELECT timestamp '2024-07-01 05:30' => 2024-07-01 05:30:00+05:30
+SELECT count(*) OVER (ORDER BY x RANGE interval '1 month' PRECEDING) FROM (VALUES (timestamptz '2024-03-01 00:00'), ('2024-02-01 00:00')) v(x) ORDER BY x => 1; 2
+CREATE TABLE days (day timestamp PRIMARY KEY) => ok
+INSERT INTO days VALUES ('2024-07-01 05:30') => ok 1
+SELECT count(*) FROM one JOIN days ON day = t => 1
+SELECT count(*) FROM one WHERE EXISTS (SELECT FROM days WHERE day >= t AND day <= t) => 1

@@ -106,6 +106,12 @@ public final class Binder {
     return binder;
   }
 
+  /// Makes the binder read the literals that depend on a session at once, and returns it.
+  public Binder reading(SessionLiterals literals) {
+    types.literals = literals;
+    return this;
+  }
+
   /// Binds a query or a statement that changes rows.
   public Command bind(Statement statement) {
     Command command =

@@ -26,6 +26,8 @@ final class Coercion {
   /// The constants that were cast to text, and so are not quoted literals any more.
   private final Set<Scalar> declaredText = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
+  SessionLiterals literals = new SessionLiterals(null);
+
   Coercion(List<SqlType> parameterTypes) {
     inferred = new ArrayList<>(parameterTypes);
   }
@@ -55,7 +57,7 @@ final class Coercion {
   Scalar cast(Scalar value, SqlType type) {
     expect(value, type);
     if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {
-      return SessionTime.literal(constant, type);
+      return literals.convert(constant, type);
     }
     return Scalars.cast(value, type);
   }

@@ -99,7 +99,9 @@ record Comparisons(Binder binder, Scope scope) {
     List<Scalar> values = binder.types.comparable(exprs().bindAll(operands), "IN");
     return values.size() == 1
         ? Scalars.FALSE
-        : new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN);
+        : SessionTime.onColumn(
+            binder.functions,
+            new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN));
   }
 
   /// Binds a long list as `IN (VALUES ...)`, which can spill. Returns null if that could compare

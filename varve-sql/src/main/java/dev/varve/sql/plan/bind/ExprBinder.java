@@ -84,12 +84,7 @@ final class ExprBinder {
     try {
       binder.countExpression();
       return switch (expr) {
-        case Expr.Literal e ->
-            new Scalar.Constant(
-                e.value(),
-                e.value() instanceof Long n && n == n.intValue()
-                    ? SqlType.INTEGER
-                    : Values.typeOf(e.value()));
+        case Expr.Literal e -> literal(e);
         case Expr.ColumnName e ->
             SessionTime.isClock(e) && !scope.has(e)
                 ? function(e.name(), new ArrayList<>())
@@ -144,6 +139,16 @@ final class ExprBinder {
 
   private Scalar compare(Op op, Expr left, Expr right) {
     return comparisons().compare(op, left, right);
+  }
+
+  private Scalar literal(Expr.Literal e) {
+    Scalar value =
+        new Scalar.Constant(
+            e.value(),
+            e.value() instanceof Long n && n == n.intValue()
+                ? SqlType.INTEGER
+                : Values.typeOf(e.value()));
+    return types.literals.at(binder.view == 0 ? e.position() : SessionLiterals.STORED, value);
   }
 
   private Scalar operation(String operator, List<Expr> operands) {

@@ -1,0 +1,68 @@
+package dev.varve.sql.catalog;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that `ALTER DATABASE` gives to new sessions.
+///
+/// @param values by the setting's name
+/// @param keepsUtc whether sessions start in UTC whatever their client's zone is. That holds for a
+///   database of a release without time zones, whose `timestamp` values are in UTC, until its owner
+///   sets or resets the zone.
+public record DatabaseSettings(Map<String, String> values, boolean keepsUtc) implements Definition {
+  /// The id of the only such entry.
+  public static final int ID = -4;
+
+  /// The settings of a database without that entry.
+  public static final DatabaseSettings NONE = new DatabaseSettings(Map.of(), false);
+
+  /// The settings of a database that an earlier release created.
+  public static final DatabaseSettings RELEASED = new DatabaseSettings(Map.of(), true);
+
+  /// Returns the settings in a catalog.
+  public static DatabaseSettings of(Catalog catalog) {
+    Entry entry = catalog.find(ID);
+    return entry == null ? NONE : (DatabaseSettings) entry.definition();
+  }
+
+  /// Returns a copy with a value set, or removed if it is null.
+  public DatabaseSettings with(String name, @Nullable String value) {
+    Map<String, String> changed = new TreeMap<>(values);
+    changed.compute(name, (_, _) -> value);
+    return new DatabaseSettings(changed, keepsUtc && !name.equalsIgnoreCase("timezone"));
+  }
+
+  /// Returns the catalog entry.
+  public Entry entry() {
+    return new Entry(this, Namespace.ROOT);
+  }
+
+  @Override
+  public int id() {
+    return ID;
+  }
+
+  @Override
+  public String name() {
+    return InformationSchema.CATALOG;
+  }
+
+  @Override
+  public EntryKind kind() {
+    return EntryKind.DATABASE;
+  }
+
+  void write(TaggedRecord.Writer out) {
+    out.records(
+            1, values.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()))
+        .flag(2, keepsUtc);
+  }
+
+  static DatabaseSettings read(TaggedRecord.Reader in) {
+    Map<String, String> values = new TreeMap<>();
+    in.records(1, each -> Map.entry(each.text(1), each.text(2)))
+        .forEach(each -> values.put(each.getKey(), each.getValue()));
+    return new DatabaseSettings(values, in.flag(2));
+  }
+}

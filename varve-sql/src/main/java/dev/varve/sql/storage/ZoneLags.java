@@ -1,0 +1,73 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Zone;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps `TTL` from deleting rows early that were written west of Greenwich.
+///
+/// A `timestamp` does not say which zone it is in, and there it looks older than it is. The catalog
+/// therefore holds each such time series' *lag*: how far the westernmost session that has written
+/// to it is behind UTC. Rows are kept that much longer.
+///
+/// @threads one session's
+final class ZoneLags {
+  private static final long HALF_YEAR = TimeUnit.DAYS.toSeconds(182);
+
+  /// Seconds by table id, since the last commit.
+  private final Map<Integer, Integer> written = new HashMap<>();
+
+  private @Nullable Zone lastZone;
+  private int lastTable;
+
+  static boolean apply(Table table) {
+    return table.series() != null
+        && table.columns().get(table.timeColumn()).type().kind() == SqlType.Kind.TIMESTAMP;
+  }
+
+  /// Returns the stored lag in microseconds.
+  static long micros(SqlStore store, Table table) {
+    return apply(table) ? 1_000_000L * records(store).readLag(table.id()) : 0;
+  }
+
+  /// Notes that a session writes a row. A zone counts with its winter time.
+  void note(Table table, Zone zone) {
+    if (table.id() != lastTable || !zone.equals(lastZone)) {
+      lastTable = table.id();
+      lastZone = zone;
+      long now = System.currentTimeMillis() / 1000;
+      int offset = zone.offsetAt(now);
+      for (long other = now - HALF_YEAR; other < now + HALF_YEAR; other += HALF_YEAR / 2) {
+        offset = Math.min(offset, zone.offsetAt(other));
+      }
+      if (offset < 0) {
+        written.merge(table.id(), -offset, Math::max);
+      }
+    }
+  }
+
+  /// Adds the lags that have grown to a commit, while the caller holds the commit lock.
+  void write(SqlStore store, WriteBatch batch, Schema schema) {
+    if (written.isEmpty()) {
+      return;
+    }
+    written.forEach(
+        (table, seconds) -> {
+          if (schema.findTable(table) != null && seconds > records(store).readLag(table)) {
+            records(store).putLag(batch, table, seconds);
+          }
+        });
+    written.clear();
+    lastZone = null;
+  }
+
+  private static CatalogRecords records(SqlStore store) {
+    return new CatalogRecords(store.catalog().keyspace);
+  }
+}
