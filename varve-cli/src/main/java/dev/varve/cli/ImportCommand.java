@@ -10,6 +10,7 @@ import dev.varve.kv.ImportMode;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
+import dev.varve.server.migration.RdbImport;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,13 +29,15 @@ import picocli.CommandLine.Parameters;
 /// Takes an export, or another product's store, into a store.
 @Command(
     name = "import",
-    header = "Import an export, an MCAP file or another database.",
+    header = "Import an export, an RDB or MCAP file, or another database.",
     description =
         "Import a Varve export (plain or gzipped), or a RocksDB, LMDB, MapDB, H2 MVStore or Xodus"
             + " database. Missing keyspaces are created. Existing ones keep their engine and must"
             + " be empty unless --overwrite is given. The source is never modified, and a failed"
             + " import leaves the target as it was. An MCAP recording, or a directory of them,"
-            + " becomes one SQL table per topic; repeat an interrupted MCAP import to complete it.")
+            + " becomes one SQL table per topic; repeat an interrupted MCAP import to complete it."
+            + " A Redis or Valkey RDB file, or a directory of them, becomes the Redis data of a"
+            + " store that has none.")
 final class ImportCommand implements Callable<Integer> {
 
   private final VarveCommand root;
@@ -56,7 +59,8 @@ final class ImportCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "The export or MCAP file, - for standard input, or another product's directory or file.")
+          "The export, RDB or MCAP file, - for standard input, or another product's directory or"
+              + " file.")
   private String file = "";
 
   @Parameters(
@@ -88,6 +92,17 @@ final class ImportCommand implements Callable<Integer> {
     if (product != null) {
       return fromProduct(access, product, path);
     }
+    List<Path> snapshots = standard ? List.of() : RedisImport.find(path);
+    if (!snapshots.isEmpty()) {
+      checkRedisOptions();
+      return RedisImport.run(snapshots, access, root.console());
+    }
+    InputStream piped =
+        standard ? Inputs.decompress(root.console().streams().in()) : InputStream.nullInputStream();
+    if (standard && RdbImport.isRdb(piped)) {
+      checkRedisOptions();
+      return RedisImport.run(piped, "standard input", access, root.console());
+    }
     List<Path> recordings = standard ? List.of() : RecordingImport.find(path);
     if (!recordings.isEmpty()) {
       if (overwrite || foreign.isAsked()) {
@@ -107,11 +122,7 @@ final class ImportCommand implements Callable<Integer> {
     try (Meter meter = console.meter()) {
       report =
           standard
-              ? take(
-                  access,
-                  Inputs.decompress(console.streams().in()),
-                  Path.of("standard input"),
-                  meter)
+              ? take(access, piped, Path.of("standard input"), meter)
               : fromFile(access, Path.of(file), meter);
     } catch (CancellationException e) {
       console.note("nothing was imported");
@@ -123,6 +134,13 @@ final class ImportCommand implements Callable<Integer> {
       console.line("imported " + ExportCommand.summary(report));
     }
     return ExitCode.DONE;
+  }
+
+  private void checkRedisOptions() {
+    if (overwrite || foreign.isAsked()) {
+      throw new UsageException(
+          "--overwrite, --only, --engine and --types do not apply to RDB files");
+    }
   }
 
   private int fromProduct(StoreAccess access, String product, Path path) {

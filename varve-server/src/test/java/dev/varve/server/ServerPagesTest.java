@@ -19,6 +19,10 @@ final class ServerPagesTest {
       byte[] library = {'f', 'a'};
       FormatPage.read("server-functions")
           .require("library", library, stored(server, "state").get(library));
+      client.expect("REPLICAOF 127.0.0.1 0", "OK");
+      byte[] source = {'R'};
+      FormatPage.read("server-migration")
+          .require("source", source, stored(server, "state").get(source));
       FormatPage.read("server-users").requireEntries("user", stored(server, "users"));
     }
   }

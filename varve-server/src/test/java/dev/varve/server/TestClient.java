@@ -81,6 +81,7 @@ public final class TestClient implements AutoCloseable {
       case Reply.Decimal decimal -> decimal.text();
       case Reply.Verbatim verbatim -> verbatim.text();
       case Reply.Resp3 typed -> typed.text();
+      case Reply.Raw raw -> new String(raw.bytes(), UTF_8);
       case Reply.Null _ -> "null";
       case Reply.Array array -> show(array.items());
       case Reply.MapOf map -> "%" + show(map.items());

@@ -11,7 +11,9 @@ public record Listing(Shape shape, long count, Source source) {
   public enum Shape {
     ARRAY,
     SET,
-    MAP
+    MAP,
+    /// Bytes without a header, which end when the source produces nothing.
+    BYTES
   }
 
   /// Produces the items. Several may come as one [Reply.Sequence].

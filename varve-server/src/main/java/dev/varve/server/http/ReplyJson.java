@@ -28,6 +28,7 @@ final class ReplyJson {
       case Reply.Int(long value) -> Map.of("integer", Long.toString(value));
       case Reply.Decimal(String text) -> text;
       case Reply.Resp3 typed -> convert(typed.inResp2());
+      case Reply.Raw(byte[] bytes) -> convert(Reply.bulk(bytes));
       case Reply.Verbatim(String text) -> convert(Reply.bulk(text));
       case Reply.Bulk bulk -> string(bulk);
       case Reply.Array(var items) -> array(items);

@@ -81,6 +81,7 @@ public final class Packet {
       case Reply.Decimal(String text) -> code(',').text(text);
       case Reply.Verbatim(String text) -> code('=').text(text);
       case Reply.Resp3 typed -> reply(typed.inResp2()); // Scripts never reply across nodes.
+      case Reply.Raw(byte[] bytes) -> reply(Reply.bulk(bytes));
       case Reply.Null(boolean array) -> code('_').flag(array);
       case Reply.Array(List<Reply> items) -> code('*').list(items, this::reply);
       case Reply.MapOf(List<Reply> items) -> code('%').list(items, this::reply);

@@ -44,6 +44,9 @@ public sealed interface Reply {
   /// A boolean, `#`, big number, `(`, or verbatim string, `=`, that a script returns.
   record Resp3(char type, String text, Reply inResp2) implements Reply {}
 
+  /// Bytes without framing: a part of the file that `SYNC` sends.
+  record Raw(byte[] bytes) implements Reply {}
+
   /// A null, `_`. RESP2: `*-1` if `array`, otherwise `$-1`.
   record Null(boolean array) implements Reply {}
 

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the shard's thread only, except [#close]
 public final class Engine implements AutoCloseable {
+  /// The version of Redis that the server reports.
+  public static final String REDIS_VERSION = "7.2.4";
+
   /// Loading counts steps instead of time, so that a library that loaded once loads on every node.
   private static final int LOAD_POLLS_MAX = 50_000_000 / Meter.POLL_STEPS;
 
@@ -50,12 +53,11 @@ public final class Engine implements AutoCloseable {
   private long heapGrant;
   private long cacheBytes;
 
-  /// @param version the version of Redis that scripts see
-  public Engine(MemoryReservation reservation, LongSupplier memoryLimit, String version) {
+  public Engine(MemoryReservation reservation, LongSupplier memoryLimit) {
     this.reservation = reservation;
     this.memoryLimit = memoryLimit;
     lua = new Lua(new Limits());
-    api = new ServerApi(lua, version);
+    api = new ServerApi(lua, REDIS_VERSION);
     LuaTable standard = Libraries.open(lua);
     Libraries.define(standard, "pcall", Engine::protectedCall);
     globals = sandbox(standard, api.forScripts(), Set.of());

@@ -58,6 +58,8 @@ public final class CommandTable {
     LatencyMonitor.addTo(this);
     Transactions.addTo(this);
     Scripting.addTo(this);
+    Following.addTo(this);
+    Export.addTo(this);
     PubSub.addTo(this);
     AclCommands.addTo(this);
     ServerCommands.addTo(this);

@@ -203,7 +203,9 @@ final class ConnectionCommands {
         .put("proto", resp3 ? 3 : 2)
         .put("id", session.id)
         .put("mode", session.service.mode())
-        .put("role", session.service.leads() ? "master" : "replica")
+        .put(
+            "role",
+            session.service.leads() && !session.service.following.isActive() ? "master" : "replica")
         .put("modules", Reply.EMPTY)
         .toMap();
   }

@@ -230,6 +230,7 @@ final class Dispatcher {
       if (service.routing != null) {
         service.routing.checkCurrent(call);
       }
+      service.following.check(call);
       if (call.inTransaction && call.script == null) {
         call.capacity().check(command);
       }

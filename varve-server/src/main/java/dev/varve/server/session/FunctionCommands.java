@@ -2,7 +2,7 @@ package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Keys;
-import dev.varve.server.command.dump.FunctionDump;
+import dev.varve.server.command.dump.Dump;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.script.Functions;
@@ -57,7 +57,7 @@ final class FunctionCommands {
         2,
         reading,
         "Serializes all libraries.",
-        (call, _) -> Reply.bulk(FunctionDump.serialize(functions(call).stored().all().values())));
+        (call, _) -> Reply.bulk(Dump.serializeLibraries(functions(call).stored().all().values())));
     table.add(
         "function|list [LIBRARYNAME pattern] [WITHCODE]",
         -2,
@@ -119,7 +119,7 @@ final class FunctionCommands {
       throw CommandException.error(
           "Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
-    List<byte[]> sources = FunctionDump.parse(args.get(2), call.db().allowance());
+    List<byte[]> sources = Dump.libraries(args.get(2), call.db().allowance());
     if (policy.equals("flush")) {
       functions(call).stored().clear();
     }

@@ -145,7 +145,7 @@ final class Housekeeping implements AutoCloseable {
     boolean more = capacity.makeRoom();
     long began = System.nanoTime();
     try {
-      more |= shard.view().removing(true, () -> databases.maintain(System.currentTimeMillis()));
+      more |= shard.view().removing(true, () -> databases.maintain(service.following.expiryTime()));
       cleanupFailed = false;
       service.latency.offer("expire-cycle", System.nanoTime() - began);
     } catch (RuntimeException e) {

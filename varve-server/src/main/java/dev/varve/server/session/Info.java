@@ -5,6 +5,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.script.Engine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 /// The sections of `INFO`.
 final class Info {
   /// The release of Redis whose behavior clients may expect.
-  static final String REDIS_VERSION = "7.2.4";
+  static final String REDIS_VERSION = Engine.REDIS_VERSION;
 
   private final Service service;
   private final long startedAt = System.nanoTime();
@@ -51,7 +52,7 @@ final class Info {
     sections.put("Memory", this::memory);
     sections.put("Persistence", this::persistence);
     sections.put("Stats", this::stats);
-    sections.put("Replication", () -> service.topology().replication());
+    sections.put("Replication", () -> service.following.replication());
     sections.put("CPU", ProcessUsage::cpu);
     sections.put("Commandstats", this::commands);
     sections.put("Errorstats", this::errors);
@@ -219,7 +220,7 @@ final class Info {
     Maintenance.Status backup = service.maintenance().backupStatus();
     Maintenance.Status verify = service.maintenance().verifyStatus();
     return new Fields()
-        .put("loading", 0)
+        .put("loading", service.following.isLoading() ? 1 : 0)
         .put("rdb_changes_since_last_save", unsyncedCommits(store))
         .put("rdb_bgsave_in_progress", 0)
         .put("rdb_last_save_time", syncedUntil())

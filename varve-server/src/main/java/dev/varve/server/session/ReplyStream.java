@@ -11,9 +11,11 @@ import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.FrozenView;
+import dev.varve.server.shard.View;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// A large reply that is read from a snapshot, page by page, as the client receives it.
 ///
@@ -72,6 +74,18 @@ final class ReplyStream implements AutoCloseable {
         throw e;
       }
     }
+    open(
+        call,
+        (_, databases) ->
+            handler
+                .listing()
+                .apply(new Frozen(databases, call.selected(), call.resp3()), call.args));
+    return Reply.OK;
+  }
+
+  /// Takes a snapshot, and sets [Call#stream] to what `lister` makes of it.
+  static void open(Call call, BiFunction<View, Databases, Listing> lister) {
+    long now = call.db().now();
     call.shard().submit();
     if (call.service.routing != null) {
       call.service.routing.checkCurrent(call);
@@ -79,16 +93,14 @@ final class ReplyStream implements AutoCloseable {
     FrozenView view = call.shard().view().freeze();
     try {
       Databases databases = new Databases(view, NOBODY, Long.MAX_VALUE);
-      databases.begin(db.now());
-      Listing listing =
-          handler.listing().apply(new Frozen(databases, call.selected(), call.resp3()), call.args);
+      databases.begin(now);
+      Listing listing = lister.apply(view, databases);
       long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
       call.stream = new ReplyStream(view, listing, Math.min(PAGE_BYTES_MAX, clientBytes / 8));
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;
     }
-    return Reply.OK;
   }
 
   Listing listing() {
@@ -112,6 +124,9 @@ final class ReplyStream implements AutoCloseable {
               pageSize += ReplyEncoder.size(item);
               return pageSize < pageBytes;
             });
+    if (page.isEmpty() && listing.shape() == Listing.Shape.BYTES) {
+      sent = listing.count();
+    }
     if (sent > listing.count() || (page.isEmpty() && !hasEnded())) {
       throw new IllegalStateException("a reply of " + listing.count() + " items had " + sent);
     }

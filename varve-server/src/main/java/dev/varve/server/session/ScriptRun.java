@@ -116,7 +116,9 @@ final class ScriptRun implements Caller {
   }
 
   private @Nullable String writeRefusal() {
-    return service.partitions == null ? null : service.partitions.sharding().writeRefusal();
+    return service.partitions == null
+        ? service.following.writeRefusal()
+        : service.partitions.sharding().writeRefusal();
   }
 
   @Override

@@ -33,8 +33,7 @@ final class Scripting {
     engine =
         new Engine(
             service.store().memoryReservation(),
-            () -> service.config().number(Setting.SCRIPT_MEMORY),
-            Info.REDIS_VERSION);
+            () -> service.config().number(Setting.SCRIPT_MEMORY));
     cache = new ScriptCache(engine);
     functions = new Functions(engine, new StoredLibraries(service.shard.view()));
     busy = new Busy(service);

@@ -85,7 +85,7 @@ final class ServerCommands {
         1,
         "fast @admin @dangerous",
         "Returns the replication role.",
-        (call, _) -> call.service.topology().role());
+        (call, _) -> call.service.following.role());
     table.add(
         "wait replicas timeout",
         3,
@@ -219,7 +219,7 @@ final class ServerCommands {
   private static Map<String, String> settings(Service service) {
     ServerConfig config = service.config();
     Map<String, String> values = new TreeMap<>();
-    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD))) {
+    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD, Setting.MASTERAUTH))) {
       values.put(setting.key(), setting.normalize(config.text(setting)));
     }
     values.put("maxclients", config.text(Setting.MAX_CLIENTS));

@@ -48,6 +48,7 @@ public final class Service implements AutoCloseable {
   final SqlService sql;
   final Buffers buffers;
   final Scripting scripting;
+  final Following following;
   final @Nullable Partitions partitions;
   final @Nullable Routing routing;
   final @Nullable Spreading spreading;
@@ -136,6 +137,7 @@ public final class Service implements AutoCloseable {
       maintenance.backUpThrough(
           backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store));
     }
+    following = new Following(this);
     housekeeping = new Housekeeping(this, store.memoryReservation());
     reconfigure(config);
   }
@@ -157,6 +159,7 @@ public final class Service implements AutoCloseable {
     }
     vitals.watch("varve-timer", housekeeping.start());
     vitals.watch("varve-shard", shard::hasCrashed);
+    following.start();
     shard.start();
     maintenance.start();
     sql.start(vitals);
@@ -314,6 +317,7 @@ public final class Service implements AutoCloseable {
   @Override
   public void close() {
     drain();
+    following.disconnect();
     sql.close();
     if (partitions != null) {
       partitions.coordinator.close();

@@ -96,6 +96,11 @@ public final class Session {
   /// Whether the current command continues on a worker thread.
   boolean offloaded;
 
+  /// What `REPLCONF` has set.
+  boolean takesMarkedFile;
+
+  boolean wantsFunctionsOnly;
+
   /// Whether to close after the current command's reply.
   boolean quitting;
 

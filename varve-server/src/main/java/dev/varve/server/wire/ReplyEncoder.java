@@ -38,6 +38,7 @@ public final class ReplyEncoder {
           case Reply.Decimal decimal -> decimal.text().length();
           case Reply.Verbatim verbatim -> verbatim.text().length();
           case Reply.Resp3 typed -> typed.text().length();
+          case Reply.Raw raw -> raw.bytes().length;
           case Reply.Array array -> size(array.items());
           case Reply.MapOf map -> size(map.items());
           case Reply.SetOf set -> size(set.items());
@@ -72,6 +73,7 @@ public final class ReplyEncoder {
       case Reply.Resp3 typed when !resp3 -> encode(typed.inResp2(), false);
       case Reply.Resp3 typed when typed.type() == '=' -> counted('=', typed.text());
       case Reply.Resp3 typed -> line(typed.type(), typed.text());
+      case Reply.Raw raw -> copy(raw.bytes(), 0, raw.bytes().length);
       case Reply.Array array -> aggregate('*', array.items(), resp3);
       case Reply.MapOf map -> aggregate(resp3 ? '%' : '*', map.items(), resp3);
       case Reply.SetOf set -> aggregate(resp3 ? '~' : '*', set.items(), resp3);
@@ -82,9 +84,12 @@ public final class ReplyEncoder {
 
   /// Encodes the start of a reply whose items follow.
   public void open(Listing listing, boolean resp3) {
-    switch (resp3 ? listing.shape() : Listing.Shape.ARRAY) {
+    switch (resp3 || listing.shape() == Listing.Shape.BYTES
+        ? listing.shape()
+        : Listing.Shape.ARRAY) {
       case ARRAY -> header('*', listing.count());
       case SET -> header('~', listing.count());
+      case BYTES -> {}
       case MAP -> header('%', listing.count() / 2);
     }
   }
@@ -124,6 +129,12 @@ public final class ReplyEncoder {
   }
 
   private void content(byte[] bytes, int offset, int count) {
+    copy(bytes, offset, count);
+    put('\r');
+    put('\n');
+  }
+
+  private void copy(byte[] bytes, int offset, int count) {
     for (int done = 0; done < count; ) {
       if (length == buffer.length) {
         flush();
@@ -133,8 +144,6 @@ public final class ReplyEncoder {
       length += part;
       done += part;
     }
-    put('\r');
-    put('\n');
   }
 
   private void put(char value) {

@@ -37,7 +37,8 @@ final class ObjectCommands {
         "readonly @keyspace",
         READS,
         "Serializes a value in Redis's format.",
-        (c, a) -> describe(c, a.get(1), entry -> Reply.bulk(Dump.serialize(entry))));
+        (c, a) ->
+            describe(c, a.get(1), entry -> Reply.bulk(Dump.serialize(entry, c.db().allowance()))));
     table.add(
         "restore key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]",
         -4,

@@ -1,19 +1,33 @@
 package dev.varve.server.command.dump;
 
 import dev.varve.server.command.Numbers;
-import dev.varve.server.datatype.Allowance;
 import dev.varve.server.datatype.StreamId;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.reply.CommandException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
-/// Reads the numbers, strings and containers of an untrusted payload. Every allocation is bounded
-/// by the remaining input or charged to the command's allowance first.
-record DumpReader(ByteBuffer in, Allowance allowance) {
+/// Reads the numbers, strings and containers of untrusted input. Every allocation is bounded by the
+/// input at hand or charged first.
+class DumpReader {
   static final String MALFORMED = "Bad data format";
+
+  /// How far back LZF can refer.
+  private static final int WINDOW_BYTES = 8192;
+
+  /// The most that one LZF instruction produces.
+  private static final int RUN_BYTES = 264;
+
+  final ByteBuffer in;
+  final LongConsumer charge;
+
+  /// @param charge receives the size of each element, and throws if memory is short
+  DumpReader(ByteBuffer in, LongConsumer charge) {
+    this.in = in;
+    this.charge = charge;
+  }
 
   static void check(boolean valid) {
     if (!valid) {
@@ -21,7 +35,19 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
     }
   }
 
+  /// Puts more input into the empty buffer.
+  void refill() {
+    check(false);
+  }
+
+  boolean atEnd() {
+    return !in.hasRemaining();
+  }
+
   int unsignedByte() {
+    if (!in.hasRemaining()) {
+      refill();
+    }
     return in.get() & 0xff;
   }
 
@@ -29,7 +55,7 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
   long little(int width) {
     long value = 0;
     for (int i = 0; i < width; i++) {
-      value |= (long) (i == width - 1 ? in.get() : unsignedByte()) << (8 * i);
+      value |= (long) (i == width - 1 ? (byte) unsignedByte() : unsignedByte()) << (8 * i);
     }
     return value;
   }
@@ -51,7 +77,7 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
   /// Reads a count, then runs `element`, which must consume input, that many times.
   void repeat(Runnable element) {
     for (long left = number(); left != 0; left--) {
-      allowance.charge(0);
+      charge.accept(0);
       element.run();
     }
   }
@@ -64,7 +90,7 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
     return new StreamId(Long.reverseBytes(little(8)), Long.reverseBytes(little(8)));
   }
 
-  private byte[] raw(long length) {
+  byte[] raw(long length) {
     check(length >= 0 && length <= in.remaining());
     byte[] bytes = new byte[(int) length];
     in.get(bytes);
@@ -72,78 +98,83 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
   }
 
   byte[] string() {
-    int first = unsignedByte();
-    return switch (first) {
-      case 0xc0, 0xc1, 0xc2 -> Numbers.bytes(little(1 << (first & 3)));
-      case 0xc3 -> decompressLzf(number(), number());
-      default -> raw(number(first));
-    };
+    byte[][] whole = new byte[1][];
+    string(StringValue.BYTES_MAX, piece -> whole[0] = piece);
+    return whole[0];
   }
 
-  private byte[] decompressLzf(long compressed, long length) {
-    check(length >= 0 && length <= StringValue.BYTES_MAX);
-    allowance.charge(length);
-    long end = in.position() + compressed;
-    ByteBuffer out = ByteBuffer.allocate((int) length);
-    while (in.position() < end) {
-      int control = unsignedByte();
-      if (control < 32) {
-        check(control < out.remaining());
-        out.put(raw(control + 1L));
-        continue;
-      }
-      int count = 2 + (control >> 5) + (control >> 5 == 7 ? unsignedByte() : 0);
-      int from = out.position() - 1 - ((control & 31) << 8) - unsignedByte();
-      check(from >= 0 && count <= out.remaining());
-      for (int i = 0; i < count; i++) {
-        out.put(out.get(from + i));
-      }
+  /// Passes on a string in one or more pieces of about `pieceBytes`.
+  void string(int pieceBytes, Consumer<byte[]> pieces) {
+    int first = unsignedByte();
+    if (first >= 0xc0 && first <= 0xc2) {
+      pieces.accept(Numbers.bytes(little(1 << (first & 3))));
+    } else if (first == 0xc3) {
+      decompress(number(), number(), pieceBytes, pieces);
+    } else {
+      long left = number(first);
+      check(left >= 0 && left <= StringValue.BYTES_MAX);
+      do {
+        pieces.accept(raw(Math.min(left, pieceBytes)));
+        left -= pieceBytes;
+      } while (left > 0);
     }
-    check(!out.hasRemaining());
-    return out.array();
+  }
+
+  private void decompress(long compressed, long length, int pieceBytes, Consumer<byte[]> pieces) {
+    check(length >= 0 && length <= StringValue.BYTES_MAX);
+    int capacity = (int) Math.min(length, (long) pieceBytes + WINDOW_BYTES + RUN_BYTES);
+    charge.accept(capacity);
+    ByteBuffer out = ByteBuffer.allocate(capacity);
+    long unread = compressed;
+    long missing = length;
+    while (unread > 0) {
+      if (out.position() >= pieceBytes + WINDOW_BYTES) {
+        byte[] piece = new byte[pieceBytes];
+        out.flip().get(piece).compact();
+        pieces.accept(piece);
+      }
+      int control = unsignedByte();
+      boolean literal = control < 32;
+      int count =
+          literal ? control + 1 : 2 + (control >> 5) + (control >> 5 == 7 ? unsignedByte() : 0);
+      int from = literal ? 0 : out.position() - 1 - ((control & 31) << 8) - unsignedByte();
+      check(from >= 0 && count <= missing);
+      for (int i = 0; i < count; i++) {
+        out.put(literal ? (byte) unsignedByte() : out.get(from + i));
+      }
+      missing -= count;
+      unread -= literal ? count + 1 : control >> 5 == 7 ? 3 : 2;
+    }
+    check(unread == 0 && missing == 0);
+    pieces.accept(out.hasRemaining() ? Arrays.copyOf(out.array(), out.position()) : out.array());
   }
 
   /// Returns a reader of the next string's contents.
   DumpReader nested() {
-    return new DumpReader(ByteBuffer.wrap(string()), allowance);
+    return new DumpReader(ByteBuffer.wrap(string()), charge);
   }
 
-  List<byte[]> strings(int perElement) {
-    List<byte[]> items = new ArrayList<>();
-    repeat(() -> IntStream.range(0, perElement).forEach(i -> items.add(string())));
-    return items;
-  }
-
-  /// Reads a list whose nodes are single elements (kind 1) or listpacks.
-  List<byte[]> quicklist() {
-    List<byte[]> items = new ArrayList<>();
-    repeat(() -> items.addAll(number() == 1 ? List.of(string()) : listpack()));
-    return items;
-  }
-
-  List<byte[]> integerSet() {
+  void integerSet(Consumer<byte[]> items) {
     DumpReader set = nested();
     int width = (int) set.little(4);
     check(width == 2 || width == 4 || width == 8);
-    List<byte[]> items = new ArrayList<>();
     for (long left = set.little(4); left != 0; left--) {
-      allowance.charge(0);
-      items.add(Numbers.bytes(set.little(width)));
+      charge.accept(0);
+      items.accept(Numbers.bytes(set.little(width)));
     }
-    return items;
+    check(set.atEnd());
   }
 
-  List<byte[]> listpack() {
+  void listpack(Consumer<byte[]> items) {
     DumpReader pack = nested();
     pack.raw(6); // The total length and the count.
-    List<byte[]> items = new ArrayList<>();
     for (int first = pack.unsignedByte(); first != 0xff; first = pack.unsignedByte()) {
       int start = pack.in.position() - 1;
-      allowance.charge(0);
-      items.add(pack.listpackItem(first));
+      charge.accept(0);
+      items.accept(pack.listpackItem(first));
       pack.raw(backLengthBytes(pack.in.position() - start));
     }
-    return items;
+    check(pack.atEnd());
   }
 
   private byte[] listpackItem(int first) {
@@ -165,5 +196,56 @@ record DumpReader(ByteBuffer in, Allowance allowance) {
     return length < 128
         ? 1
         : Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length + 1), 7);
+  }
+
+  /// Reads the predecessor of the listpack, in which each item starts with the previous one's size.
+  void ziplist(Consumer<byte[]> items) {
+    DumpReader list = nested();
+    list.raw(8); // The total length and the offset of the last item.
+    long stated = list.little(2) & 0xffff;
+    long count = 0;
+    for (int first = list.unsignedByte(); first != 0xff; first = list.unsignedByte()) {
+      list.raw(first == 0xfe ? 4 : 0);
+      charge.accept(0);
+      items.accept(list.ziplistItem(list.unsignedByte()));
+      count++;
+    }
+    check(list.atEnd() && (stated == count || stated == 0xffff));
+  }
+
+  private byte[] ziplistItem(int first) {
+    if (first <= 0x80) {
+      return raw(number(first));
+    }
+    return Numbers.bytes(
+        switch (first) {
+          case 0xfe -> little(1);
+          case 0xc0 -> little(2);
+          case 0xf0 -> little(3);
+          case 0xd0 -> little(4);
+          case 0xe0 -> little(8);
+          default -> {
+            check(first > 0xf0 && first < 0xfe);
+            yield first - 0xf1;
+          }
+        });
+  }
+
+  /// Reads the oldest form of a small hash, whose values may be followed by unused bytes.
+  void zipmap(Consumer<byte[]> items) {
+    DumpReader map = nested();
+    map.raw(1); // The count.
+    for (int first = map.unsignedByte(); first != 0xff; first = map.unsignedByte()) {
+      charge.accept(0);
+      items.accept(map.raw(map.zipmapLength(first)));
+      long length = map.zipmapLength(map.unsignedByte());
+      int unused = map.unsignedByte();
+      items.accept(map.raw(length));
+      map.raw(unused);
+    }
+  }
+
+  private long zipmapLength(int first) {
+    return first == 0xfe ? little(4) : first;
   }
 }

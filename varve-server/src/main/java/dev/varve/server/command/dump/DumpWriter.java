@@ -44,11 +44,6 @@ final class DumpWriter {
     return number(value.length).raw(value);
   }
 
-  void strings(List<byte[]> values, int perElement) {
-    number(values.size() / perElement);
-    values.forEach(this::string);
-  }
-
   void listpack(List<byte[]> items) {
     DumpWriter body = new DumpWriter();
     items.forEach(body::listpackItem);
@@ -79,5 +74,13 @@ final class DumpWriter {
     for (int i = width - 1; i >= 0; i--) {
       out.write(((length >> (7 * i)) & 0x7f) | (i == width - 1 ? 0 : 0x80));
     }
+  }
+
+  int size() {
+    return out.size();
+  }
+
+  void clear() {
+    out.reset();
   }
 }

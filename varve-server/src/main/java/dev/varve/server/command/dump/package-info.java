@@ -1,4 +1,5 @@
-/// Redis's serialization of one value (RDB), as `DUMP` and `RESTORE` use it.
+/// Redis's serialization (RDB): one value for `DUMP` and `RESTORE`, function libraries, and whole
+/// files. Values are read and written in pieces, so that they may exceed memory.
 @NullMarked
 package dev.varve.server.command.dump;
 

@@ -1,0 +1,187 @@
+package dev.varve.server.migration;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.StoreOptions;
+import dev.varve.server.TestClient;
+import dev.varve.server.TestServer;
+import dev.varve.server.command.Args;
+import dev.varve.server.wire.RequestParser;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Follows a scripted source. `LiveMigrationTest` follows real ones.
+final class FollowingTest {
+  private static final String ID = "a".repeat(40);
+
+  private final ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+  private Socket link;
+  private long offset = 100;
+
+  FollowingTest() throws IOException {}
+
+  @AfterEach
+  void close() throws IOException {
+    listener.close();
+    if (link != null) {
+      link.close();
+    }
+  }
+
+  private TestClient follow(TestServer server) {
+    TestClient client = server.connect();
+    client.expect("REPLICAOF 127.0.0.1 " + listener.getLocalPort(), "OK");
+    return client;
+  }
+
+  /// Accepts the replica's handshake, and returns its requests.
+  private List<String> accept() throws IOException {
+    if (link != null) {
+      link.close();
+    }
+    link = listener.accept();
+    RequestParser parser = new RequestParser(1 << 20);
+    List<String> requests = new ArrayList<>();
+    while (requests.isEmpty() || !requests.getLast().startsWith("PSYNC")) {
+      Args request = parser.next(ByteBuffer.wrap(link.getInputStream().readNBytes(1)), true);
+      if (request != null) {
+        requests.add(
+            IntStream.range(0, request.size())
+                .mapToObj(request::text)
+                .collect(Collectors.joining(" ")));
+        write(request.is(0, "psync") ? "\n" : "+OK\r\n");
+      }
+    }
+    return requests;
+  }
+
+  private void write(String bytes) throws IOException {
+    link.getOutputStream().write(bytes.getBytes(ISO_8859_1));
+  }
+
+  private void snapshot(String records) throws IOException {
+    write(
+        "+FULLRESYNC "
+            + ID
+            + " 100\r\n\n$EOF:"
+            + ID
+            + "\r\n"
+            + new String(Rdb.of(records), ISO_8859_1)
+            + ID);
+  }
+
+  private void stream(String... commands) throws IOException {
+    String bytes = String.join("\r\n", commands) + "\r\n";
+    offset += bytes.length();
+    write(bytes);
+  }
+
+  private static void awaitInfo(TestClient client, String line) {
+    TestServer.await(() -> client.call("INFO").contains(line));
+  }
+
+  private void awaitApplied(TestClient client) {
+    awaitInfo(client, "slave_repl_offset:" + offset + "\r");
+  }
+
+  @Test
+  void follows_across_a_restart_until_the_cut_over(@TempDir Path directory) throws IOException {
+    StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(64));
+    try (TestServer server =
+        new TestServer(Varve.open(directory, options), "http-port=off", "masterauth=secret")) {
+      server.connect().expect("SET stale 1", "OK");
+      TestClient client = follow(server);
+      client.expect("CONFIG GET masterauth", "[]");
+      List<String> handshake = accept();
+      assertEquals(
+          List.of("AUTH secret", "PSYNC ? -1"), List.of(handshake.getFirst(), handshake.getLast()));
+      snapshot("00 0161 0131");
+      stream("INCR a", "SELECT 2", "MULTI", "RPUSH l x", "RPUSH l y", "EXEC", "PING");
+      awaitApplied(client);
+      write("MULTI\r\nRPUSH l unfinished\r\n");
+      client.expect("KEYS *", "[a]");
+      client.expectPart("SET b 1", "-READONLY");
+      client.expectPart("EVAL \"return redis.call('del', 'a')\" 0", "-READONLY");
+      client.expect("EVAL \"return redis.call('get', 'a')\" 0", "2");
+    }
+    try (TestServer server = new TestServer(Varve.open(directory, options), "http-port=off")) {
+      TestClient client = server.connect();
+      assertEquals("PSYNC " + ID + " " + (offset + 1), accept().getLast());
+      write("+CONTINUE\r\n");
+      stream("RPUSH l z");
+      awaitApplied(client);
+      client.expect(
+          "ROLE", "[slave, 127.0.0.1, " + listener.getLocalPort() + ", connected, " + offset + "]");
+      assertEquals(
+          "[x, y, z, own]",
+          client.call("REPLICAOF NO ONE", "SELECT 2", "RPUSH l own", "LRANGE l 0 -1"));
+    }
+    try (TestServer server = new TestServer(Varve.open(directory, options), "http-port=off")) {
+      server.connect().expect("INCR a", "3");
+    }
+  }
+
+  @Test
+  void only_the_source_expires_keys() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      accept();
+      snapshot("fc e803000000000000 00 0161 0131");
+      stream(
+          "SET b 1 PXAT 2000",
+          "SET c 1 PXAT 2000",
+          "HSET h f v",
+          "HPEXPIREAT h 2000 FIELDS 1 f",
+          "SET d 1 PX 900000");
+      awaitApplied(client);
+      client.expect("KEYS *", "[d]");
+      stream("PERSIST a", "PEXPIREAT b 4102444800000", "HPERSIST h FIELDS 1 f");
+      awaitApplied(client);
+      client.expect("EXISTS a b c d h", "4");
+    }
+  }
+
+  @Test
+  void an_unknown_command_stops_the_link_before_its_transaction() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      accept();
+      snapshot("");
+      awaitApplied(client);
+      stream("MULTI", "SET a 1", "JSON.SET j . 1", "EXEC", "SET b 1");
+      awaitInfo(client, "master_link_error:the source sent the command 'JSON.SET'");
+      client.expect("DBSIZE", "0");
+      client.expectPart("SET b 1", "-READONLY");
+    }
+  }
+
+  @Test
+  void a_part_of_a_snapshot_is_never_served() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      accept();
+      write("+FULLRESYNC " + ID + " 100\r\n$999999\r\nREDIS0009");
+      for (int i = 1000; i < 3000; i++) {
+        write("\0\4" + i + "\1v");
+      }
+      awaitInfo(client, "db0:keys=");
+      client.expectPart("GET 1000", "-LOADING");
+      client.expect("REPLICAOF NO ONE", "OK");
+      client.expect("DBSIZE", "0");
+    }
+  }
+}
