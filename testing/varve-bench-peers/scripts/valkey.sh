@@ -1,6 +1,6 @@
 #!/bin/bash
 # Server benchmarks; docs/benchmarks/server.md describes them.
-# Usage: valkey.sh speed|collections|capacity, with valkey-server, -cli and -benchmark on the PATH.
+# Usage: valkey.sh speed|collections|capacity|scripts, with valkey-server, -cli and -benchmark on the PATH.
 set -euo pipefail
 
 varve=${VARVE:-$(dirname "$0")/../../../varve}
@@ -27,6 +27,12 @@ start_varve() {
   await "$port"
 }
 
+start_valkey() {
+  valkey-server --bind 127.0.0.1 --port "$peer_port" --dir "$work" --save '' \
+    --appendonly yes --appendfsync always >/dev/null &
+  await "$peer_port"
+}
+
 # measure PORT ARGUMENT...: prints requests per second and the 99th percentile in milliseconds.
 measure() {
   valkey-benchmark --csv -p "$@" | tail -n 1 | tr -d '"' | awk -F, '{ printf "%d %.2f\n", $2, $7 }'
@@ -36,9 +42,7 @@ median() { sort -n "$1" | awk '{ line[NR] = $0 } END { print line[int((NR + 1) /
 
 speed() {
   start_varve 2g
-  valkey-server --bind 127.0.0.1 --port "$peer_port" --dir "$work" --save '' \
-    --appendonly yes --appendfsync always >/dev/null &
-  await "$peer_port"
+  start_valkey
   local common=(-c 50 -d 100 -r 100000) tests=${TESTS:-set get incr hset lpush}
   # Round 0 warms up both servers and is not counted.
   for round in $(seq 0 "${ROUNDS:-3}"); do
@@ -111,7 +115,30 @@ capacity() {
   grep -E 'RssAnon|RssFile' "/proc/$(info process_id | cut -d: -f2)/status"
 }
 
+# cpu PORT: prints the CPU time of a server's process in microseconds.
+cpu() {
+  local pid
+  pid=$(valkey-cli -p "$1" info server | tr -d '\r' | sed -n 's/^process_id://p')
+  awk -v tick="$(getconf CLK_TCK)" '{ printf "%.0f\n", ($14 + $15) * 1000000 / tick }' "/proc/$pid/stat"
+}
+
+scripts() {
+  start_varve 2g
+  start_valkey
+  local jobs=${JOBS:-50000} before
+  # Rounds up to 0 warm up both servers and are not counted.
+  for round in $(seq -2 "${ROUNDS:-3}"); do
+    for each in "$port" "$peer_port"; do
+      before=$(cpu "$each")
+      node "$(dirname "$0")/bullmq.cjs" "$each" "$jobs"
+      echo $((($(cpu "$each") - before) / jobs)) >>"$work/$((round > 0))-$each"
+    done
+  done
+  echo 'microseconds of CPU time per job: varve valkey ratio'
+  echo "$(median "$work/1-$port") $(median "$work/1-$peer_port")" | awk '{ printf "%s %.2f\n", $0, $1 / $2 }'
+}
+
 case ${1:-} in
-  speed | collections | capacity) "$1" ;;
-  *) echo "usage: $0 speed|collections|capacity" >&2 && exit 2 ;;
+  speed | collections | capacity | scripts) "$1" ;;
+  *) echo "usage: $0 speed|collections|capacity|scripts" >&2 && exit 2 ;;
 esac

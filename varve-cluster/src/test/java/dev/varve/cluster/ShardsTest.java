@@ -15,6 +15,7 @@ import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.reply.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -431,6 +432,49 @@ final class ShardsTest {
     }
     for (int node = 0; node < 2; node++) {
       assertEquals("0", Nodes.text(other.at(cluster.port(node)).call("WAIT", "0", "0")));
+    }
+  }
+
+  @Test
+  void a_script_uses_the_keys_of_one_shard() {
+    String copy = "EVAL redis.call('set',KEYS[1],1)return(redis.call('set',ARGV[1],2)) ";
+    for (RoutingClient each : List.of(client, other)) {
+      assertEquals("OK", each.call(copy + "1 a {a}undeclared"));
+      assertEquals(
+          "[OK, 2]", each.call("MULTI", copy + "1 b {b}undeclared", "GET {b}undeclared", "EXEC"));
+      assertTrue(each.call(copy + "1 a b").contains("non local key"));
+      assertTrue(each.call(copy + "2 a b").contains("CROSSSLOT"));
+      assertTrue(each.call("EVAL redis.call('flushall') 1 a").contains("cannot use 'flushall'"));
+      assertEquals("7", each.call("EVAL return(7) 0"));
+    }
+    move(3300, 3300, 3);
+    assertEquals("OK", client.call(copy + "1 a b"));
+  }
+
+  @Test
+  void functions_and_their_messages_reach_every_node() {
+    String library =
+        "#!lua name=lib\n"
+            + "redis.register_function('tell', function(keys) redis.call('publish', 'news',"
+            + " keys[1]) return redis.call('incr', keys[1]) end)";
+    Reply loaded = client.at(cluster.port(0)).call("FUNCTION", "LOAD", library);
+    assertEquals(
+        "lib",
+        Nodes.text(
+            loaded instanceof Reply.Failure
+                ? client.at(cluster.port(1)).call("FUNCTION", "LOAD", library)
+                : loaded));
+    Nodes.await(
+        () -> "a node lacks the library",
+        () ->
+            cluster.call(0, "FUNCTION LIST").contains("tell")
+                && cluster.call(1, "FUNCTION LIST").contains("tell"));
+    try (RespClient subscriber = Nodes.connect(cluster.port(1))) {
+      subscriber.call("SUBSCRIBE", "news");
+      for (String key : List.of("a", "b", "c")) {
+        assertEquals("1", client.call("FCALL tell 1 " + key));
+        assertEquals("[message, news, " + key + "]", Nodes.text(subscriber.read()));
+      }
     }
   }
 }

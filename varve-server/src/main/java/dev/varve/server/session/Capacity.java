@@ -61,7 +61,10 @@ final class Capacity {
       }
       boolean measuring = shard.view().removing(true, evictor::measure);
       boolean freed =
-          evictor.storedBytes() > limit && !service.dispatcher.checkPause() && !service.following.isActive() && evict(limit);
+          evictor.storedBytes() > limit
+              && !service.dispatcher.checkPause()
+              && !service.following.isActive()
+              && evict(limit);
       level = evictor.storedBytes();
       failing = false;
       return measuring || (freed && level > limit);

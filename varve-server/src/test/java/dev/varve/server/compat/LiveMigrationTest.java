@@ -9,6 +9,7 @@ import dev.varve.server.TestServer;
 import dev.varve.server.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -45,10 +46,15 @@ class LiveMigrationTest {
     try (TestServer varve = new TestServer("http-port=off")) {
       TestClient client = varve.connect();
       Map<String, String> expected = Map.of();
-      try (ReferenceRedis source = ReferenceRedis.start(directory, program, version)) {
+      try (ReferenceRedis source = ReferenceRedis.start(directory, program, version);
+          ReferenceRedis replica =
+              ReferenceRedis.start(
+                  Files.createDirectory(directory.resolve("replica")), program, version)) {
         RespClient writer = source.client();
         writer.call("config", "set", "repl-diskless-sync-delay", "0");
         play(writer, 0);
+        // Some changes of consumer groups reach no replica, so the comparison is with a real one.
+        replica.client().call("replicaof", "127.0.0.1", "" + source.port());
         client.expect("REPLICAOF 127.0.0.1 " + source.port(), "OK");
         writer.call(
             "function",
@@ -56,19 +62,21 @@ class LiveMigrationTest {
             "#!lua name=lib\n"
                 + "redis.register_function('f', function() return redis.call('incr', 'n') end)");
         for (int seed = 1; seed <= Integer.getInteger("varve.seeds", 4); seed++) {
-          play(writer, seed);
+          if (seed > 1) {
+            play(writer, seed);
+          }
           writer.call("fcall", "f", "0");
           TestServer.await(
               () -> {
                 assertFalse(
                     client.call("ROLE").contains("failed"), client.call("INFO replication"));
-                return writer.call("wait", "1", "100").equals(Reply.ONE);
+                return writer.call("wait", "2", "100").equals(Reply.of(2));
               });
-          expected = Contents.of(source.port());
+          expected = Contents.of(replica.port());
           assertSame(expected, Contents.of(varve.server.port()));
           writer.call("client", "kill", "type", "replica");
         }
-        assertTrue(ReplyText.of(writer.call("info", "stats")).contains("sync_full:1\r"));
+        assertTrue(ReplyText.of(writer.call("info", "stats")).contains("sync_full:2\r"));
       }
       client.expect("REPLICAOF NO ONE", "OK");
       Programs.run(

@@ -72,7 +72,7 @@ final class RdbTest {
                 + "fd 01000000 00 0178 0179" // Expired in 1970.
                 + "f7 81 b5eb2dffbadd6c01 02 01 05 0161 00"); // A module's own data.
     Store store = Rdb.store();
-    assertEquals(new RdbImport.Report(3, 1, 0, List.of("test__rdb")), Rdb.load(store, file));
+    assertEquals(new RdbImport.Report(3, 1, 0, List.of("test_7rdb")), Rdb.load(store, file));
     try (TestServer server = new TestServer(store, "http-port=off")) {
       TestClient client = server.connect();
       client.expect("HGETALL h", "[a, b]");

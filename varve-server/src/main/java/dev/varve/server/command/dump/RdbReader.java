@@ -34,6 +34,7 @@ public final class RdbReader {
 
   private final InputStream source;
   private final long heldMax;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
   private final Input in = new Input();
   private long held;
   private long consumed;
@@ -61,17 +62,17 @@ public final class RdbReader {
   /// Reads the stream through a buffer.
   private final class Input extends DumpReader {
     Input() {
-      super(ByteBuffer.allocate(BUFFER_BYTES).limit(0), RdbReader.this::hold);
+      super(ByteBuffer.wrap(buffer).limit(0), RdbReader.this::hold);
     }
 
     @Override
     void refill() {
-      checksum = Dump.checksum(checksum, in.array(), in.limit());
+      checksum = Dump.checksum(checksum, buffer, in.limit());
       consumed += in.limit();
       in.limit(0);
       try {
         source.mark(BUFFER_BYTES);
-        int count = source.read(in.array());
+        int count = source.read(buffer);
         if (count < 0) {
           throw new EOFException("the RDB data is cut off after " + consumed + " bytes");
         }
@@ -123,7 +124,7 @@ public final class RdbReader {
       }
       valkey = header[0] == 'V';
       readRecords(target);
-      long computed = Dump.checksum(checksum, in.in.array(), in.in.position());
+      long computed = Dump.checksum(checksum, buffer, in.in.position());
       int version = Integer.parseInt(new String(header, 6, 3, ISO_8859_1));
       long stated = version < FIRST_WITH_CHECKSUM ? 0 : in.little(8);
       if (stated != 0 && stated != computed) { // Redis writes 0 if checksums are off.
