@@ -13,6 +13,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
   private static final int FORMAT = 2;
+  private static final int COUNTER_BYTES = 24;
+  private static final int POSITION_BYTES = 20;
   private static final byte[] HEADER = {'h'};
 
   /// Checks the format and returns the last id in use.
@@ -81,15 +84,47 @@ record CatalogRecords(Keyspace keyspace) {
     }
   }
 
-  void putCounters(WriteBatch batch, SpaceState state, long rows) {
-    putCounters(batch, state.space, rows, state.lastRowId.get(), state.lastAutoIncrement.get());
+  /// Returns the position of a sequence that a table's counters hold, if that sequence still
+  /// exists.
+  SequenceCounter.@Nullable Stored readPosition(
+      Space table, Map<Integer, SequenceCounter> bySpace) {
+    byte[] counters = keyspace.get(key('c', table.id()));
+    if (counters == null || counters.length == COUNTER_BYTES) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(counters).position(COUNTER_BYTES);
+    SequenceCounter counter = bySpace.get(in.getInt());
+    return counter == null
+        ? null
+        : new SequenceCounter.Stored(counter, in.getLong(), true, in.getLong());
   }
 
-  void putCounters(WriteBatch batch, Space space, long rows, long lastRowId, long lastNumber) {
-    batch.put(
-        keyspace,
-        key('c', space.id()),
-        ByteBuffer.allocate(24).putLong(rows).putLong(lastRowId).putLong(lastNumber).array());
+  void putCounters(WriteBatch batch, WriteSet table) {
+    SpaceState state = table.space;
+    putCounters(
+        batch,
+        state.space,
+        state.rows + table.rowDelta,
+        state.lastRowId.get(),
+        state.lastAutoIncrement.get(),
+        table.position());
+  }
+
+  void putCounters(
+      WriteBatch batch,
+      Space space,
+      long rows,
+      long lastRowId,
+      long lastNumber,
+      SequenceCounter.@Nullable Stored position) {
+    ByteBuffer out = ByteBuffer.allocate(COUNTER_BYTES + (position == null ? 0 : POSITION_BYTES));
+    out.putLong(rows).putLong(lastRowId).putLong(lastNumber);
+    if (position != null) {
+      out.putInt(position.counter().sequence().space().id())
+          .putLong(position.last())
+          .putLong(position.step());
+    }
+    batch.put(keyspace, key('c', space.id()), out.array());
   }
 
   void deleteCounters(WriteBatch batch, Space space) {

@@ -35,10 +35,22 @@ final class SequenceCounter {
   private long ahead = AHEAD_MIN;
   private long reservedAt;
 
-  SequenceCounter(Sequence sequence, long last, boolean called) {
+  SequenceCounter(Sequence sequence, long last, boolean called, long step) {
     this.sequence = sequence;
     this.last = last;
     this.called = called;
+    steps = step;
+    written = step;
+  }
+
+  /// Continues from a record, if it is later than the one that the counter started from.
+  synchronized void recover(Stored record) {
+    if (record.step() > steps) {
+      last = record.last();
+      called = record.called();
+      steps = record.step();
+      written = steps;
+    }
   }
 
   synchronized Sequence sequence() {

@@ -1,22 +1,31 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the positions of a store's sequences.
 ///
-/// A column's value is stored with its row, in the same commit. A value of `nextval` may leave the
-/// database at once, so a commit of its own reserves it and those after it.
+/// A column's value is stored with its row, in the same commit. To save a write, the position then
+/// goes into the table's counters, and recovery takes the record with the latest step. A value of
+/// `nextval` may leave the database at once, so a commit of its own reserves it and those after it.
 record SequenceRecords(SqlStore store) {
   SequenceCounter counter(Sequence sequence) {
     SpaceState state = store.find(sequence.space());
@@ -28,45 +37,110 @@ record SequenceRecords(SqlStore store) {
               + " was dropped or restarted concurrently; the transaction was rolled back and can be"
               + " retried");
     }
-    SequenceCounter counter = state.sequence;
-    if (counter != null) {
-      return counter;
+    return requireNonNull(state.sequence);
+  }
+
+  /// Gives the new space of a sequence its counter.
+  void create(Sequence sequence) {
+    store.open(sequence.space()).sequence = new SequenceCounter(sequence, 0, false, 0);
+  }
+
+  /// Recovers all positions, once the counters of all spaces have been read.
+  void load(CatalogRecords catalog) {
+    Map<Integer, SequenceCounter> bySpace = new HashMap<>();
+    for (Sequence sequence : all()) {
+      SpaceState state = store.open(sequence.space());
+      state.sequence =
+          new SequenceCounter(
+              sequence, state.lastAutoIncrement.get(), state.lastRowId.get() != 0, state.rows);
+      bySpace.put(sequence.space().id(), state.sequence);
     }
-    synchronized (state) {
-      if (state.sequence == null) {
-        state.sequence =
-            new SequenceCounter(
-                sequence, state.lastAutoIncrement.get(), state.lastRowId.get() != 0);
+    for (Entry entry : bySpace.isEmpty() ? List.<Entry>of() : store.schema().catalog().entries()) {
+      if (entry.definition() instanceof Table table) {
+        SequenceCounter.Stored carried = catalog.readPosition(table.space(), bySpace);
+        store.open(table.space()).position = carried;
+        if (carried != null) {
+          carried.counter().recover(carried);
+        }
       }
-      return state.sequence;
     }
   }
 
-  /// Adds the unwritten positions to a batch, under the commit lock. The caller passes the result
-  /// to [#applied].
+  private List<Sequence> all() {
+    return store.schema().catalog().entries().stream()
+        .map(Entry::definition)
+        .filter(Sequence.class::isInstance)
+        .map(Sequence.class::cast)
+        .toList();
+  }
+
+  /// Adds a transaction's unwritten positions to its batch or to its tables' counters, under the
+  /// commit lock. The caller passes the result to [#applied].
+  ///
+  /// @param dropped the spaces whose counters the commit deletes
   List<SequenceCounter.Stored> put(
-      WriteBatch batch, List<SequenceCounter> counters, Schema schema) {
-    if (counters.isEmpty()) {
+      WriteBatch batch, SqlTransaction transaction, Schema schema, Set<Space> dropped) {
+    for (Space space : dropped) {
+      SequenceCounter.Stored carried = store.open(space).position;
+      if (carried != null
+          && carried.step() == carried.counter().written()
+          && isIn(schema, carried.counter())) {
+        put(batch, carried);
+      }
+    }
+    if (transaction.sequences.isEmpty()) {
       return List.of();
     }
-    List<SequenceCounter.Stored> records = new ArrayList<>(counters.size());
-    for (SequenceCounter counter : counters) {
+    List<SequenceCounter.Stored> records = new ArrayList<>(transaction.sequences.size());
+    for (SequenceCounter counter : transaction.sequences) {
       SequenceCounter.Stored record = isIn(schema, counter) ? counter.unwritten() : null;
       if (record != null) {
-        put(batch, record);
+        WriteSet carrier =
+            record.called() && transaction.changedSchema == null
+                ? carrier(transaction, counter, schema)
+                : null;
+        if (carrier == null) {
+          put(batch, record);
+        } else {
+          carrier.position = record;
+        }
         records.add(record);
       }
     }
     return records;
   }
 
+  /// Returns a table whose counters the commit writes and that holds no other live position.
+  private static @Nullable WriteSet carrier(
+      SqlTransaction transaction, SequenceCounter counter, Schema schema) {
+    for (WriteSet table : transaction.counted()) {
+      SequenceCounter.Stored held = table.space.position;
+      // A table that a savepoint has undone is still counted.
+      if (table.position == null
+          && !transaction.obsolete.contains(table.space.space)
+          && (held == null || held.counter() == counter || !isIn(schema, held.counter()))) {
+        return table;
+      }
+    }
+    return null;
+  }
+
   private void put(WriteBatch batch, SequenceCounter.Stored record) {
     new CatalogRecords(store.catalog().keyspace)
         .putCounters(
-            batch, record.counter().sequence().space(), 0, record.called() ? 1 : 0, record.last());
+            batch,
+            record.counter().sequence().space(),
+            record.step(),
+            record.called() ? 1 : 0,
+            record.last(),
+            null);
   }
 
-  static void applied(List<SequenceCounter.Stored> records) {
+  static void applied(SqlTransaction transaction, List<SequenceCounter.Stored> records) {
+    for (int i = 0; !records.isEmpty() && i < transaction.counted().size(); i++) {
+      WriteSet table = transaction.counted().get(i);
+      table.space.position = table.position();
+    }
     for (int i = 0; i < records.size(); i++) {
       records.get(i).counter().written(records.get(i).step());
     }
@@ -109,12 +183,7 @@ record SequenceRecords(SqlStore store) {
 
   /// Stores exact positions, so that a store that closes normally skips no values.
   void releaseReserved() {
-    for (Sequence sequence :
-        store.schema().catalog().entries().stream()
-            .map(Entry::definition)
-            .filter(Sequence.class::isInstance)
-            .map(Sequence.class::cast)
-            .toList()) {
+    for (Sequence sequence : all()) {
       try {
         SequenceCounter counter = counter(sequence);
         if (counter.release()) {

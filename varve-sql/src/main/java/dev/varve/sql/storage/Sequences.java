@@ -75,6 +75,7 @@ record Sequences(StatementContext context) implements SequenceAccess {
 
   /// Gives a new space its first position.
   void start(Sequence sequence, long last, boolean called) {
+    records().create(sequence);
     change(sequence).set(sequence, last, called);
   }
 

@@ -33,6 +33,9 @@ final class SpaceState {
   volatile @Nullable RowRules rules;
   volatile @Nullable SequenceCounter sequence;
 
+  /// The position of a sequence that is stored with these counters. The commit lock guards it.
+  SequenceCounter.@Nullable Stored position;
+
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 

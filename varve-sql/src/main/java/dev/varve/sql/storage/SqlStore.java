@@ -81,6 +81,7 @@ public final class SqlStore {
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
     }
+    new SequenceRecords(this).load(catalog);
   }
 
   RowRules.Compiler compiler(Schema names) {
@@ -303,12 +304,12 @@ public final class SqlStore {
       last.set.space.lastCommit = number;
       last.set.space.raiseCeiling(last.key);
     }
-    for (WriteSet writes : transaction.counted()) {
-      catalog.putCounters(batch, writes.space, writes.space.rows + writes.rowDelta);
-    }
     List<SequenceCounter.Stored> positions =
         new SequenceRecords(this)
-            .put(batch, transaction.sequences, changed == null ? schema : changed);
+            .put(batch, transaction, changed == null ? schema : changed, unused);
+    for (WriteSet writes : transaction.counted()) {
+      catalog.putCounters(batch, writes);
+    }
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
       ExpiryClock.carryOver(this, batch, changes);
@@ -331,7 +332,7 @@ public final class SqlStore {
               storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
       lastDurable = durable;
       unsynced.applied(number, durable);
-      SequenceRecords.applied(positions);
+      SequenceRecords.applied(transaction, positions);
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
       }

@@ -74,6 +74,9 @@ final class WriteSet {
   final SpaceState space;
   long rowDelta;
 
+  /// The position of a sequence that the commit stores with the space's counters.
+  SequenceCounter.@Nullable Stored position;
+
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
 
@@ -95,6 +98,11 @@ final class WriteSet {
     }
     Arrays.fill(tails, head);
     Arrays.fill(path, head);
+  }
+
+  /// Returns the position that the space's counters hold after the commit.
+  SequenceCounter.@Nullable Stored position() {
+    return position != null ? position : space.position;
   }
 
   boolean isDiscarded() {

@@ -9,8 +9,10 @@ import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.syntax.Parser;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,6 +89,43 @@ class SequenceTest {
     try (Session session = database.session()) {
       return List.of(
           run(session, "SELECT nextval('s') FROM generate_series(1, ?)", count).split(";"));
+    }
+  }
+
+  @Test
+  void rows_keep_exact_positions_through_failovers_and_changes_of_their_tables() {
+    List<String> changes =
+        List.of(
+            "INSERT INTO a DEFAULT VALUES",
+            "INSERT INTO b DEFAULT VALUES",
+            "INSERT INTO a DEFAULT VALUES",
+            "DELETE FROM a",
+            "BEGIN;SAVEPOINT s;CREATE TABLE undone AS SELECT 1;ROLLBACK TO s;INSERT INTO b DEFAULT"
+                + " VALUES;COMMIT",
+            "TRUNCATE a, b",
+            "ALTER TABLE b ALTER id TYPE bigint USING id",
+            "SELECT setval('a_id_seq', 7)",
+            "ALTER SEQUENCE a_id_seq RESTART");
+    String positions = "SELECT * FROM a_id_seq, a_other_seq";
+    Random random = new Random(1);
+    try (Store store = Varve.inMemory()) {
+      Leader leader = new Leader(store, new AtomicInteger());
+      String expected;
+      try (Database database = Database.through(leader)) {
+        run(database.session(), "CREATE TABLE a (id serial, other serial)");
+        run(database.session(), "CREATE TABLE b (id int DEFAULT nextval('a_id_seq'))");
+        expected = run(database.session(), positions);
+      }
+      for (int round = 0; round < 100; round++) {
+        try (Database database = Database.through(leader)) {
+          Session session = database.session();
+          assertEquals(expected, run(session, positions), "round " + round);
+          random
+              .ints(1 + random.nextInt(3), 0, changes.size())
+              .forEach(i -> Parser.split(changes.get(i)).forEach(sql -> run(session, sql)));
+          expected = run(session, positions);
+        }
+      }
     }
   }
 
