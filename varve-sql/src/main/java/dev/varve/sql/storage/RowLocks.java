@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import java.util.ArrayList;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
@@ -20,7 +21,7 @@ public final class RowLocks {
   private final Policy policy;
 
   /// The secondary keys to which foreign keys refer. A child locks those and not the row.
-  private final List<Index> referenced;
+  private final List<Index> referenced = new ArrayList<>(0);
 
   /// Locks the table in `ROW SHARE` mode.
   public RowLocks(StatementContext context, Table table, Strength strength, Policy policy) {
@@ -29,14 +30,14 @@ public final class RowLocks {
     this.policy = policy;
     transaction = context.transaction;
     rows = transaction.rows(table, context.schema(), LockMode.ROW_SHARE);
-    referenced =
-        strength != Strength.UPDATE
-            ? List.of()
-            : context.schema().referencesTo(table).stream()
-                .map(reference -> table.index(reference.key().parentIndexId()))
-                .filter(index -> !index.primary())
-                .distinct()
-                .toList();
+    if (strength == Strength.UPDATE) {
+      for (var reference : context.schema().referencesTo(table)) {
+        Index index = table.index(reference.key().parentIndexId());
+        if (!index.primary() && !referenced.contains(index)) {
+          referenced.add(index);
+        }
+      }
+    }
   }
 
   /// Locks a row that the statement has read. Returns false if `SKIP LOCKED` leaves it out.
