@@ -70,7 +70,7 @@ final class CommandErrors {
         switch (failure) {
           case VarveException e -> said(e, ExitCode.of(e));
           case SqlException e -> {
-            root.console().error(e.reason());
+            root.console().error(e.reasonAndDetail());
             yield SqlCommand.exitCode(e.state());
           }
           case AbsentException e -> said(e, ExitCode.DIFFERS);

@@ -81,7 +81,7 @@ final class ParquetLoad {
 
     @Override
     public boolean rejected(long row, SqlException cause) {
-      String message = "row " + row + " rejected: " + cause.reason();
+      String message = "row " + row + " rejected: " + cause.reasonAndDetail();
       if (strict) {
         meter.wipe();
         console.error(message);

@@ -65,6 +65,12 @@ DROP TABLE t;
   }
 
   @Test
+  void execute_prints_its_rows_and_a_warning_is_shown() {
+    assertEquals("{'n':3}", json("PREPARE p (int) AS SELECT $1 + 1 AS n; EXECUTE p(2)"));
+    expect(0, "warning: there is no transaction", run("COMMIT", "sql"));
+  }
+
+  @Test
   void load_infers_types_without_damage() {
     expect(
         0,

@@ -5,12 +5,14 @@ import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -97,13 +99,17 @@ public final class ScriptRunner implements AutoCloseable {
     }
     Command command = Command.parse(sql);
     try (SqlResult result = session.execute(command)) {
-      if (command.returnsRows()) {
+      // Only the result shows what an EXECUTE returns.
+      if (command.returnsRows() || !result.columns().isEmpty()) {
         new ResultPrinter(console, result).print(format);
       } else if (format == ResultPrinter.Format.TABLE) {
         boolean counts = command.statement() instanceof Statement.Dml || result.updateCount() > 0;
         console.note(counts ? Amounts.count(result.updateCount(), "row") + " changed" : "OK");
       }
     } finally {
+      for (Notice notice : session.takeNotices()) {
+        console.note(notice.level().name().toLowerCase(Locale.ROOT) + ": " + notice.message());
+      }
       console.flush();
     }
   }

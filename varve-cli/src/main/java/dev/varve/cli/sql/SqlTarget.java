@@ -6,13 +6,20 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
+import java.util.List;
 import java.util.Set;
 
 /// The session in which the `sql` command runs statements.
 public interface SqlTarget extends AutoCloseable {
   /// Runs a statement without parameters.
   SqlResult execute(Command command);
+
+  /// Removes and returns the notices of the last statement. A server sends none.
+  default List<Notice> takeNotices() {
+    return List.of();
+  }
 
   /// Cancels the running statement. Any thread may call this.
   void cancel();
@@ -31,6 +38,11 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public SqlResult execute(Command command) {
       return session.execute(command, new Object[0], new Cancellation(0), null);
+    }
+
+    @Override
+    public List<Notice> takeNotices() {
+      return session.takeNotices();
     }
 
     @Override

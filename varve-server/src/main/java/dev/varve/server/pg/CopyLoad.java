@@ -33,7 +33,7 @@ final class CopyLoad {
     StringJoiner typed = new StringJoiner(", ", "SELECT FROM (SELECT ", ") ");
     for (ResultColumn column : columns) {
       names.add(Parser.quote(column.name()));
-      typed.add("CAST(? AS " + column.type() + ") AS " + Parser.quote(column.name()));
+      typed.add("? AS " + Parser.quote(column.name()));
     }
     Name table = requireNonNull(copy.table());
     head = "INSERT INTO " + table.sql() + names + " OVERRIDING SYSTEM VALUE";

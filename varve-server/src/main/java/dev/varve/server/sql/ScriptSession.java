@@ -136,7 +136,7 @@ public final class ScriptSession implements AutoCloseable {
               + " "
               + (open != null && open.inTransaction() ? 1 : 0)
               + " "
-              + new String(error.reason().getBytes(UTF_8), ISO_8859_1));
+              + new String(error.reasonAndDetail().getBytes(UTF_8), ISO_8859_1));
     }
   }
 

@@ -40,7 +40,7 @@ public final class SqlClient implements Caller, AutoCloseable {
 
   private final SqlService service;
   private final Principal principal;
-  private final Settings settings = new Settings();
+  private final Settings settings = Settings.ofServer();
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 

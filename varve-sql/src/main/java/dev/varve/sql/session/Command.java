@@ -36,6 +36,7 @@ public final class Command {
   private final long treeBytes;
   private final boolean planned;
   private final boolean fetches;
+  final boolean changesRows;
   private final boolean returnsRows;
 
   /// The prepared statement that the command runs, if it is an `EXECUTE`.
@@ -59,13 +60,18 @@ public final class Command {
     sql = parsed.sql();
     boolean declares = statement instanceof Statement.Declare;
     planned = declares || !(statement instanceof Ddl || statement instanceof Statement.Control);
-    executes = statement instanceof Statement.Execute execute ? execute.name().text() : null;
+    executes =
+        statement instanceof Statement.Execute execute && execute.explain() == null
+            ? execute.name().text()
+            : null;
+    changesRows = statement.changesRows();
     fetches = statement instanceof Statement.Fetch;
     returnsRows =
         switch (statement) {
           case Statement.Dml dml -> !dml.returning().isEmpty();
           case Statement.Fetch fetch -> !fetch.move();
           case Statement.Show _ -> true;
+          case Statement.Execute execute -> execute.explain() != null;
           default -> planned && !declares;
         };
     if (parsed.parameterCount() > 0 && !planned) {

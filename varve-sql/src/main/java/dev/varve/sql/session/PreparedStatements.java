@@ -4,17 +4,18 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,8 @@ final class PreparedStatements {
     }
     List<SqlType> types = new ArrayList<>();
     if (!prepare.types().isEmpty()) {
-      Command casts = casts(Collections.nCopies(prepare.types().size(), "NULL"), prepare.types());
+      Command casts =
+          select(prepare.types().stream().map(type -> "CAST(NULL AS " + type + ")").toList());
       describer.apply(casts, List.of()).columns().stream()
           .map(ResultColumn::type)
           .forEach(types::add);
@@ -57,7 +59,9 @@ final class PreparedStatements {
     List<SqlType> inferred =
         describer.apply(command, List.copyOf(types.subList(0, used))).parameters();
     for (int i = 0; i < used; i++) {
-      types.set(i, inferred.get(i));
+      if (types.get(i).domain() == null) {
+        types.set(i, inferred.get(i));
+      }
     }
     command.fixTypes(types);
     memory.charge(bytes(command));
@@ -72,7 +76,7 @@ final class PreparedStatements {
     return named.get(name);
   }
 
-  Command require(Name name) {
+  private Command require(Name name) {
     Command command = named.get(name.text());
     if (command == null) {
       throw new SqlException(
@@ -92,17 +96,45 @@ final class PreparedStatements {
               .formatted(
                   Names.quote(execute.name().text()), types.size(), execute.arguments().size()));
     }
-    return types.isEmpty()
-        ? null
-        : casts(execute.arguments(), types.stream().map(SqlType::toString).toList());
+    return types.isEmpty() ? null : select(execute.arguments());
   }
 
-  private Command casts(List<String> values, List<String> types) {
-    StringJoiner query = new StringJoiner(", ", "SELECT ", "");
-    for (int i = 0; i < values.size(); i++) {
-      query.add("CAST(" + values.get(i) + " AS " + types.get(i) + ")");
+  private Command select(List<String> values) {
+    return commands.prepare("SELECT " + String.join(", ", values));
+  }
+
+  /// Returns the command that `EXECUTE` runs.
+  Command target(Statement.Execute execute) {
+    Command prepared = require(execute.name());
+    if (execute.explain() == null) {
+      return prepared;
     }
-    return commands.prepare(query.toString());
+    Command explain = commands.create(execute.explain() + " " + prepared.sql());
+    explain.fixTypes(prepared.fixedTypes());
+    return explain;
+  }
+
+  /// Reads the result of [#arguments].
+  static @Nullable Object[] onlyRow(SqlResult arguments) {
+    @Nullable Object[] row = arguments.next();
+    if (row == null || arguments.next() != null) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "an argument of EXECUTE cannot be a set of rows");
+    }
+    return row;
+  }
+
+  /// Converts arguments to the parameter types of a prepared command.
+  static @Nullable Object[] convert(
+      @Nullable Object[] row, List<ResultColumn> columns, Command target, TypeContext context) {
+    @Nullable Object[] values = new Object[target.parameterCount()];
+    for (int i = 0; i < values.length; i++) {
+      Object value = row[i];
+      SqlType from = columns.get(i).type();
+      SqlType to = target.fixedTypes().get(i);
+      values[i] = value == null ? null : Casts.convert(value, from, to, false, context);
+    }
+    return values;
   }
 
   /// Forgets one statement, or all if the name is null.

@@ -1,7 +1,5 @@
 package dev.varve.sql.session;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.kv.Isolation;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
@@ -99,7 +97,10 @@ public final class Session implements AutoCloseable {
   /// @param declared a type for each parameter; [SqlType#NULL] lets its context decide
   public synchronized Description describe(Command command, List<SqlType> declared) {
     if (!command.isPlanned() && command.returnsRows()) {
-      Command target = command.target();
+      Command target =
+          command.statement() instanceof Statement.Execute execute
+              ? commands.named.target(execute)
+              : command;
       if (target != command) {
         List<SqlType> unknown = Collections.nCopies(target.parameterCount(), SqlType.NULL);
         return new Description(List.of(), describe(target, unknown).columns());
@@ -281,7 +282,7 @@ public final class Session implements AutoCloseable {
           }
           // Once the changes are made, nothing may keep the caller from reading what they return.
           SqlResult result =
-              start(plan, context, values, statement.changesRows() ? null : cancellation);
+              start(plan, context, values, command.changesRows ? null : cancellation);
           lastInsertId = context.generatedId();
           return result;
         });
@@ -289,12 +290,13 @@ public final class Session implements AutoCloseable {
 
   private SqlResult executePrepared(
       Statement.Execute execute, Cancellation cancellation, @Nullable List<Object[]> written) {
-    Command target = commands.named.require(execute.name());
+    Command target = commands.named.target(execute);
     Command arguments = commands.named.arguments(execute);
     @Nullable Object[] values = {};
     if (arguments != null) {
       try (SqlResult result = dispatch(arguments, values, cancellation, null)) {
-        values = Arrays.copyOf(requireNonNull(result.next()), target.parameterCount());
+        @Nullable Object[] row = PreparedStatements.onlyRow(result);
+        values = run(context -> PreparedStatements.convert(row, result.columns(), target, context));
       }
     }
     return dispatch(target, values, cancellation, written);

@@ -24,6 +24,8 @@ public final class Setting<T> {
     NAME_LIST,
     /// A mode of the open transaction. Every change is local.
     TRANSACTION_MODE,
+    /// Only a server can apply it.
+    SERVER,
     /// It cannot be set.
     READ_ONLY
   }

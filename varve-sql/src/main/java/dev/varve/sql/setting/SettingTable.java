@@ -13,6 +13,7 @@ import static dev.varve.sql.setting.Setting.Trait.LIST;
 import static dev.varve.sql.setting.Setting.Trait.NAME_LIST;
 import static dev.varve.sql.setting.Setting.Trait.READ_ONLY;
 import static dev.varve.sql.setting.Setting.Trait.REPORTED;
+import static dev.varve.sql.setting.Setting.Trait.SERVER;
 import static dev.varve.sql.setting.Setting.Trait.TRANSACTION_MODE;
 
 import dev.varve.kv.Isolation;
@@ -43,7 +44,7 @@ public final class SettingTable {
 
   /// How long a server lets an open transaction wait for its client.
   public static final Setting<Long> IDLE_IN_TRANSACTION_TIMEOUT =
-      add("idle_in_transaction_session_timeout", 0L, MILLISECONDS);
+      add("idle_in_transaction_session_timeout", 0L, MILLISECONDS, SERVER);
 
   /// The number of candidates that a vector search keeps; 0 leaves it to the index.
   public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
@@ -139,6 +140,7 @@ public final class SettingTable {
         check_function_bodies row_security escape_string_warning synchronize_seqscans\
         """);
     hints(1000L, MILLISECONDS, "deadlock_timeout");
+    hints("on", oneOf("on", "off", "local"), "synchronous_commit");
     hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");
     hints(0L, KILOBYTES, "min_parallel_table_scan_size min_parallel_index_scan_size");
     hints(

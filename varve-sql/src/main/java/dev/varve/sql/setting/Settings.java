@@ -117,10 +117,18 @@ public final class Settings implements TypeContext {
   private final Set<String> chosen = new HashSet<>();
 
   private boolean zoneOffered;
+  private boolean served;
   private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
 
-  /// Creates the default settings.
+  /// Creates the default settings of an embedded session.
   public Settings() {}
+
+  /// Returns the default settings of a server's connection.
+  public static Settings ofServer() {
+    Settings settings = new Settings();
+    settings.served = true;
+    return settings;
+  }
 
   /// Returns a setting's value.
   public <T> T get(Setting<T> setting) {
@@ -180,6 +188,10 @@ public final class Settings implements TypeContext {
 
   /// Changes a setting, if `local` only until the transaction ends.
   public <T> void set(Setting<T> setting, T value, boolean local) {
+    if (setting.is(Trait.SERVER) && !served && !value.equals(setting.initial)) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, setting.name() + " needs a connection to a server");
+    }
     boolean mode = setting.is(Trait.TRANSACTION_MODE);
     if (mode) {
       modeCheck.accept(setting, value);

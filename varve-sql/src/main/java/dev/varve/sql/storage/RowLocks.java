@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-import java.util.ArrayList;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
@@ -9,6 +8,7 @@ import dev.varve.sql.syntax.Locking.Strength;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.type.Names;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

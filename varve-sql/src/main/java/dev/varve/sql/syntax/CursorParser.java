@@ -28,14 +28,19 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
       return prepare();
     }
     if (in.accept("execute")) {
-      Name name = in.name();
-      return new Statement.Execute(name, in.at("(") ? texts(queries.exprs::expression) : List.of());
+      return execute(null);
     }
     if (in.accept("deallocate")) {
       in.accept("prepare");
       return new Statement.Deallocate(in.accept("all") ? null : in.name());
     }
     return in.accept("lock") ? lock() : null;
+  }
+
+  Statement execute(@Nullable String explain) {
+    Name name = in.name();
+    List<String> arguments = in.at("(") ? texts(queries.exprs::expression) : List.of();
+    return new Statement.Execute(name, arguments, explain);
   }
 
   private Statement declare() {

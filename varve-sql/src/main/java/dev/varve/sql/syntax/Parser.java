@@ -116,8 +116,8 @@ public final class Parser {
   }
 
   private Statement statement() {
-    if (in.accept("explain")) {
-      return new ExplainParser(in, queries).explain(() -> queryOrDml(false));
+    if (in.at("explain")) {
+      return explain(in.next().start());
     }
     if (in.accept("copy")) {
       return new CopyParser(in, queries, () -> queryOrDml(false)).statement();
@@ -125,12 +125,28 @@ public final class Parser {
     Statement statement = new CatalogParser(in, queries).statement();
     statement = statement == null ? new DdlParser(in, queries).statement() : statement;
     statement = statement == null ? new SessionParser(in).statement() : statement;
-    statement =
-        statement == null
-            ? new CursorParser(in, queries, () -> queryOrDml(false)).statement()
-            : statement;
+    statement = statement == null ? cursors().statement() : statement;
     statement = statement == null ? new ServerParser(in, queries).statement() : statement;
     return statement == null ? queryOrDml(true) : statement;
+  }
+
+  private Statement explain(int start) {
+    Statement.Explain explain =
+        new ExplainParser(in, queries)
+            .explain(
+                () -> {
+                  if (!in.at("execute")) {
+                    return queryOrDml(false);
+                  }
+                  String options = in.sourceFrom(start).text();
+                  in.next();
+                  return cursors().execute(options);
+                });
+    return explain.statement() instanceof Statement.Execute execute ? execute : explain;
+  }
+
+  private CursorParser cursors() {
+    return new CursorParser(in, queries, () -> queryOrDml(false));
   }
 
   private Statement queryOrDml(boolean allowsInto) {

@@ -164,8 +164,10 @@ public sealed interface Statement
   /// `PREPARE name (types) AS body`. The types are SQL text.
   record Prepare(Name name, List<String> types, Ddl.Source body) implements Control {}
 
-  /// `EXECUTE name (arguments)`. The arguments are SQL text.
-  record Execute(Name name, List<String> arguments) implements Control {}
+  /// `[EXPLAIN] EXECUTE name (arguments)`. The arguments are SQL text.
+  ///
+  /// @param explain the text of `EXPLAIN` with its options, if the statement starts with that
+  record Execute(Name name, List<String> arguments, @Nullable String explain) implements Control {}
 
   /// `DECLARE name [[NO] SCROLL] CURSOR [WITH HOLD] FOR query`. It is planned like its query.
   record Declare(Name name, @Nullable Boolean scroll, boolean hold, Query query)

@@ -159,3 +159,21 @@ DISCARD ALL => error 25001
 ROLLBACK => ok
 DISCARD ALL => ok
 EXECUTE one => error 26000
+
+## Parameters of any type
+CREATE SCHEMA other => ok
+CREATE TYPE other.mood AS ENUM ('sad', 'glad') => ok
+CREATE DOMAIN positive AS int CHECK (VALUE > 0) => ok
+CREATE TABLE t (id int PRIMARY KEY, m other.mood, tags text[], at timestamptz, p positive) => ok
+PREPARE add AS INSERT INTO t VALUES ($1, $2, $3, $4, $5) RETURNING * => ok
+SET TIME ZONE 'Asia/Tokyo' => ok
+EXECUTE add(1.6, 'glad', ARRAY['a'], '2024-05-01 09:00', 3) => 2|glad|{a}|2024-05-01 09:00:00+09|3
+EXECUTE add('3', 'sad', '{b,c}', date '2024-05-02', -3) => error 23514
+PREPARE typed (other.mood, int[], regclass, char(3)) AS SELECT id, $3, $4 FROM t WHERE m = $1 AND id = ANY ($2) => ok
+EXECUTE typed('glad', '{1,2}', 't', 'a') => 2|t|a
+PREPARE checked (positive) AS SELECT $1 => ok
+EXECUTE checked(0) => error 23514
+EXECUTE checked(generate_series(1, 2)) => error 0A000
+PREPARE remove AS DELETE FROM t WHERE id = $1 => ok
+EXPLAIN EXECUTE remove(2) => @varve <<Delete from t.*>>
+SELECT count(*) FROM t => 1
