@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.ByteText;
+import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
@@ -48,6 +49,7 @@ final class BytesFunctions {
     f.add("encode(bytea, text) text", BytesFunctions::encode);
     f.add("decode(text, text) bytea", BytesFunctions::decode);
     f.add("getdatabaseencoding pg_client_encoding() name", _ -> "UTF8");
+    f.add("pg_column_size(any) int", BytesFunctions::storedSize);
     f.add("convert_to(text, text) bytea", a -> Encodings.encode(a, a.text(0), a.text(1)));
     f.add("convert_from(bytea, text) text", a -> Encodings.decode(bytes(a, 0), a.text(1)));
     f.add(
@@ -73,6 +75,12 @@ final class BytesFunctions {
       Object result = body.apply(new Arguments(a.context(), a.resultType(), values));
       return result instanceof String text ? text.getBytes(ISO_8859_1) : result;
     };
+  }
+
+  /// Returns a type's fixed length, or else the length of the value's stored form.
+  private static long storedSize(Arguments a) {
+    DataType type = a.types().getFirst().definition();
+    return type.identity().length() > 0 ? type.identity().length() : type.toBytes(a.get(0)).length;
   }
 
   private static long bitCount(byte[] bytes) {

@@ -4,9 +4,9 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
 import dev.varve.sql.function.AggregateFunction.Group;
+import dev.varve.sql.function.JsonContainer.Form;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.JsonValue;
-import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -19,7 +19,10 @@ final class JsonBuilders {
   static void addTo(Builtins f) {
     f.add("row_to_json(record, bool?) json", JsonBuilders::convert);
     f.add("array_to_json(anyarray, bool?) json", JsonBuilders::convert);
-    JsonFunctions.addBoth(f, "to_JSON(any) JSON", JsonBuilders::convert);
+    f.add("to_json(any) json", JsonBuilders::convert);
+    f.add(
+        "to_jsonb(any) jsonb",
+        a -> JsonContainer.toJsonb(a.get(0), a.types().getFirst(), a.context()));
     JsonFunctions.addBoth(
         f, "JSON_build_array(any?) JSON", a -> array(a, 0, false), VARIADIC, ACCEPTS_NULL);
     JsonFunctions.addBoth(
@@ -54,15 +57,12 @@ final class JsonBuilders {
   ///
   /// @param strict whether nulls are left out
   static JsonValue array(Arguments a, int first, boolean strict) {
-    JsonWriter out = new JsonWriter(a.context()).raw("[");
-    String separator = "";
+    JsonContainer out =
+        new JsonContainer(a.context(), a.resultType(), Form.ARRAY).skippingNulls(strict);
     for (int i = first; i < a.count(); i++) {
-      if (!strict || a.values()[i] != null) {
-        out.raw(separator).value(a.values()[i], a.types().get(i));
-        separator = ", ";
-      }
+      out.add(a.values()[i], a.types().get(i));
     }
-    return out.raw("]").finish(a.resultType());
+    return out.finish();
   }
 
   /// Like [#array], for alternating keys and values.
@@ -70,21 +70,14 @@ final class JsonBuilders {
     if ((a.count() - first) % 2 != 0) {
       throw Builtins.invalid("expected pairs of a key and a value");
     }
-    JsonWriter out = new JsonWriter(a.context()).uniqueKeys(unique).raw("{");
-    String separator = "";
+    JsonContainer out =
+        new JsonContainer(a.context(), a.resultType(), Form.OBJECT)
+            .skippingNulls(strict)
+            .withUniqueKeys(unique);
     for (int i = first; i < a.count(); i += 2) {
-      if (a.values()[i] == null && a.resultType().kind() != SqlType.Kind.JSON) {
-        throw Builtins.invalid("argument " + (i + 1 - first) + ": key must not be null");
-      }
-      if (strict && a.values()[i + 1] == null) {
-        out.checkKey(a.values()[i], a.types().get(i));
-      } else {
-        out.raw(separator).key(a.values()[i], a.types().get(i)).raw(" : ");
-        out.value(a.values()[i + 1], a.types().get(i + 1));
-        separator = ", ";
-      }
+      out.put(a.values()[i], a.types().get(i), a.values()[i + 1], a.types().get(i + 1));
     }
-    return out.raw("}").finish(a.resultType());
+    return out.finish();
   }
 
   private static JsonValue ofTexts(Arguments a) {
@@ -101,42 +94,35 @@ final class JsonBuilders {
       throw new SqlException(
           SqlState.ARRAY_SUBSCRIPT_ERROR, "the arrays must have one value for each key");
     }
-    JsonWriter out = new JsonWriter(a.context()).raw("{");
+    JsonContainer out = new JsonContainer(a.context(), a.resultType(), Form.OBJECT);
     for (int i = 0; i < keys.size(); i += paired ? 2 : 1) {
-      out.raw(i == 0 ? "" : ", ").key(keys.get(i), SqlType.TEXT).raw(" : ");
-      out.value(values.get(paired ? i + 1 : i), SqlType.TEXT);
+      if (keys.get(i) == null) {
+        throw new SqlException(
+            SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for object key");
+      }
+      out.put(keys.get(i), SqlType.TEXT, values.get(paired ? i + 1 : i), SqlType.TEXT);
     }
-    return out.raw("}").finish(a.resultType());
+    return out.finish();
   }
 
   private static JsonValue elements(Group group, boolean strict) {
-    JsonWriter out = new JsonWriter(group.context()).raw("[");
-    boolean first = true;
+    JsonContainer out =
+        new JsonContainer(group.context(), group.resultType(), Form.AGGREGATED_ARRAY)
+            .skippingNulls(strict);
     for (@Nullable Object[] row : group) {
-      if (!strict || row[0] != null) {
-        boolean large = row[0] instanceof ArrayValue || row[0] instanceof RowValue;
-        out.raw(first ? "" : large ? ", \n " : ", ").value(row[0], group.types().getFirst());
-        first = false;
-      }
+      out.add(row[0], group.types().getFirst());
     }
-    return out.raw("]").finish(group.resultType());
+    return out.finish();
   }
 
   private static JsonValue members(Group group, boolean strict, boolean unique) {
-    JsonWriter out = new JsonWriter(group.context()).uniqueKeys(unique).raw("{ ");
-    String separator = "";
+    JsonContainer out =
+        new JsonContainer(group.context(), group.resultType(), Form.AGGREGATED_OBJECT)
+            .skippingNulls(strict)
+            .withUniqueKeys(unique);
     for (@Nullable Object[] row : group) {
-      if (row[0] == null && group.resultType().kind() != SqlType.Kind.JSON) {
-        throw Builtins.invalid("field name must not be null");
-      }
-      if (strict && row[1] == null) {
-        out.checkKey(row[0], group.types().getFirst());
-      } else {
-        out.raw(separator).key(row[0], group.types().getFirst()).raw(" : ");
-        out.value(row[1], group.types().get(1));
-        separator = ", ";
-      }
+      out.put(row[0], group.types().getFirst(), row[1], group.types().get(1));
     }
-    return out.raw(" }").finish(group.resultType());
+    return out.finish();
   }
 }

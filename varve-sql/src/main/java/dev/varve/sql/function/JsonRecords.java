@@ -24,14 +24,13 @@ final class JsonRecords {
   static void addTo(Builtins f) {
     JsonFunctions.addBoth(
         f,
-        "JSON_populate_record(anyelement, JSON) anyelement",
+        "JSON_populate_record(any, JSON) any",
         a -> a.values()[1] == null ? a.values()[0] : populate(a, (JsonValue) a.get(1)),
         ACCEPTS_NULL);
-    f.add(
-        "jsonb_populate_record_valid(anyelement, jsonb) bool", JsonRecords::isValid, ACCEPTS_NULL);
+    f.add("jsonb_populate_record_valid(any, jsonb) bool", JsonRecords::isValid, ACCEPTS_NULL);
     JsonFunctions.addBoth(
         f,
-        "JSON_populate_recordset(anyelement, JSON) anyelement",
+        "JSON_populate_recordset(any, JSON) any",
         TableFunction.values(a -> JsonFunctions.each(objects(a), object -> populate(a, object))),
         ACCEPTS_NULL);
     JsonFunctions.addBoth(

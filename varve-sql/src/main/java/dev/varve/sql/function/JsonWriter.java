@@ -13,25 +13,16 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Writes SQL values as JSON text, with PostgreSQL's spacing.
 final class JsonWriter {
   private final StringBuilder out = new StringBuilder();
   private final FunctionContext context;
-  private @Nullable Set<String> keys;
 
   JsonWriter(FunctionContext context) {
     this.context = context;
-  }
-
-  /// Makes [#key] reject a key that it has written before.
-  JsonWriter uniqueKeys(boolean unique) {
-    keys = unique ? new HashSet<>() : null;
-    return this;
   }
 
   JsonWriter raw(String text) {
@@ -45,35 +36,8 @@ final class JsonWriter {
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "the result would exceed the limit of 64 MiB for one value");
     }
-    context.chargeScratch(3L * out.length() + (keys == null ? 0 : 100L * keys.size()));
+    context.chargeScratch(3L * out.length());
     return this;
-  }
-
-  JsonWriter key(@Nullable Object key, SqlType type) {
-    Json.appendQuoted(out, checkKey(key, type));
-    return checked();
-  }
-
-  /// Returns the text of a key, which counts as written.
-  String checkKey(@Nullable Object key, SqlType type) {
-    if (key == null) {
-      throw new SqlException(
-          SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for object key");
-    }
-    if (key instanceof ArrayValue || key instanceof RowValue) {
-      throw Builtins.invalid("key value must be scalar, not array or composite");
-    }
-    String name = text(key, type);
-    if (keys != null && !keys.add(name)) {
-      throw duplicate(name);
-    }
-    return name;
-  }
-
-  static SqlException duplicate(String key) {
-    return new SqlException(
-        SqlState.DUPLICATE_JSON_OBJECT_KEY_VALUE,
-        "duplicate JSON object key value: " + Values.describe(key));
   }
 
   JsonWriter value(@Nullable Object value, SqlType type) {
@@ -89,7 +53,7 @@ final class JsonWriter {
       case ArrayValue array -> dimension(array, 0, 0, separator);
       case RowValue row -> row(row, separator);
       default -> {
-        String text = text(value, type);
+        String text = scalarText(value, type);
         boolean number = type.isNumeric() && Character.isDigit(text.charAt(text.length() - 1));
         if (number || value instanceof Boolean) {
           out.append(text);
@@ -101,7 +65,8 @@ final class JsonWriter {
     return checked();
   }
 
-  private String text(Object value, SqlType type) {
+  /// Returns the text of a scalar, without quotes.
+  String scalarText(Object value, SqlType type) {
     if (value instanceof Boolean) {
       return value.toString();
     }

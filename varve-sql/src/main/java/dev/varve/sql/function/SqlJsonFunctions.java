@@ -97,7 +97,7 @@ final class SqlJsonFunctions {
       Set<String> keys = new HashSet<>();
       for (Member member : value.entries()) {
         if (!keys.add(member.key())) {
-          throw JsonWriter.duplicate(member.key());
+          throw JsonContainer.duplicate(member.key());
         }
         checkKeys(member.value(), true, a);
       }
@@ -162,27 +162,24 @@ final class SqlJsonFunctions {
     }
     Jsonb item = wraps ? items.checkDepth() : items.value(0).detached();
     SqlType type = a.resultType();
-    boolean json = type.isJson();
-    Object value;
     if (form.equals("scalar")) {
-      if (!item.shape().isScalar()) {
-        throw new SqlException(SqlState.SQL_JSON_SCALAR_REQUIRED, "JSON_VALUE needs a scalar item");
-      }
-      value =
-          item.shape() == Shape.NULL
-              ? null
-              : json
-                  ? item
-                  : item.shape() == Shape.BOOLEAN ? (item.isTrue() ? "t" : "f") : item.unquoted();
-    } else if (form.equals("unquoted") && item.shape() == Shape.STRING) {
-      value = item.string();
-    } else if (item.shape() == Shape.STRING && !json) {
-      value = item.toString();
-    } else {
-      return json && item.shape() == Shape.NULL
-          ? Casts.assign(item, type, a.context())
-          : JsonRecords.convert(item, type, null, a.context());
+      return Casts.assign(scalar(item, type), type, a.context());
     }
-    return Casts.assign(value, type, a.context());
+    if (!item.shape().isScalar()) {
+      return JsonRecords.convert(item, type, null, a.context());
+    }
+    boolean unquotes = form.equals("unquoted") && item.shape() == Shape.STRING;
+    return Casts.assign(unquotes ? item.string() : item.toString(), type, a.context());
+  }
+
+  private static @Nullable Object scalar(Jsonb item, SqlType type) {
+    return switch (item.shape()) {
+      case ARRAY, OBJECT ->
+          throw new SqlException(
+              SqlState.SQL_JSON_SCALAR_REQUIRED, "JSON_VALUE needs a scalar item");
+      case NULL -> null;
+      case BOOLEAN -> type.isJson() ? item : item.isTrue() ? "t" : "f";
+      case STRING, NUMBER -> type.isJson() ? item : item.unquoted();
+    };
   }
 }

@@ -134,11 +134,16 @@ final class JdbcArray implements Array {
             fill((Object[]) requireNonNull(level[i]), array, target, dimension + 1, position);
       } else {
         Object element = array.get(position++);
+        SqlType type = array.type().element();
         level[i] =
             element == null
                 ? null
                 : JdbcValues.out(
-                    element, array.type().element(), target, null, TypeContext.DEFAULT);
+                    type.definition().export(element, TypeContext.DEFAULT),
+                    type,
+                    target,
+                    null,
+                    TypeContext.DEFAULT);
       }
     }
     return position;

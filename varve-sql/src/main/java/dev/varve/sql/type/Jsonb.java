@@ -48,7 +48,7 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
 
   /// Returns a JSON string.
   public static Jsonb of(String value) {
-    return tagged(new byte[] {STRING_TAG}, value.getBytes(UTF_8));
+    return tagged(new byte[] {STRING_TAG}, ValueCodec.utf8(value));
   }
 
   /// Returns a JSON number, which keeps its scale.

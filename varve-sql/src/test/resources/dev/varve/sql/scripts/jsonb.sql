@@ -58,8 +58,11 @@ UPDATE t SET j['a'][-9] = '1' => error 22023
 
 ## Rows
 CREATE TABLE p (a int, b text[], c char(2), d jsonb) => ok
-INSERT INTO p SELECT * FROM jsonb_to_recordset('[{"a":1,"b":["x",null],"c":"y","d":{"k":1}},{"b":"{z}","e":0}]') AS r(a int, b text[], c char(2), d jsonb) => ok 2
+INSERT INTO p SELECT * FROM jsonb_populate_recordset(NULL::p, '[{"a":1,"b":["x",null],"c":"y","d":{"k":1}},{"b":"{z}","e":0}]') => ok 2
 SELECT to_jsonb(p), row_to_json(p) FROM p => {"a": 1, "b": ["x", null], "c": "y ", "d": {"k": 1}}|{"a":1,"b":["x",null],"c":"y ","d":{"k": 1}}; {"a": null, "b": ["z"], "c": null, "d": null}|{"a":null,"b":["z"],"c":null,"d":null}
 SELECT jsonb_populate_record(p, '{"a":null,"c":"q"}'), jsonb_populate_record_valid(p, '{"c":"long"}') FROM p WHERE a = 1 => (,"{x,NULL}","q ","{""k"": 1}")|f
 SELECT * FROM json_populate_record(NULL::record, '{"x":1}') AS r(x int, y int) => 1|NULL
 SELECT ARRAY['{"b":1, "a":2}'::jsonb], jsonb_build_array(VARIADIC ARRAY[1, 2]), '{"a":1}'::jsonb ?| ARRAY['a'], jsonb_extract_path('{"a":[5]}', VARIADIC '{a,0}') => {"{\"a\": 2, \"b\": 1}"}|[1, 2]|t|5
+CREATE DOMAIN positive AS p CHECK ((VALUE).a > 0) => ok
+SELECT jsonb_populate_record(NULL::positive, '{"a":-1}') => error 23514
+SELECT r.a FROM jsonb_populate_recordset(NULL::positive, '[{"a":1}]') r => 1

@@ -51,3 +51,4 @@ SELECT * FROM string_to_table('a--b--', '--', '') => a; b; NULL
 SELECT length(normalize('é', NFD)), normalize(U&'e\0301') = 'é', 'é' IS NFD NORMALIZED, 'é' IS NORMALIZED, normalize('ﬁ', NFKC) => 2|t|f|t|fi
 SELECT parse_ident('A."b""C" . d'), parse_ident('f(x)', false), format('x', VARIADIC NULL::int[]) => {a,"b\"C",d}|{f}|x
 SELECT parse_ident('a.') => error 22023
+SELECT pg_column_size(1), pg_column_size('abc'::text) - pg_column_size('a'::text), getdatabaseencoding() => 4|2|UTF8
