@@ -22,12 +22,14 @@ final class Health {
   private @Nullable CompletableFuture<Counts> reading;
 
   /// The number of keys in each database, and the progress of expiry and cleanup.
-  record Counts(List<Long> keys, List<Long> expiring, long expired, long cleanupBacklog) {
+  record Counts(
+      List<Long> keys, List<Long> expiring, long expired, long evicted, long cleanupBacklog) {
     static Counts of(List<Databases> shards) {
       return new Counts(
           perDatabase(shards, Database::size),
           perDatabase(shards, Database::expiring),
           shards.stream().mapToLong(Databases::expiredKeys).sum(),
+          shards.stream().mapToLong(each -> each.evictor().evictedKeys()).sum(),
           shards.stream().mapToLong(Databases::cleanupBacklog).sum());
     }
 

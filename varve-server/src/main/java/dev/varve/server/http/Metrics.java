@@ -74,7 +74,8 @@ final class Metrics {
             .gauge("keys.expiring", "Keys with an expiry time.", counts.expiring().get(db));
       }
     }
-    samples.counter("keys.expired", "Expired keys removed in the background.", counts.expired());
+    samples.counter("keys.expired", "Keys removed after they expired.", counts.expired());
+    samples.counter("keys.evicted", "Keys removed for maxmemory.", counts.evicted());
     samples.gauge("cleanup.backlog", "Deleted values that await cleanup.", counts.cleanupBacklog());
   }
 
