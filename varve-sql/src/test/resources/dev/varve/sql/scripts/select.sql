@@ -52,3 +52,7 @@ EXPLAIN (ANALYZE, FORMAT JSON, COSTS OFF) VALUES (1) => @varve [{"Plan": {"Node 
 EXPLAIN (VALUES (1)) => @varve Values  (rows=1)
 EXPLAIN (COLOUR) SELECT 1 => error 42601
 EXPLAIN (COSTS maybe) SELECT 1 => error 42601
+
+## Stars in VALUES
+SELECT v.* FROM (VALUES (1, 2)) t, LATERAL (VALUES (t.*), (3, 4)) v => 1|2; 3|4
+SELECT v.* FROM (VALUES (1, 2)) t, LATERAL (VALUES (t.*), (3)) v => error 42601

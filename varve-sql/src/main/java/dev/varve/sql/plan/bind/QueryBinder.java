@@ -122,17 +122,22 @@ final class QueryBinder {
   }
 
   private Relation values(Query.ValueRows values, Scope scope) {
-    int width = values.rows().getFirst().size();
+    Composites rowBinder = new Composites(binder, scope);
+    List<Expr> first = values.rows().getFirst();
+    boolean expands =
+        first.stream().anyMatch(e -> e instanceof Expr.Star || Composites.is(e, "fields"));
+    int width = expands ? binder.uncounted(() -> rowBinder.values(first)).size() : first.size();
     Binder.checkWidth(width, values.position());
     IntFunction<List<Scalar>> bind =
         index -> {
           List<Expr> row = values.rows().get(index);
-          if (row.size() != width) {
+          List<Scalar> bound = rowBinder.values(row);
+          if (bound.size() != width) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "the rows of VALUES have different lengths")
                 .at(row.getFirst().position());
           }
-          return new ExprBinder(binder, scope).bindAll(row);
+          return bound;
         };
     int count = values.rows().size();
     LongList lazy = values.rows() instanceof Reparsed ? new LongList(binder, count, bind) : null;
