@@ -119,7 +119,9 @@ final class ColumnTypes {
               "cannot be converted from " + from + " to " + type)
           .withHint("Give the new value with USING.");
     }
-    boolean widens = set.using() == null && widens(column.type(), type);
+    RowExpression using = conversions.get(position);
+    boolean widens =
+        (using == null || using.isColumn(position, type)) && widens(column.type(), type);
     rewrite |= !widens;
     draft.columns.set(
         position,

@@ -162,6 +162,6 @@ record ForeignKeyDefinitions(TableDraft draft) {
       return (child.kind() == SqlType.Kind.TIMESTAMPTZ)
           == (parent.kind() == SqlType.Kind.TIMESTAMPTZ);
     }
-    return child.isSame(parent);
+    return child.isSame(parent) || (child.isString() && parent.isString());
   }
 }

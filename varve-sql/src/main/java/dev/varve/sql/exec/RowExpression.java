@@ -75,6 +75,12 @@ public final class RowExpression {
     return Immutability.holds(value);
   }
 
+  /// Returns whether the expression is just a column, or its cast to a type.
+  public boolean isColumn(int position, SqlType type) {
+    return value.equals(layout.get(position))
+        || value.equals(Scalars.cast(layout.get(position), type));
+  }
+
   /// Like [#isImmutable], for the value converted to a type.
   public boolean isImmutableAs(SqlType type) {
     return Immutability.holds(Scalars.cast(value, type));

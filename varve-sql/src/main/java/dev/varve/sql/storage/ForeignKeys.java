@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces the foreign keys from and to one table during one statement.
@@ -253,10 +255,15 @@ final class ForeignKeys {
 
   /// Uses an index that starts with the foreign key's columns, or else scans the child table once.
   private List<Node> lockChildren(Required required, TableRows child) {
-    List<Integer> columns = required.reference().key().columns();
+    ForeignKey key = required.reference().key();
+    List<Integer> columns = key.columns();
+    Table parentTable = context.schema().table(key.parentId());
+    boolean exact =
+        IntStream.range(0, columns.size())
+            .noneMatch(i -> isLossy(child.table, key, parentTable, i));
     List<Node> found = new ArrayList<>();
     for (Index index : child.table.readableIndexes()) {
-      if (index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
+      if (exact && index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
         for (Removal parent : required.keys().values()) {
           KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
           if (range != null) {
@@ -313,11 +320,33 @@ final class ForeignKeys {
       SqlType from = child.columns().get(key.columns().get(i)).type();
       SqlType to = index.type(parent, i);
       if (!from.isSame(to) && !(from.isInteger() && to.isInteger())) {
-        byte[] converted = Keys.prefix(parent, index, Keys.pick(row, key.columns()));
+        byte[] converted = Keys.prefix(parent, index, asParent(child, key, parent, row));
         return converted != null ? converted : Keys.start(index.space()).toByteArray();
       }
     }
     return Keys.of(parent, index, row, key.columns());
+  }
+
+  private static Object[] asParent(
+      Table child, ForeignKey key, Table parent, @Nullable Object[] row) {
+    Object[] values = Keys.pick(row, key.columns());
+    for (int i = 0; i < values.length; i++) {
+      if (isLossy(child, key, parent, i)) {
+        values[i] =
+            Casts.convert(
+                values[i],
+                parent.index(key.parentIndexId()).type(parent, i).base().unconstrained());
+      }
+    }
+    return values;
+  }
+
+  /// Returns whether different values in a column of the child can refer to the same parent,
+  /// because they are rounded or lose their trailing spaces.
+  private static boolean isLossy(Table child, ForeignKey key, Table parent, int part) {
+    SqlType from = child.columns().get(key.columns().get(part)).type();
+    SqlType to = parent.index(key.parentIndexId()).type(parent, part);
+    return !from.isSame(to) && (to.isString() || (to.isFloat() && !from.isFloat()));
   }
 
   /// Returns whether a row violates a foreign key in the statement's snapshot.

@@ -90,7 +90,7 @@ public final class RowLocks {
     Object[] newRow = RowCodec.decode(rows.table, now);
     Object[] oldRow = RowCodec.decode(rows.table, then);
     return rows.table.indexes().stream()
-        .anyMatch(index -> index.unique() && TableRows.differ(oldRow, newRow, index.columns()));
+        .anyMatch(index -> index.isKey() && TableRows.differ(oldRow, newRow, index.columns()));
   }
 
   private boolean lockReferencedKeys(Node node) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
@@ -93,6 +94,9 @@ public final class TableVerifier {
         Object[] row = cursor.row();
         for (int i = 0; i < expected.length; i++) {
           expected[i] += hashEntries(table, indexes.get(i), cursor.key(), row);
+          if (indexes.get(i).index.deferral().deferrable() && isRepeated(indexes.get(i), row)) {
+            report(table, indexes.get(i).index.name(), "rows with a duplicate key", 1);
+          }
         }
         for (ForeignKey key : table.foreignKeys()) {
           if (key.validity() == Validity.VALID && ForeignKeys.isOrphan(context, table, key, row)) {
@@ -111,6 +115,18 @@ public final class TableVerifier {
       } else if (expected[i] != hashStored(index)) {
         countDifferences(table, indexes.get(i));
       }
+    }
+  }
+
+  /// The entries of a deferrable key can hold duplicates, but a commit must not leave any.
+  private boolean isRepeated(IndexKeys keys, Object[] row) {
+    byte[] key = keys.uniqueKey(context, row);
+    if (key == null) {
+      return false;
+    }
+    try (Entries entries = context.entries(keys.index.space(), KeyRange.prefix(key), false)) {
+      boolean first = entries.next();
+      return first && entries.next();
     }
   }
 

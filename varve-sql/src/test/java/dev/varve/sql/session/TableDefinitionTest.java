@@ -133,7 +133,8 @@ class TableDefinitionTest {
       run(session, "CREATE TABLE t AS SELECT * FROM plain");
       List<String> keys = List.of("a", "b NULLS FIRST", "(a + b) DESC NULLS LAST", "b DESC, a");
       List<String> orders =
-          List.of("", "b NULLS FIRST, ", "b DESC NULLS LAST, ", "b DESC, ", "a, ");
+          List.of(
+              "", "b NULLS FIRST, ", "b DESC NULLS LAST, ", "a + b DESC NULLS LAST, ", "a + b, ");
       for (int round = 0; round < 40; round++) {
         run(
             session,
@@ -149,7 +150,8 @@ class TableDefinitionTest {
                   + condition(random)
                   + " ORDER BY "
                   + orders.get(i % 5)
-                  + "id";
+                  + "id LIMIT "
+                  + (i % 2 == 0 ? 3 : 999);
           assertEquals(
               run(session, "SELECT id FROM plain" + rest),
               run(session, "SELECT id FROM t" + rest),

@@ -149,3 +149,43 @@ DELETE FROM days => error 23503
 TRUNCATE days => error 0A000
 TRUNCATE ONLY days CASCADE => ok
 SELECT count(*) FROM events => 0
+## foreign keys between kinds of text, domains and enums
+CREATE DOMAIN code AS text CHECK (VALUE <> '') => ok
+CREATE TYPE mood AS ENUM ('low', 'high') => ok
+CREATE TABLE p (fixed char(4) UNIQUE, free text UNIQUE, coded code UNIQUE, m mood UNIQUE, r real UNIQUE) => ok
+INSERT INTO p VALUES ('ab', 'cd', 'ef', 'low', 0.5) => ok 1
+CREATE TABLE c (a varchar(9) REFERENCES p (fixed) ON DELETE CASCADE, b char(3) REFERENCES p (free), c text REFERENCES p (coded), d code REFERENCES p (free), m mood REFERENCES p (m), n numeric REFERENCES p (r)) => ok
+CREATE INDEX ON c (b) => ok
+INSERT INTO c (a) VALUES ('ab'), ('ab  ') => ok 2
+INSERT INTO c (b, c, d, m, n) VALUES ('cd', 'ef', 'cd', 'low', 0.5) => ok 1
+INSERT INTO c (a) VALUES ('abc') => error 23503
+INSERT INTO c (b) VALUES ('c') => error 23503
+INSERT INTO c (c) VALUES ('') => error 23503
+INSERT INTO c (m) VALUES ('high') => error 23503
+INSERT INTO c (n) VALUES (0.25) => error 23503
+DELETE FROM p => error 23503
+UPDATE c SET c = NULL, d = NULL, m = NULL, n = NULL => ok 3
+DELETE FROM p => error 23503
+UPDATE c SET b = NULL => ok 3
+DELETE FROM p => ok 1
+SELECT count(*) FROM c => 1
+CREATE TABLE bad (m text REFERENCES p (m)) => error 42804
+## deferred checks with other writers
+CREATE TABLE p (id int PRIMARY KEY) => ok
+CREATE TABLE c (p int REFERENCES p INITIALLY DEFERRED, a int, b int, UNIQUE (a, b) INITIALLY DEFERRED) => ok
+INSERT INTO p VALUES (1) => ok 1
+INSERT INTO c VALUES (NULL, 1, 1) => ok 1
+BEGIN => ok
+DELETE FROM c => ok 1
+b: BEGIN => ok
+b: INSERT INTO c VALUES (NULL, 2, 2) => ok 1
+COMMIT => ok
+b: INSERT INTO c VALUES (1, 1, 1) => ok 1
+b: COMMIT => ok
+BEGIN => ok
+WITH gone AS (DELETE FROM p RETURNING id) INSERT INTO p SELECT id + 1 FROM gone => ok 1
+UPDATE c SET p = 2 => ok 2
+SET CONSTRAINTS public.c_p_fkey, c_a_b_key IMMEDIATE => ok
+ALTER TABLE c ADD note text => ok
+COMMIT => ok
+SELECT p, a FROM c ORDER BY a => 2|1; 2|2

@@ -51,3 +51,22 @@ SELECT a FROM t ORDER BY a DESC NULLS LAST LIMIT 4 => 3; 2; 1; NULL
 INSERT INTO t SELECT g, g FROM generate_series(10, 999) g => ok 990
 EXPLAIN SELECT a FROM t ORDER BY a DESC NULLS LAST LIMIT 1 => @varve <<.*using down.*>>
 SELECT pg_get_indexdef('low'::regclass), pg_get_indexdef('down'::regclass) => CREATE INDEX low ON public.t USING btree (b NULLS FIRST)|CREATE INDEX down ON public.t USING btree (a DESC NULLS LAST)
+## expressions on JSON, arrays and enums, in joins and for ordering
+CREATE TYPE state AS ENUM ('open', 'done') => ok
+CREATE TABLE docs (id int PRIMARY KEY, body jsonb, tags text[], s state, at timestamptz) => ok
+INSERT INTO docs SELECT g, jsonb_build_object('n', g, 'name', 'd' || g), ARRAY['t' || g % 3], CASE WHEN g % 100 = 0 THEN 'open' ELSE 'done' END::state FROM generate_series(1, 500) g => ok 500
+CREATE UNIQUE INDEX by_name ON docs ((body ->> 'name')) => ok
+CREATE INDEX by_number ON docs (((body ->> 'n')::int), (tags[1])) => ok
+CREATE INDEX waiting ON docs (id) WHERE s = 'open' => ok
+CREATE INDEX ON docs (coalesce(at, '-infinity'), md5(body::text), (id::text || 'x')) => ok
+CREATE INDEX ON docs ((s::text)) => error 42P17
+SELECT id FROM docs WHERE body ->> 'name' = 'd7' FOR UPDATE => 7
+SELECT id FROM docs WHERE body ->> 'name' LIKE 'd49_' AND id < 492 ORDER BY id => 490; 491
+SELECT id FROM docs WHERE (body ->> 'n')::int BETWEEN 3 AND 6 AND tags[1] = 't0' ORDER BY id => 3; 6
+SELECT d.id FROM (VALUES ('d1'), ('d2'), ('x')) v (name) JOIN docs d ON d.body ->> 'name' = v.name ORDER BY 1 => 1; 2
+EXPLAIN SELECT d.id FROM (VALUES ('d1'), ('d2')) v (name) JOIN docs d ON d.body ->> 'name' = v.name => @varve <<.*using by_name.*>>
+EXPLAIN SELECT id FROM docs WHERE s = 'open' ORDER BY id LIMIT 1 => @varve <<.*using waiting.*>>
+EXPLAIN SELECT id FROM docs ORDER BY body ->> 'name' LIMIT 1 => @varve <<.*using by_name.*>>
+SELECT id FROM docs ORDER BY body ->> 'name' DESC LIMIT 2 => 99; 98
+ALTER TYPE state RENAME VALUE 'open' TO 'new' => ok
+SELECT id FROM docs WHERE s = 'new' ORDER BY id LIMIT 2 => 100; 200

@@ -3,6 +3,8 @@ package dev.varve.sql.plan.optimize;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.storage.StatementContext;
@@ -16,6 +18,7 @@ final class ComputedIndexes {
   private final StatementContext context;
   private final FunctionRegistry functions;
   private final Map<Use, IndexExpressions> bound = new HashMap<>();
+  private final Map<Var, Scalar> definitions = new HashMap<>();
 
   ComputedIndexes(StatementContext context, FunctionRegistry functions) {
     this.context = context;
@@ -26,5 +29,27 @@ final class ComputedIndexes {
     return bound.computeIfAbsent(
         new Use(scan.columns().getLast(), index.id()),
         _ -> IndexExpressions.of(index, scan, context.schema(), functions));
+  }
+
+  /// Returns whether an index of the input may be in the order of computed columns. If so, notes
+  /// their expressions for [#column].
+  boolean mayOrder(Rel.Compute compute) {
+    Rel input = compute.input() instanceof Rel.Filter filter ? filter.input() : compute.input();
+    if (!(input instanceof Rel.Scan scan)
+        || scan.table().indexes().stream().noneMatch(Index::isComputed)) {
+      return false;
+    }
+    for (int i = 0; i < compute.columns().size(); i++) {
+      definitions.put(compute.columns().get(i), compute.values().get(i));
+    }
+    return true;
+  }
+
+  /// Returns a column that stands for an expression: the one that a goal sorts by, or a new one.
+  Var column(Scalar expression, Goal goal) {
+    return SortKey.columns(goal.order()).stream()
+        .filter(column -> expression.equals(definitions.get(column)))
+        .findFirst()
+        .orElseGet(() -> new Var("expression", expression.type()));
   }
 }

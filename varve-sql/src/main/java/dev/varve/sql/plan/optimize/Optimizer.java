@@ -237,6 +237,7 @@ public final class Optimizer {
             compute.input(),
             before,
             Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
+                    || estimates.computed.mayOrder(compute)
                 ? goal
                 : Goal.NONE);
     Rel plan = new Rel.Compute(input.plan(), compute.columns(), compute.values());

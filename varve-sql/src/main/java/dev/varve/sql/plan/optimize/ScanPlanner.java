@@ -174,7 +174,7 @@ final class ScanPlanner {
     }
     List<Var> key = new ArrayList<>();
     for (Scalar part : bound.key()) {
-      key.add(part instanceof Var column ? column : new Var("expression", part.type()));
+      key.add(part instanceof Var column ? column : estimates.computed.column(part, goal));
       for (int i = 0; !(part instanceof Var) && i < conditions.size(); i++) {
         restrictions.addAll(Restriction.on(part, key.getLast(), conditions.get(i), scan.columns()));
       }
