@@ -232,7 +232,9 @@ final class ProtocolTest {
             type::typeName);
         decoded++;
       } catch (SqlException e) {
-        assertTrue(e.state().code().matches("22...|0A000|54000"), e::toString);
+        // As in PostgreSQL, a malformed jsonpath is a syntax error.
+        boolean path = type.typeName().endsWith("jsonpath") && e.state().code().equals("42601");
+        assertTrue(path || e.state().code().matches("22...|0A000|54000"), e::toString);
       }
     }
     assertTrue(decoded > 2000);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The operators and functions that search a `jsonb` document or return a changed copy.
 final class JsonbFunctions {
-  /// The number of comparisons of array elements above which a hash table is built.
+  /// The number of comparisons of array elements above which identical ones are found by hashing.
   private static final long SCAN_MAX = 10_000;
 
   private JsonbFunctions() {}
@@ -75,12 +75,14 @@ final class JsonbFunctions {
 
   /// Only at the top does an array contain a bare scalar.
   private static boolean containsAtTop(Arguments a, Jsonb whole, Jsonb part) {
-    return part.shape().isScalar() ? asList(whole).contains(part) : contains(a, whole, part);
+    return (part.shape().isScalar() && whole.shape() == Shape.ARRAY)
+        ? inSomeElement(a, whole, part)
+        : contains(a, whole, part);
   }
 
   private static boolean contains(Arguments a, @Nullable Jsonb whole, Jsonb part) {
     if (whole == null || whole.shape() != part.shape() || part.shape().isScalar()) {
-      return part.equals(whole);
+      return whole != null && part.compareTo(whole) == 0;
     }
     Set<Jsonb> hashed = null;
     if (whole.shape() == Shape.ARRAY

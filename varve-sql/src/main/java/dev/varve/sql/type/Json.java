@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON document held as text. Documents are compared by their [compact][#compact] text.
+/// A JSON document held as text. SQL compares documents by their [compact][#compact] text.
 ///
 /// @param text valid JSON; use [#parse] or [#verbatim] for any other text
 public record Json(String text) implements JsonValue {
@@ -124,16 +124,6 @@ public record Json(String text) implements JsonValue {
     return text.indexOf('\\') >= 0
         ? JsonText.unquote(text)
         : text.substring(text.indexOf('"') + 1, text.lastIndexOf('"'));
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Json json && compact().equals(json.compact());
-  }
-
-  @Override
-  public int hashCode() {
-    return compact().hashCode();
   }
 
   @Override

@@ -18,6 +18,11 @@ final class JsonType extends DataType {
   }
 
   @Override
+  public Object hashKey(Object value) {
+    return ((Json) value).compact();
+  }
+
+  @Override
   public long memoryBytes(Object value) {
     return 16 + Values.memoryBytes(((Json) value).text());
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
@@ -277,14 +278,15 @@ public final class Jsonb implements JsonValue, Datum, Comparable<Jsonb> {
     return JsonbOrder.compare(this, other);
   }
 
+  /// Like `BigDecimal`, and unlike [#compareTo], this tells `1.0` from `1.00`.
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Jsonb jsonb && compareTo(jsonb) == 0;
+    return other instanceof Jsonb jsonb && compareBytes(this, jsonb) == 0;
   }
 
   @Override
   public int hashCode() {
-    return JsonbOrder.hash(this);
+    return ByteBuffer.wrap(bytes, start, byteSize()).hashCode();
   }
 
   @Override

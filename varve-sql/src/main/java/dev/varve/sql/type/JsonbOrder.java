@@ -4,7 +4,7 @@ import dev.varve.sql.type.JsonValue.Shape;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 
-/// The order of `jsonb` values, with a hash and an index key that agree with it.
+/// The order of `jsonb` values, with a key for indexes and hash tables that agrees with it.
 ///
 /// Values are ordered by their [Shape], containers next by their size, and then by their contents.
 /// As in PostgreSQL, an empty array that is the whole value comes before everything.
@@ -35,20 +35,6 @@ final class JsonbOrder {
       order = compareParts(a.child(i), b.child(i));
     }
     return order;
-  }
-
-  static int hash(Jsonb value) {
-    if (value.shape() == Shape.NUMBER) {
-      return value.number().stripTrailingZeros().hashCode();
-    }
-    int hash = value.bytes[value.start] & 0xf;
-    for (int i = value.start + 1; value.shape() == Shape.STRING && i < value.end; i++) {
-      hash = 31 * hash + value.bytes[i];
-    }
-    for (int i = 0; i < value.children(); i++) {
-      hash = 1_000_003 * hash + hash(value.child(i));
-    }
-    return hash;
   }
 
   /// Returns bytes whose unsigned order is that of the values. No key is a prefix of another.

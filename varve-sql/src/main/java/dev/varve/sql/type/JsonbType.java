@@ -39,6 +39,11 @@ public final class JsonbType extends DataType {
   }
 
   @Override
+  public Object hashKey(Object value) {
+    return ByteBuffer.wrap(JsonbOrder.key(jsonb(value)));
+  }
+
+  @Override
   public long memoryBytes(Object value) {
     return 48 + size(value);
   }

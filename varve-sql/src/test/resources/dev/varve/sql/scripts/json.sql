@@ -20,3 +20,4 @@ INSERT INTO t VALUES ('{"b":1,"\u0061":[1]}') => @varve error 23505
 SELECT j @> '{"a":[1]}', j ? 'a', j - 'a', j || '{"c":1}', j -> 'b' || 'x', jsonb_typeof(j), json_typeof(j::jsonb) FROM t WHERE j = '{"b":1,"a":[1]}' => @varve t|t|{"b": 1}|{"a": [1], "b": 1, "c": 1}|1x|object|object
 UPDATE t SET j = jsonb_set(j, '{b}', '2') WHERE j = '{"a":[1],"b":1}'::jsonb RETURNING j => @varve {"a": [1], "b": 2}
 SELECT 'is ' || '1'::jsonb, '[1,2]'::jsonb::vector => @varve is 1|[1,2]
+SELECT count(DISTINCT j) FROM (VALUES ('[1, 2]'::json), ('[1,2]')) t(j) => @varve 1

@@ -66,3 +66,10 @@ SELECT ARRAY['{"b":1, "a":2}'::jsonb], jsonb_build_array(VARIADIC ARRAY[1, 2]), 
 CREATE DOMAIN positive AS p CHECK ((VALUE).a > 0) => ok
 SELECT jsonb_populate_record(NULL::positive, '{"a":-1}') => error 23514
 SELECT r.a FROM jsonb_populate_recordset(NULL::positive, '[{"a":1}]') r => 1
+
+## Equal values keep their own spelling
+SELECT g, max(CASE WHEN g > 0 THEN '1.0'::jsonb END::text), max(CASE WHEN g > 0 THEN '1.00'::jsonb END::text), max(CASE WHEN g > 0 THEN '[ ]'::json END::text), max(CASE WHEN g > 0 THEN '[]'::json END::text) FROM generate_series(1, 1) g GROUP BY g => 1|1.0|1.00|[ ]|[]
+SELECT '[1.0]'::jsonb @> '1', '[1.0]'::jsonb @> '[1]', (SELECT count(DISTINCT j) FROM (VALUES ('[1]'::jsonb), ('[1.0]')) t(j)) => t|t|1
+CREATE TABLE t (j jsonb) => ok
+INSERT INTO t VALUES ('1.0'), ('1.00') => ok 2
+SELECT (SELECT j::text) FROM t => 1.0; 1.00
