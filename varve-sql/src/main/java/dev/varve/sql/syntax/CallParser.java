@@ -168,7 +168,7 @@ final class CallParser {
     in.acceptAny("leading", "trailing", "both");
     List<Expr> arguments = in.at("from") ? new ArrayList<>() : in.list(exprs::expression);
     if (in.accept("from")) {
-      arguments.addFirst(exprs.expression());
+      arguments.addAll(0, in.list(exprs::expression));
     }
     return new Expr.Call(name, arguments, at);
   }

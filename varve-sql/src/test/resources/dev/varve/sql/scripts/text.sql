@@ -20,6 +20,20 @@ SELECT count(*) FROM c JOIN (VALUES ('a'::char(9))) o(k) USING (k) => 1
 ALTER TABLE c ALTER v TYPE char(4) => ok
 SELECT v FROM c ORDER BY v => '    '; 'a   '; 'ab  '
 
+## Foreign keys between string types
+CREATE TABLE p (c char(3) UNIQUE, v varchar(3) UNIQUE) => ok
+CREATE TABLE r (v varchar(5) REFERENCES p (c) ON UPDATE CASCADE, c char(5) REFERENCES p (v) ON DELETE CASCADE) => ok
+CREATE INDEX ON r (v) => ok
+CREATE INDEX ON r (c) => ok
+INSERT INTO p VALUES ('a', 'x'), ('b', 'y') => ok 2
+INSERT INTO r VALUES ('a', 'y') => ok 1
+INSERT INTO r VALUES ('q', NULL) => error 23503
+DELETE FROM p WHERE c = 'a' => error 23503
+UPDATE p SET c = 'z' WHERE c = 'a' => ok 1
+SELECT v, c, trim(BOTH FROM 'xax', 'x') FROM r => z|'y    '|a
+DELETE FROM p WHERE v = 'y' => ok 1
+SELECT count(*) FROM r => 0
+
 ## name and "char"
 SELECT length(repeat('é', 40)::name), 'a'::name = 'a'::text, 'xyz'::"char", 65::"char", 'A'::"char"::int, 'é'::"char", 'a'::name || 'b', 'b'::name LIKE 'b%' => 31|t|x|A|65|\303|ab|t
 SELECT 'a'::name AS n, 'a'::"char" AS c => @types n name, c char
