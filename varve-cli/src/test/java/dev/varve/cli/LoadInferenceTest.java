@@ -58,10 +58,18 @@ final class LoadInferenceTest {
     db.sql("CREATE TABLE t (r real, d double precision, at timestamp, clock time)");
     Ran exact = db.csv("r,d\n0.1,0.30000000000000004\n16777216,1e+300\n");
     assertFalse(exact.err().contains("warning"), exact::toString);
-    expect(0, "'16777217' is stored as 16777216", db.csv("r\n16777217\n"));
+    expect(0, "'16777217' is stored as 1.6777216e+07", db.csv("r\n16777217\n"));
     expect(0, "is stored as 9.007199254740992e+15", db.csv("d\n9007199254740993\n"));
-    expect(0, "is stored as 10:00:00.123456", db.csv("clock\n10:00:00.123456789\n"));
+    expect(0, "is stored as 10:00:00.123457", db.csv("clock\n10:00:00.123456789\n"));
     expect(0, "is stored as 2026-01-02 08:00:00", db.csv("at\n2026-01-02T10:00:00+02:00\n"));
+  }
+
+  @Test
+  void a_date_column_takes_no_guess_and_no_relative_date() {
+    db.sql("CREATE TABLE t (day date, at timestamp)");
+    expect(1, "rejected 2", db.csv("day\n1/2/3\ntoday\ninfinity\n"));
+    expect(0, "loaded 1", db.csv("at\n2026-01-02 10:00 Europe/Berlin\n"));
+    assertEquals("{'day':'infinity','at':null} {'day':null,'at':'2026-01-02 09:00:00'}", db.rows());
   }
 
   @Test

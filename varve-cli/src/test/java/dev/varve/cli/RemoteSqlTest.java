@@ -65,6 +65,9 @@ final class RemoteSqlTest {
             List.of("SELECT * FROM t", "--csv"),
             List.of("SELECT j::jsonb, s::char(4) FROM t", "--json"),
             List.of("SELECT * FROM generate_series(1, 3000)", "--csv"),
+            List.of(
+                "SET timezone = 'Asia/Tokyo'; SET DateStyle = German; SELECT to_timestamp(0),"
+                    + " ARRAY[to_timestamp(0)], date 'infinity', 'NaN'::numeric"),
             List.of("SELECT 1;\nSELECT missing FROM t"),
             List.of("BEGIN; DELETE FROM t"),
             List.of("SELECT count(*) FROM t"))) {

@@ -129,4 +129,13 @@ Code;Unit Price;Day;Phone;Big;Ok
     }
     expect(3, "missing entries: 1", run("", "verify", "--deep"));
   }
+
+  @Test
+  void values_are_shown_in_the_zone_and_style_of_the_session() {
+    try (Loads loads = new Loads()) {
+      String query = "SET timezone = 'Asia/Tokyo'; SET DateStyle = German; SELECT to_timestamp(0)";
+      Loads.expect(0, "01.01.1970 09:00:00 JST", loads.run("sql", query));
+      assertEquals("{'n':'NaN'}", loads.sql("SELECT 'NaN'::numeric AS n"));
+    }
+  }
 }

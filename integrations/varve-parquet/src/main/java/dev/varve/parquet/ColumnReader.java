@@ -3,6 +3,7 @@ package dev.varve.parquet;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.Scalars.Decoder;
 import dev.varve.parquet.Scalars.Mapping;
+import dev.varve.sql.load.FileValues;
 import dev.varve.sql.load.Rounding;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Json;
@@ -133,7 +134,8 @@ final class ColumnReader {
   private @Nullable Object convert(Object decoded) {
     if (decoded instanceof Temporal time
         && time.isSupported(ChronoField.NANO_OF_SECOND)
-        && time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0) {
+        && time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0
+        && !time.equals(Values.of(time))) {
       if (target.kind() == Kind.TEXT) {
         return time.toString();
       }
@@ -141,9 +143,9 @@ final class ColumnReader {
     }
     Object exact = Objects.requireNonNull(Values.of(decoded));
     if (exact instanceof String || exact instanceof Json) {
-      exact = Casts.convert(exact, target.unconstrained());
+      exact = FileValues.parse(exact, target);
     }
-    Object stored = Casts.convert(exact, target);
+    Object stored = FileValues.convert(exact, target);
     if (stored != exact
         && !target.isFloat()
         && SqlType.common(Values.typeOf(exact), target) != null

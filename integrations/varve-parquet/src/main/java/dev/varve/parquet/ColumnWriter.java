@@ -11,7 +11,10 @@ import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.INT64;
 
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Point;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
@@ -52,12 +55,13 @@ final class ColumnWriter {
 
   /// Returns whether an exact Parquet type can be chosen only after [#observe] saw all values.
   boolean dependsOnValues() {
-    return type.equals(SqlType.DECIMAL);
+    return type.kind() == SqlType.Kind.DECIMAL
+        && (type.precision() == 0 || type.scale() < 0 || type.scale() > type.precision());
   }
 
   void observe(@Nullable Object value) {
-    if (value instanceof Number number && type.equals(SqlType.DECIMAL)) {
-      BigDecimal decimal = Casts.decimal(number);
+    if (value instanceof Number number && dependsOnValues()) {
+      BigDecimal decimal = finite(number);
       integerDigits = Math.max(integerDigits, decimal.precision() - decimal.scale());
       scale = Math.max(scale, decimal.scale());
     }
@@ -68,17 +72,27 @@ final class ColumnWriter {
       case BOOLEAN -> plain(BOOLEAN, null, (out, v) -> out.addBoolean((Boolean) v));
       case SMALLINT -> int32(LogicalTypeAnnotation.intType(16, true));
       case INTEGER -> int32(null);
-      case DATE -> int32(LogicalTypeAnnotation.dateType());
+      // As in DuckDB, the infinities are the largest number and its negation.
+      case DATE ->
+          plain(
+              INT32,
+              LogicalTypeAnnotation.dateType(),
+              (out, v) ->
+                  out.addInteger(
+                      Math.clamp(type.toLong(v), -Integer.MAX_VALUE, Integer.MAX_VALUE)));
       case BIGINT -> int64(null);
       case TIME -> int64(LogicalTypeAnnotation.timeType(false, MICROS));
-      case TIMESTAMP -> int64(LogicalTypeAnnotation.timestampType(false, MICROS));
-      case TIMESTAMPTZ -> int64(LogicalTypeAnnotation.timestampType(true, MICROS));
+      case TIMESTAMP, TIMESTAMPTZ ->
+          plain(
+              INT64,
+              LogicalTypeAnnotation.timestampType(type.kind() == SqlType.Kind.TIMESTAMPTZ, MICROS),
+              (out, v) -> out.addLong(Math.max(type.toLong(v), -Long.MAX_VALUE)));
       case REAL -> plain(FLOAT, null, (out, v) -> out.addFloat(((Number) v).floatValue()));
       case DOUBLE -> plain(DOUBLE, null, (out, v) -> out.addDouble(((Number) v).doubleValue()));
       case DECIMAL ->
-          type.precision() > 0
-              ? decimal(type.precision(), type.scale())
-              : decimal(Math.max(PORTABLE_DIGITS, integerDigits + scale), scale);
+          dependsOnValues()
+              ? decimal(Math.max(PORTABLE_DIGITS, integerDigits + scale), scale)
+              : decimal(type.precision(), type.scale());
       case TEXT, JSON, NULL, OTHER ->
           text(
               type.isJson()
@@ -130,13 +144,22 @@ final class ColumnWriter {
   private Encoding decimal(int precision, int digitsAfterPoint) {
     LogicalTypeAnnotation logical = LogicalTypeAnnotation.decimalType(digitsAfterPoint, precision);
     if (precision <= LONG_DIGITS) {
-      return int64(logical);
+      return plain(INT64, logical, (out, v) -> out.addLong(type.toLong(finite(v))));
     }
     int length = BigInteger.TEN.pow(precision).bitLength() / Byte.SIZE + 1;
     return fixed(
-        length,
-        logical,
-        v -> widen(Casts.decimal((Number) v).setScale(digitsAfterPoint).unscaledValue(), length));
+        length, logical, v -> widen(finite(v).setScale(digitsAfterPoint).unscaledValue(), length));
+  }
+
+  private BigDecimal finite(Object number) {
+    BigDecimal decimal = Casts.decimal((Number) number);
+    if (!Decimals.isFinite(decimal)) {
+      throw new SqlException(
+          SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+          "column %s holds %s, which a Parquet decimal cannot; cast it to double precision or text"
+              .formatted(name, Values.toText(decimal)));
+    }
+    return decimal;
   }
 
   private static byte[] widen(BigInteger value, int length) {

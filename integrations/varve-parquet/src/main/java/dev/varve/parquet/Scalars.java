@@ -3,6 +3,7 @@ package dev.varve.parquet;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
@@ -63,7 +64,7 @@ final class Scalars {
               SqlType.decimal(decimal.getPrecision(), decimal.getScale()),
               (g, f, i) -> new BigDecimal(unscaled(raw.read(g, f, i)), decimal.getScale()));
       case DateLogicalTypeAnnotation _ ->
-          new Mapping(SqlType.DATE, (g, f, i) -> LocalDate.ofEpochDay(g.getInteger(f, i)));
+          new Mapping(SqlType.DATE, (g, f, i) -> date(g.getInteger(f, i)));
       case TimeLogicalTypeAnnotation time ->
           new Mapping(
               SqlType.TIME,
@@ -116,12 +117,23 @@ final class Scalars {
 
   private static Mapping timestamp(TimestampLogicalTypeAnnotation type) {
     ChronoUnit unit = unit(type.getUnit());
-    return type.isAdjustedToUTC()
-        ? new Mapping(SqlType.TIMESTAMPTZ, (g, f, i) -> Instant.EPOCH.plus(g.getLong(f, i), unit))
-        : new Mapping(
-            SqlType.TIMESTAMP,
-            (g, f, i) ->
-                LocalDateTime.ofInstant(Instant.EPOCH.plus(g.getLong(f, i), unit), ZoneOffset.UTC));
+    SqlType result = type.isAdjustedToUTC() ? SqlType.TIMESTAMPTZ : SqlType.TIMESTAMP;
+    return new Mapping(
+        result,
+        (g, f, i) -> {
+          long count = g.getLong(f, i);
+          if (Math.abs(count) == Long.MAX_VALUE) {
+            return DateTimes.of(count > 0 ? DateTimes.INFINITY : DateTimes.MINUS_INFINITY, result);
+          }
+          Instant time = Instant.EPOCH.plus(count, unit);
+          return type.isAdjustedToUTC() ? time : LocalDateTime.ofInstant(time, ZoneOffset.UTC);
+        });
+  }
+
+  private static LocalDate date(int days) {
+    return Math.abs(days) != Integer.MAX_VALUE
+        ? LocalDate.ofEpochDay(days)
+        : days > 0 ? LocalDate.MAX : LocalDate.MIN;
   }
 
   private static LocalDateTime int96(ByteBuffer bytes) {
@@ -132,9 +144,12 @@ final class Scalars {
   }
 
   private static LocalTime time(Duration sinceMidnight) {
+    if (sinceMidnight.equals(Duration.ofDays(1))) {
+      return LocalTime.MAX;
+    }
     if (sinceMidnight.isNegative() || sinceMidnight.toDays() > 0) {
       throw new SqlException(
-          SqlState.DATETIME_FIELD_OVERFLOW, "a time must be at least 00:00 and less than 24:00");
+          SqlState.DATETIME_FIELD_OVERFLOW, "a time must be between 00:00 and 24:00");
     }
     return LocalTime.MIDNIGHT.plus(sinceMidnight);
   }

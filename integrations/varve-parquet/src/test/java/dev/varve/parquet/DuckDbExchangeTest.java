@@ -150,10 +150,10 @@ class DuckDbExchangeTest {
     load(
         """
         FROM (VALUES (TIMESTAMP_NS '2026-01-01 00:00:00.000000001', DATE '2026-01-01'),
-          (NULL, DATE 'infinity'), (NULL, DATE '2026-01-02')) v(ns, d)
+          (NULL, DATE '5877641-01-01'), (NULL, DATE '-infinity')) v(ns, d)
         """,
         "");
-    assertEquals(List.of("null|2026-01-02"), db.sql("SELECT * FROM t"));
+    assertEquals(List.of("null|-infinity"), db.sql("SELECT * FROM t"));
     assertTrue(
         db.rejected.get(0).matches("1: column ns: .* has nanoseconds.*"), db.rejected.get(0));
     assertTrue(db.rejected.get(1).startsWith("2: column d: date out of range"), db.rejected.get(1));

@@ -69,6 +69,26 @@ class ParquetTest {
   }
 
   @Test
+  void infinities_and_unusual_scales_survive_or_are_rejected() throws IOException {
+    db.sql(
+        "CREATE TABLE t (d date, ts timestamp, tz timestamptz, c time, a numeric(3, -2), b"
+            + " numeric(2, 5))",
+        "INSERT INTO t VALUES ('infinity', '-infinity', 'infinity', '24:00', 12300, 0.00012),"
+            + " ('-infinity', '0044-03-15 BC', '-infinity', '00:00', 0, 0)");
+    load(export("SELECT * FROM t"), "copy");
+    assertEquals(db.sql("SELECT * FROM t"), db.sql("SELECT * FROM copy"));
+    assertFails(SqlException.class, "holds NaN", () -> export("SELECT 'NaN'::numeric(4, 1)"));
+    assertFails(SqlException.class, "holds Infinity", () -> export("SELECT 'inf'::numeric"));
+  }
+
+  @Test
+  void floats_keep_their_digits_in_a_numeric_column() throws IOException {
+    db.sql("CREATE TABLE t (n numeric)");
+    load(export("SELECT 0.1::float8 + 0.2 AS n"), "t");
+    assertEquals(List.of("0.30000000000000004"), db.sql("SELECT n FROM t"));
+  }
+
+  @Test
   void values_beyond_the_usual_parquet_types_stay_exact() throws IOException {
     db.sql(
         "CREATE TABLE t (n NUMERIC, i INTERVAL)",

@@ -2,6 +2,7 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.load.FileValues;
 import dev.varve.sql.load.Rounding;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Interval;
@@ -235,7 +236,7 @@ final class ColumnProfile {
     }
     Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
     try {
-      Object exact = parsed != null ? parsed : Casts.convert(text, type.unconstrained());
+      Object exact = parsed != null ? parsed : FileValues.parse(text, type);
       Object stored = Casts.convert(exact, type);
       if (stored != exact && !type.isFloat() && Values.compare(stored, exact) != 0) {
         throw new SqlException(

@@ -8,6 +8,7 @@ import dev.varve.cli.text.Escapes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -33,8 +34,10 @@ public final class ResultPrinter {
   private final Console console;
   private final SqlResult result;
   private final List<ResultColumn> columns;
+  private final TypeContext formats;
 
-  ResultPrinter(Console console, SqlResult result) {
+  ResultPrinter(Console console, SqlResult result, TypeContext formats) {
+    this.formats = formats;
     this.console = console;
     this.result = result;
     columns = result.columns();
@@ -53,7 +56,7 @@ public final class ResultPrinter {
   }
 
   private String text(Object[] row, int column) {
-    return Values.toText(row[column], columns.get(column).type());
+    return Values.toText(row[column], columns.get(column).type(), formats);
   }
 
   private String[] cells(IntFunction<String> cell) {

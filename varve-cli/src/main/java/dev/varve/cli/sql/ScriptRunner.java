@@ -101,7 +101,7 @@ public final class ScriptRunner implements AutoCloseable {
     try (SqlResult result = session.execute(command)) {
       // Only the result shows what an EXECUTE returns.
       if (command.returnsRows() || !result.columns().isEmpty()) {
-        new ResultPrinter(console, result).print(format);
+        new ResultPrinter(console, result, session.formats()).print(format);
       } else if (format == ResultPrinter.Format.TABLE) {
         boolean counts = command.statement() instanceof Statement.Dml || result.updateCount() > 0;
         console.note(counts ? Amounts.count(result.updateCount(), "row") + " changed" : "OK");

@@ -8,6 +8,7 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.TypeContext;
 import java.util.List;
 import java.util.Set;
 
@@ -26,6 +27,9 @@ public interface SqlTarget extends AutoCloseable {
 
   /// Returns whether a transaction is open.
   boolean inTransaction();
+
+  /// Returns the session's time zone and styles.
+  TypeContext formats();
 
   /// Returns the names of the functions, for completion.
   Set<String> functions();
@@ -56,6 +60,11 @@ public interface SqlTarget extends AutoCloseable {
     }
 
     @Override
+    public TypeContext formats() {
+      return session.settings();
+    }
+
+    @Override
     public Set<String> functions() {
       return database.functions().names();
     }
@@ -81,6 +90,11 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public boolean inTransaction() {
       return session.inTransaction();
+    }
+
+    @Override
+    public TypeContext formats() {
+      return session.formats();
     }
 
     @Override

@@ -6,10 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.server.reply.Reply;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class RemoteSql implements AutoCloseable {
   private final Requests requests;
   private final long id;
   private boolean inTransaction;
+  private Settings formats = new Settings();
 
   /// Connects and logs in, as [RemoteStore#over] does. [#cancel] opens a second connection.
   public RemoteSql(Supplier<RespClient> connect, @Nullable String user, String password) {
@@ -59,7 +62,17 @@ public final class RemoteSql implements AutoCloseable {
     }
     List<Reply> page = Requests.items(Requests.succeeded(reply));
     inTransaction = Requests.number(page.get(4)) == 1;
+    formats = new Settings();
+    List<Reply> changed = page.size() > 5 ? Requests.items(page.get(5)) : List.of();
+    for (int i = 0; i < changed.size(); i += 2) {
+      formats.start(Requests.text(changed.get(i)), Requests.text(changed.get(i + 1)));
+    }
     return page;
+  }
+
+  /// Returns the session's time zone and styles, as of its last statement.
+  public TypeContext formats() {
+    return formats;
   }
 
   private final class Pages implements SqlResult {

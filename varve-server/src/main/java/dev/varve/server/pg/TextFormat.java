@@ -9,17 +9,10 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.HexFormat;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values from and to PostgreSQL's text format.
 final class TextFormat {
-  /// PostgreSQL ignores an offset on a type without a time zone, and pgJDBC always sends one.
-  private static final Pattern OFFSET =
-      Pattern.compile("(.*(?::\\d\\d|\\.\\d+|-\\d\\d )) ?(?:Z|[+-]\\d\\d(?::?\\d\\d){0,2})");
-
-  private static final int DATE_CHARS_MAX = 64;
   private static final int LARGE_BYTES = 32 << 10;
 
   private TextFormat() {}
@@ -56,14 +49,6 @@ final class TextFormat {
       return Casts.convert(number, type);
     }
     String text = Utf8.decode(bytes, offset, length);
-    boolean local =
-        type.kind() == SqlType.Kind.TIMESTAMP
-            || type.kind() == SqlType.Kind.DATE
-            || type.kind() == SqlType.Kind.TIME;
-    if (local && length <= DATE_CHARS_MAX) {
-      Matcher zoned = OFFSET.matcher(text);
-      text = zoned.matches() ? zoned.group(1) : text;
-    }
     return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
   }
 

@@ -8,9 +8,13 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Setting;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +31,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe; [#run] and [#next] block
 public final class ScriptSession implements AutoCloseable {
+  /// The settings that a page lists unless they have their defaults, for showing its values.
+  private static final List<Setting<?>> FORMATS =
+      List.of(
+          SettingTable.TIME_ZONE,
+          SettingTable.DATE_STYLE,
+          SettingTable.INTERVAL_STYLE,
+          SettingTable.EXTRA_FLOAT_DIGITS);
+
   private static final int PAGE_ROWS = 1000;
   private static final int PAGE_BYTES = 128 << 10;
 
@@ -156,26 +168,48 @@ public final class ScriptSession implements AutoCloseable {
         List<Reply> cells = new ArrayList<>();
         for (int i = 0; i < row.length; i++) {
           byte[] text =
-              row[i] == null ? null : Values.toText(row[i], columns.get(i).type()).getBytes(UTF_8);
+              row[i] == null ? null : text(row[i], columns.get(i).type(), open).getBytes(UTF_8);
           bytes += 16 + (text == null ? 0 : text.length);
           cells.add(Reply.bulk(text));
         }
         rows.add(Reply.array(cells));
       }
     }
-    return Reply.array(
-        Reply.array(
-            columns.stream()
-                .map(
-                    column ->
-                        Reply.array(
-                            Reply.bulk(column.name().getBytes(UTF_8)),
-                            Reply.bulk(releasedKind(column.type()).name())))
-                .toList()),
-        Reply.array(rows),
-        Reply.of(current.updateCount()),
-        Reply.of(more),
-        Reply.of(open.inTransaction()));
+    List<Reply> page =
+        new ArrayList<>(
+            List.of(
+                Reply.array(
+                    columns.stream()
+                        .map(
+                            column ->
+                                Reply.array(
+                                    Reply.bulk(column.name().getBytes(UTF_8)),
+                                    Reply.bulk(releasedKind(column.type()).name())))
+                        .toList()),
+                Reply.array(rows),
+                Reply.of(current.updateCount()),
+                Reply.of(more),
+                Reply.of(open.inTransaction())));
+    Settings settings = open.settings();
+    Settings defaults = new Settings();
+    List<Reply> formats = new ArrayList<>();
+    for (Setting<?> setting : FORMATS) {
+      if (!settings.get(setting).equals(defaults.get(setting))) {
+        formats.add(Reply.bulk(setting.name().getBytes(UTF_8)));
+        formats.add(Reply.bulk(settings.show(setting).getBytes(UTF_8)));
+      }
+    }
+    if (!formats.isEmpty()) {
+      page.add(Reply.array(formats));
+    }
+    return Reply.array(page);
+  }
+
+  /// The client reads values of a released kind back, so only the others are written as it shows
+  /// them.
+  private static String text(Object value, SqlType type, SqlClient open) {
+    return Values.toText(
+        value, type, releasedKind(type) == type.kind() ? TypeContext.DEFAULT : open.settings());
   }
 
   private void closeResult() {

@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -28,6 +29,7 @@ public record Json(String text) implements JsonValue {
       case null -> new Json("null");
       case JsonValue json -> new Json(new Json(json.toString()).compact());
       case Double d when !Double.isFinite(d) -> of(d.toString());
+      case BigDecimal d when !Decimals.isFinite(d) -> of(Decimals.toText(d));
       case Boolean _, Number _, float[] _ -> new Json(Values.toText(value));
       default -> new Json(appendQuoted(new StringBuilder(), Values.toText(value)).toString());
     };
