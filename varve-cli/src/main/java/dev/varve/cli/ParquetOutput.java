@@ -12,14 +12,12 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
-import dev.varve.sql.type.Names;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +37,7 @@ final class ParquetOutput {
   }
 
   private static String selectAll(Schema schema, String name) {
-    boolean exact = schema.findTable(name) != null || schema.findView(name) != null;
-    return "SELECT * FROM " + Names.quote(exact ? name : name.toLowerCase(Locale.ROOT));
+    return "SELECT * FROM " + schema.typedName(name).sql();
   }
 
   /// @param script null for the shell

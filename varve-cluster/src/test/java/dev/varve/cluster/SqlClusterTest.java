@@ -63,9 +63,13 @@ final class SqlClusterTest {
       without(0)
           .forEach(node -> running.add(SqlNodes.start(nodes.path(node), nodes.ports.get(node))));
       ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.onLeader(
+          "DROP SCHEMA IF EXISTS app CASCADE; CREATE SCHEMA app; CREATE TYPE app.e AS ENUM ('x');"
+              + " CREATE TABLE app.t AS SELECT 'x'::app.e");
       int first = nodes.awaitLeader(ALL);
       try (Connection old = nodes.connect(first)) {
         try {
+          SqlNodes.run(old, "CREATE TEMP VIEW mine AS SELECT * FROM app.t");
           SqlNodes.run(old, "BEGIN; INSERT INTO log VALUES (1)");
         } catch (SQLException e) {
           assertTrue(e.getSQLState().matches("57P01|25006"), e::toString);
@@ -75,6 +79,9 @@ final class SqlClusterTest {
             SQLException.class, () -> SqlNodes.run(old, "INSERT INTO log VALUES (2); COMMIT"));
       }
       assertEquals("", nodes.onLeader("SELECT * FROM log"));
+      assertEquals("x", nodes.onLeader("SELECT * FROM app.t"));
+      // The former leader's temporary view would prevent this.
+      nodes.onLeader("DROP TABLE IF EXISTS app.t");
       nodes.checkIndexes();
       nodes.onLeader(
           "ALTER TABLE docs ADD IF NOT EXISTS extra INT DEFAULT 7; INSERT INTO docs (body, n)"

@@ -122,15 +122,7 @@ public final class SqlClient implements Caller, AutoCloseable {
 
   /// Parses one statement, or finds it among those used recently.
   public Command prepare(String sql) {
-    try {
-      return parse(sql);
-    } catch (SqlException e) {
-      String rewritten = ToolQueries.rewrite(sql);
-      if (rewritten.equals(sql)) {
-        throw e;
-      }
-      return parse(rewritten);
-    }
+    return parse(ToolQueries.rewrite(sql));
   }
 
   private Command parse(String sql) {

@@ -3,9 +3,10 @@ package dev.varve.server.sql;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Rewrites the catalog queries of psql and pgJDBC that use arrays, which Varve does not have.
+/// Rewrites the catalog queries of psql and pgJDBC that need what `pg_catalog` lacks: some tables,
+/// and columns that are arrays instead of text.
 ///
-/// It sees only short statements that name `pg_catalog` and that the parser has rejected.
+/// It changes only short queries that name `pg_catalog`.
 final class ToolQueries {
   private static final int LENGTH_MAX = 16_384;
   private static final String NO_ROWS = "SELECT NULL WHERE false";
@@ -30,8 +31,6 @@ final class ToolQueries {
           new Rule(
               "pg_catalog\\.array_to_string\\(ARRAY\\(\\s+SELECT attname .*AS \"Policies\"",
               "NULL AS \"Column privileges\", NULL AS \"Policies\""),
-          // getSchemas
-          new Rule("\\(pg_catalog\\.current_schemas\\(true\\)\\)\\[1]", "'pg_catalog'"),
           // getPrimaryKeys
           new Rule(
               "\\(" + EXPAND + "\\)\\.n AS KEY_SEQ", "pg_array_position($1, a.attnum) AS KEY_SEQ"),
@@ -54,7 +53,9 @@ final class ToolQueries {
   /// Returns the statement itself if it is no such query.
   static String rewrite(String sql) {
     String rewritten = sql;
-    if (sql.length() <= LENGTH_MAX && sql.contains("pg_catalog.")) {
+    if (sql.length() <= LENGTH_MAX
+        && sql.contains("pg_catalog.")
+        && sql.stripLeading().regionMatches(true, 0, "select", 0, 6)) {
       for (Rule rule : RULES) {
         rewritten = rule.pattern().matcher(rewritten).replaceAll(rule.replacement());
       }

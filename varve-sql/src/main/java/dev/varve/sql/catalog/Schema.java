@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -284,6 +285,22 @@ public final class Schema {
   /// Returns an entry's schema and name as SQL text.
   public String qualifiedName(Entry entry) {
     return Parser.quote(namespace(entry).name()) + "." + Parser.quote(entry.name());
+  }
+
+  /// Reads a relation's name as it is typed on a command line: exactly if a relation has it,
+  /// otherwise in lower case. Text before a dot is the schema.
+  public Name typedName(String text) {
+    Name exact = new Name(text, -1);
+    if (findRelation(exact) != null) {
+      return exact;
+    }
+    exact = split(text);
+    return findRelation(exact) != null ? exact : split(text.toLowerCase(Locale.ROOT));
+  }
+
+  private static Name split(String text) {
+    int dot = text.indexOf('.');
+    return new Name(dot < 0 ? null : text.substring(0, dot), text.substring(dot + 1), -1);
   }
 
   /// Returns the table with this name, or null.

@@ -10,9 +10,11 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Relates catalog entries to the types that they define: enums, composite types, domains, and the
@@ -71,16 +73,27 @@ public final class UserTypes {
 
   /// Returns whether a type is the one that an entry defines, or is built from it.
   public static boolean contains(SqlType type, int id) {
-    if (id(type) == id) {
+    return anyPart(type, part -> id(part) == id);
+  }
+
+  /// Returns whether a type, or any type that it is built from, passes a test.
+  public static boolean anyPart(SqlType type, Predicate<SqlType> test) {
+    return anyPart(type, test, new HashSet<>());
+  }
+
+  /// Each named row type is searched once, since a few of them can describe a huge tree.
+  private static boolean anyPart(SqlType type, Predicate<SqlType> test, Set<Integer> seen) {
+    if (test.test(type)) {
       return true;
     }
     if (type.domain() != null) {
-      return contains(type.domain().base(), id);
+      return anyPart(type.domain().base(), test, seen);
     }
     return type.isArray()
-        ? contains(type.element(), id)
+        ? anyPart(type.element(), test, seen)
         : type.definition() instanceof RowType row
-            && row.fields().stream().anyMatch(field -> contains(field.type(), id));
+            && (row.isAnonymous() || seen.add(id(type)))
+            && row.fields().stream().anyMatch(field -> anyPart(field.type(), test, seen));
   }
 
   /// Returns what a column of a type depends on.

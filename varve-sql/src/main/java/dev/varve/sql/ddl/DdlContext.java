@@ -84,9 +84,11 @@ record DdlContext(
       return;
     }
     if (!old.name().equals(entry.name()) || old.namespace() != entry.namespace()) {
+      new Dependents(this).refine(entry.id());
       StoredExpressions.followRename(this, entry);
     }
     if (TypeChanges.differ(old, entry)) {
+      new Dependents(this).refine(entry.id());
       new TypeChanges(this).propagate(before, entry.id());
     }
   }

@@ -4,7 +4,6 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -46,8 +45,9 @@ record Dependents(DdlContext ddl) {
     List<Entry> views = new ArrayList<>();
     for (int id : ddl.schema().catalog().dependents(table.id()).keySet()) {
       try {
-        if (ddl.schema().entry(id).definition() instanceof View view) {
-          var _ = new Binder(ddl.schema(), ddl.functions(), List.of()).refine(view.query());
+        Entry entry = ddl.schema().entry(id);
+        if (entry.query() != null) {
+          var _ = new Binder(ddl.schema(), ddl.functions(), List.of()).width(entry);
         }
       } catch (SqlException e) {
         if (e.state() == SqlState.GROUPING_ERROR) {
@@ -105,7 +105,7 @@ record Dependents(DdlContext ddl) {
     return users;
   }
 
-  /// Finds out which columns of a relation the released views on it use, before those change.
+  /// Finds out where the released views on a relation name it, and which of its columns they use.
   void refine(int id) {
     for (int dependent : ddl.schema().catalog().dependents(id).keySet()) {
       new Views(ddl).makeExact(ddl.schema().entry(dependent));

@@ -47,8 +47,8 @@ record TypeChanges(DdlContext ddl) {
       }
     }
     if (entry.kind().isType()) {
-      // This enforces the limit on nesting.
-      var _ = UserTypes.of(entry.definition());
+      // This enforces the limit on nesting, also for the array type in `pg_type`.
+      var _ = UserTypes.of(entry.definition()).array();
     }
   }
 
@@ -173,6 +173,7 @@ record TypeChanges(DdlContext ddl) {
         ddl.editor().lock(table);
         fresh = fresh.with(withMissingValuesOf(table, (Table) fresh.definition(), typeId));
       }
+      requireStorable(fresh);
       ddl.editor().set(ddl.schema().with(fresh));
       affected.add(old.id());
       if (embeds(old.definition(), typeId)) {

@@ -101,8 +101,11 @@ record TypeDefinitions(DdlContext ddl) {
     Map<String, BigDecimal> ranks = type.ranks();
     List<EnumValue> values = type.labels().values();
     if (change instanceof TypeCommand.RenameLabel rename) {
-      put(ranks, rename.to(), values.get(position(type, rename.label())).rank());
-      ranks.remove(rename.label());
+      BigDecimal rank = values.get(position(type, rename.label())).rank();
+      if (!rename.to().equals(rename.label())) {
+        ranks.remove(rename.label());
+      }
+      put(ranks, rename.to(), rank);
       new LabelRename(ddl, entry, rename.label(), rename.to())
           .apply(new Enumeration(type.id(), type.name(), ranks));
       return;
@@ -140,7 +143,7 @@ record TypeDefinitions(DdlContext ddl) {
           SqlState.INVALID_NAME,
           "an enum label may have at most " + EnumType.LABEL_BYTES_MAX + " bytes");
     }
-    if (ranks.size() > LABELS_MAX || rank.scale() > RANK_DIGITS_MAX) {
+    if (ranks.size() >= LABELS_MAX || rank.scale() > RANK_DIGITS_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "an enum may have %d labels, and %d that were added at the same place"

@@ -7,7 +7,6 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
@@ -19,6 +18,7 @@ import dev.varve.sql.syntax.CatalogCommand.Persistence;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
@@ -101,11 +101,17 @@ record Views(DdlContext ddl) {
         : new Binder(ddl.schema(), ddl.functions(), List.of()).resolve(neutral);
   }
 
-  /// Finds out which columns a released view uses.
+  /// Finds out which columns a released view uses. If it calls a function that is not registered
+  /// now, all columns keep counting as used.
   void makeExact(Entry entry) {
     if (entry.definition() instanceof View view && !view.query().exact()) {
-      Schema schema = new Schema(ddl.schema().catalog(), SearchPath.SYSTEM);
-      put(view.withQuery(new Binder(schema, ddl.functions(), List.of()).refine(view.query())));
+      StoredQuery query;
+      try {
+        query = new Binder(ddl.schema(), ddl.functions(), List.of()).refine(view.query());
+      } catch (SqlException _) {
+        return;
+      }
+      put(view.withQuery(query));
     }
   }
 

@@ -35,6 +35,7 @@ final class Builtins {
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
     TypeFunctions.addTo(this);
+    SizeFunctions.addTo(this);
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);

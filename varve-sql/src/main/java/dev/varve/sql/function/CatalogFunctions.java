@@ -41,10 +41,6 @@ final class CatalogFunctions {
     table.add("pg_get_expr(text, bigint, boolean?) text", a -> a.text(0));
     table.add("pg_partition_ancestors(bigint) bigint", a -> a.get(0));
     table.add("pg_encoding_to_char(bigint) text", _ -> "UTF8");
-    // Tables share their files.
-    table.add("pg_table_size(bigint) bigint", _ -> null);
-    table.add("pg_size_pretty(bigint) text", a -> a.integer(0) + " bytes");
-
     table.add(
         "pg_array_position(text, bigint) integer",
         a -> {

@@ -2,6 +2,7 @@ package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -45,6 +46,11 @@ public interface FunctionContext extends TypeContext {
   @Override
   default ObjectNames objectNames() {
     return new CatalogNames(schema());
+  }
+
+  /// Estimates the size of the committed keys and values in a space.
+  default long estimateBytes(Space space) {
+    return 0;
   }
 
   /// Returns the session's user.

@@ -10,6 +10,7 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.CommitAdditions;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -44,17 +45,20 @@ public final class TableLoader {
   }
 
   private final Session session;
+  private final Name destination;
   private final String table;
   private final @Nullable Table existing;
   private final Set<String> used = new HashSet<>();
   private long loaded;
   private long committed;
 
-  /// Prepares one load. The name is folded to lower case unless a table has exactly this name.
+  /// Prepares one load. The name is folded to lower case unless a table has exactly this name, and
+  /// may start with a schema.
   public TableLoader(Session session, String name) {
     this.session = session;
-    table = session.schema().findTable(name) != null ? name : name.toLowerCase(Locale.ROOT);
-    existing = session.schema().findTable(table);
+    destination = session.schema().typedName(name);
+    table = destination.qualified();
+    existing = session.schema().findTable(destination);
   }
 
   /// Turns a heading into a name that needs no quotes: `Unit Price` becomes `unit_price`.
@@ -113,7 +117,7 @@ public final class TableLoader {
   public void changeType(String column, SqlType type) {
     run(
         "ALTER TABLE %s ALTER COLUMN %s TYPE %s"
-            .formatted(Names.quote(table), Names.quote(column), type));
+            .formatted(destination.sql(), Names.quote(column), type));
   }
 
   /// Inserts the rows and returns their number. The types, key and engine apply to a new table.
@@ -162,8 +166,8 @@ public final class TableLoader {
       Rows rows,
       Consumer<String> notes)
       throws IOException {
-    String stagingName = table + " (loading)";
-    String staging = Names.quote(stagingName);
+    Name stagingName = new Name(destination.schema(), destination.text() + " (loading)", -1);
+    String staging = stagingName.sql();
     String definitions =
         columns.stream()
             .map(c -> Parser.quote(c.name()) + " " + c.type() + (c.notNull() ? " NOT NULL" : ""))
@@ -171,7 +175,10 @@ public final class TableLoader {
     String constraint =
         key.isEmpty()
             ? ""
-            : ", CONSTRAINT " + Names.quote(table + "_pkey") + " PRIMARY KEY " + list(key);
+            : ", CONSTRAINT "
+                + Names.quote(destination.text() + "_pkey")
+                + " PRIMARY KEY "
+                + list(key);
     String options =
         engine == null ? "" : " WITH (engine = '" + KeyspaceOptions.engineKind(engine) + "')";
     run("DROP TABLE IF EXISTS " + staging);
@@ -179,11 +186,11 @@ public final class TableLoader {
     try {
       insert(session.schema().table(stagingName), columns, rows);
       if (loaded == 0 && rows instanceof ResumableRows resumable && resumable.hasRejected()) {
-        notes.accept("table " + Parser.quote(table) + " was not created");
+        notes.accept("table " + destination.sql() + " was not created");
         return;
       }
-      run("ALTER TABLE " + staging + " RENAME TO " + Names.quote(table));
-      notes.accept("created table " + Parser.quote(table) + " (" + definitions + ")");
+      run("ALTER TABLE " + staging + " RENAME TO " + Names.quote(destination.text()));
+      notes.accept("created table " + destination.sql() + " (" + definitions + ")");
     } finally {
       run("DROP TABLE IF EXISTS " + staging);
     }
@@ -199,14 +206,13 @@ public final class TableLoader {
         resumable.created(target);
       } else if (resumable.resumesCreationOf(target)) {
         resumable.reconsiderTypes();
-        resumable.created(session.schema().table(table));
+        resumable.created(session.schema().table(destination));
       }
     }
     Command insert =
         session.prepare(
             "INSERT INTO %s %s OVERRIDING SYSTEM VALUE VALUES (?%s)"
-                .formatted(
-                    Names.quote(target.name()), list(names), ", ?".repeat(columns.size() - 1)));
+                .formatted(qualified(target), list(names), ", ?".repeat(columns.size() - 1)));
     session.begin();
     try {
       while (insertNext(insert, rows)) {
@@ -230,8 +236,12 @@ public final class TableLoader {
     committed = loaded;
   }
 
+  private String qualified(Table stored) {
+    return new Name(session.schema().schemaName(stored), stored.name(), -1).sql();
+  }
+
   private long count(Table target) {
-    try (SqlResult result = session.execute("SELECT count(*) FROM " + Names.quote(target.name()))) {
+    try (SqlResult result = session.execute("SELECT count(*) FROM " + qualified(target))) {
       return (Long) Objects.requireNonNull(result.next())[0];
     }
   }

@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes the statements about a session and its transaction, `SHOW` and `DESCRIBE`.
 record Controls(Session session) {
+  /// A table's name in a row of `information_schema`, with its schema unless that is the current
+  /// one.
+  private static final String SHOWN_NAME =
+      "CASE table_schema WHEN current_schema() THEN table_name ELSE table_schema || '.' ||"
+          + " table_name END";
+
   SqlResult execute(Statement.Control control) {
     Transactions transactions = session.transactions;
     switch (control) {
@@ -142,17 +148,23 @@ record Controls(Session session) {
     return switch (subject) {
       case "tables" ->
           session.execute(
-              "SELECT table_name AS name, table_type AS type, engine FROM information_schema.tables"
-                  + " ORDER BY 1");
+              "SELECT %s AS name, table_type AS type, engine FROM information_schema.tables ORDER BY 1"
+                  .formatted(SHOWN_NAME));
       case "views" ->
           session.execute(
-              "SELECT table_name AS name, view_definition AS definition FROM"
-                  + " information_schema.views");
+              "SELECT %s AS name, view_definition AS definition FROM information_schema.views ORDER BY 1"
+                  .formatted(SHOWN_NAME));
       case "index", "indexes" ->
           session.execute(
-              "SELECT table_name, index_name, index_kind, column_names, is_unique, is_ready FROM"
-                  + " information_schema.indexes WHERE table_name = coalesce(?, table_name)",
-              show.table() == null ? null : table(show).name());
+              "SELECT "
+                  + SHOWN_NAME
+                  + " AS table_name, index_name, index_kind, column_names, is_unique, is_ready FROM"
+                  + " information_schema.indexes WHERE table_name = coalesce(?, table_name)"
+                  + " AND table_schema = coalesce(?, table_schema)",
+              show.table() == null ? null : table(show).name(),
+              show.table() == null
+                  ? null
+                  : session.schema().namespace(session.schema().relation(show.table())).name());
       case "columns" -> describe(show);
       case "create table" -> single("statement", TableText.of(session.schema(), table(show)));
       default -> {

@@ -210,6 +210,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return table.isVirtual() || state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
   }
 
+  @Override
+  public long estimateBytes(Space space) {
+    return view.of(space).estimate(Keys.all(space)).bytes();
+  }
+
   /// Estimates the number of committed rows in a range of an ordered index.
   public long estimate(Table table, Index index, IndexRange range) {
     KeyRange keys = Keys.range(table, index, range);

@@ -73,10 +73,14 @@ final class BadInputTest {
         "grouping-sets",
         "indexes",
         "merge",
+        "schemas",
         "select",
         "sequences",
         "table-functions",
         "tables",
+        "temporary",
+        "user-types",
+        "views",
         "with"
       })
   void mutated_scripts_cause_no_internal_error(String script) throws IOException {

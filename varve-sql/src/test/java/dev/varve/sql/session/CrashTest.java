@@ -57,7 +57,15 @@ class CrashTest {
           "TRUNCATE c",
           "CREATE TABLE copy AS SELECT * FROM p",
           "CREATE VIEW v AS SELECT a FROM copy",
-          "DROP TABLE copy CASCADE");
+          "DROP TABLE copy CASCADE",
+          "CREATE TEMP TABLE scratch AS SELECT * FROM p",
+          "DISCARD TEMP",
+          "CREATE MATERIALIZED VIEW m AS SELECT id FROM p",
+          "REFRESH MATERIALIZED VIEW m",
+          "CREATE TYPE e AS ENUM ('l0')",
+          "ALTER TYPE e ADD VALUE IF NOT EXISTS 'l#' BEFORE 'l0'",
+          "ALTER TABLE c ADD e e DEFAULT enum_first(NULL::e)",
+          "DROP TYPE e CASCADE");
 
   private static final List<String> SERIES =
       List.of(
@@ -199,7 +207,7 @@ class CrashTest {
       handedOut = Long.parseLong(result);
       return;
     }
-    assertTrue(result.matches("|!(23505|42P0|4270).*"), result);
+    assertTrue(result.matches("|!(23505|42P0|427[01]).*"), result);
   }
 
   private int recover(int known) {
@@ -218,6 +226,9 @@ class CrashTest {
             states
                 .subList(image.earliest(), Math.min(image.latest() + 1, states.size()))
                 .contains(dump(session)),
+            image.label());
+        assertTrue(
+            session.schema().catalog().entries().stream().noneMatch(session.schema()::isTemporary),
             image.label());
         if (session.schema().findTable("p") != null) {
           run(session, "INSERT INTO p (a) VALUES (-1)");
@@ -249,6 +260,7 @@ class CrashTest {
     StringBuilder state =
         new StringBuilder(run(session, "SHOW VIEWS") + run(session, "SHOW INDEXES"));
     session.schema().tables().stream()
+        .filter(table -> !session.schema().isTemporary(session.schema().entry(table.id())))
         .map(Table::name)
         .sorted()
         .forEach(

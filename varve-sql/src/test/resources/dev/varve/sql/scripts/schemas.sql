@@ -211,3 +211,13 @@ ALTER TABLE s."Mixed" RENAME TO plain => ok
 SET search_path = s, public => ok
 SELECT r, r::text FROM watched WHERE r IN ('plain', 'pg_type') => plain|plain
 SELECT 'watched'::regclass AS a, 'text'::regtype AS b => @types a regclass, b regtype
+
+## listing and measuring
+CREATE SCHEMA s => ok
+CREATE TABLE t (n int UNIQUE) => ok
+CREATE TABLE s.t (n int PRIMARY KEY) => ok
+INSERT INTO t SELECT generate_series(1, 500) => ok 500
+SHOW TABLES => @varve s.t|BASE TABLE|btree; t|BASE TABLE|btree
+SHOW INDEXES FROM s.t => @varve s.t|t_pkey|btree|n|YES|YES
+SELECT pg_table_size('t') > 500, pg_indexes_size('t') = pg_relation_size('t_n_key'), pg_total_relation_size('t'::regclass) = pg_table_size('t') + pg_indexes_size('t'), pg_relation_size('s.t') => t|t|t|0
+SELECT pg_size_pretty(n::bigint) FROM (VALUES (10239), (10240), (-20480), (10485247), (10485248), (9000000000000000000)) v (n) => 10239 bytes; 10 kB; -20 kB; 10239 kB; 10 MB; 7994 PB

@@ -39,12 +39,15 @@ ALTER TABLE lamp ADD COLUMN was light DEFAULT 'red' => ok
 CREATE INDEX ON lamp (note) WHERE c = 'red' => ok
 CREATE VIEW v AS SELECT 'red' AS word, c FROM lamp WHERE c IN ('red') AND note = 'red' => ok
 CREATE VIEW w AS SELECT c FROM v WHERE c = 'red'::light => ok
+CREATE DOMAIN shade AS light => ok
+CREATE VIEW x AS SELECT 'red'::shade => ok
 ALTER TYPE light RENAME VALUE 'red' TO 'green' => error 42710
 ALTER TYPE light RENAME VALUE 'red' TO 'it''s amber' => ok
 ALTER TYPE light RENAME VALUE 'green' TO 'red' => ok
 INSERT INTO lamp DEFAULT VALUES => ok 1
 SELECT * FROM lamp => red|it's amber|it's amber; red|it's amber|it's amber
 SELECT * FROM v => red|it's amber; red|it's amber
+SELECT * FROM x => it's amber
 SELECT * FROM w => it's amber; it's amber
 INSERT INTO lamp (c) VALUES ('red') => error 23514
 CREATE VIEW listed AS SELECT '{red}'::light[] AS cs => ok

@@ -161,3 +161,11 @@ ALTER TABLE s.t ADD CONSTRAINT above_zero CHECK (a > 0) => ok
 COMMENT ON TABLE s.t IS NULL => ok
 TRUNCATE s.t => ok
 SELECT description, objsubid FROM pg_description WHERE objoid > 16383 AND classoid <> 'pg_namespace'::regclass ORDER BY 1 => an index|0; of a view|1; second|2
+
+## a view that relies on a primary key
+CREATE TABLE t (id int PRIMARY KEY, note text) => ok
+CREATE VIEW plain AS SELECT * FROM t => ok
+CREATE VIEW grouped AS SELECT id, note FROM t GROUP BY id => ok
+ALTER TABLE t DROP CONSTRAINT t_pkey => error 2BP01
+ALTER TABLE t DROP CONSTRAINT t_pkey CASCADE => ok
+SELECT viewname FROM pg_views WHERE schemaname = 'public' => plain

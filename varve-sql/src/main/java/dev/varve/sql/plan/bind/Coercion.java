@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
@@ -7,7 +8,6 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
-import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -59,16 +59,16 @@ final class Coercion {
     if (value instanceof Scalar.Constant constant && isUntyped(value) && !needsCatalog(type)) {
       return literals.convert(constant, type);
     }
-    return Scalars.cast(value, type);
+    // A literal is read at once as the base type of a domain.
+    boolean literal = value instanceof Scalar.Constant && isUntyped(value) && type.domain() != null;
+    return Scalars.cast(literal ? cast(value, type.base()) : value, type);
   }
 
   /// Domains and object names are applied when the statement runs, with its catalog.
   private static boolean needsCatalog(SqlType type) {
     return type.domain() != null
-        || ObjectIdType.isIn(type)
-        || (type.isArray() && needsCatalog(type.element()))
-        || (type.definition() instanceof RowType row
-            && row.fields().stream().anyMatch(field -> needsCatalog(field.type())));
+        || (type.kind() == SqlType.Kind.OTHER
+            && UserTypes.anyPart(type, part -> part.domain() != null || ObjectIdType.isIn(part)));
   }
 
   /// Evaluates `CAST`.
