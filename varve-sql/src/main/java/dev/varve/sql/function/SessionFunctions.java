@@ -23,6 +23,7 @@ final class SessionFunctions {
     table.add("current_setting(text, boolean?) text", SessionFunctions::read, STABLE);
     table.add(
         "set_config(text, text, boolean) text", SessionFunctions::set, VOLATILE, ACCEPTS_NULL);
+    table.add("hashtext(text) integer", a -> (long) TextHash.of(a.text(0)));
     for (String key : List.of("(bigint)", "(integer, integer)")) {
       addAdvisoryLocks(table, key, false);
       addAdvisoryLocks(table, "_shared" + key, true);

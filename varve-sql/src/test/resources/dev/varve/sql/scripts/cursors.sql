@@ -177,3 +177,13 @@ EXECUTE checked(generate_series(1, 2)) => error 0A000
 PREPARE remove AS DELETE FROM t WHERE id = $1 => ok
 EXPLAIN EXECUTE remove(2) => @varve <<Delete from t.*>>
 SELECT count(*) FROM t => 1
+
+## A cursor outlives its table
+CREATE TABLE t (id int PRIMARY KEY) => ok
+INSERT INTO t VALUES (1), (2) => ok 2
+BEGIN => ok
+INSERT INTO t VALUES (3) => ok 1
+DECLARE c CURSOR WITH HOLD FOR SELECT * FROM t ORDER BY id => ok
+DROP TABLE t => @varve ok
+COMMIT => ok
+FETCH ALL c => 1; 2; 3

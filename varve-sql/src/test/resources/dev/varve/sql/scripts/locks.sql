@@ -103,6 +103,9 @@ b: SELECT id FROM a ORDER BY id FOR SHARE SKIP LOCKED => 2
 b: SELECT id FROM z ORDER BY id FOR SHARE SKIP LOCKED => 1; 3
 ROLLBACK => ok
 SELECT * FROM a x FOR UPDATE OF a => error 42P01
+WITH w AS (SELECT * FROM a) SELECT * FROM w FOR UPDATE OF w => error 0A000
+SELECT id FROM a ORDER BY id / 3 FETCH FIRST ROW WITH TIES FOR UPDATE => @unordered 1; 2
+SELECT id FROM a ORDER BY id FETCH FIRST ROW WITH TIES FOR UPDATE SKIP LOCKED => error 42601
 SELECT count(*) FROM a FOR UPDATE => error 0A000
 SELECT DISTINCT id FROM a FOR SHARE => error 0A000
 SELECT count(*) FROM (SELECT * FROM a FOR UPDATE) s => 3
@@ -207,6 +210,7 @@ COMMIT => ok
 b: ... => ok 1
 
 ## Advisory locks
+SELECT hashtext(left('Größe of the nightly report job', n)) FROM unnest('{0,1,5,7,9,10,11,22,31}'::int[]) n => -1477818771; -1067905927; -210927979; 671767722; -1689515094; -836555702; -1464458720; 1889547606; -2144435465
 SELECT pg_advisory_lock(1), pg_advisory_lock(1), pg_advisory_lock_shared(2) => ''|''|''
 b: SELECT pg_try_advisory_lock(1), pg_try_advisory_lock(0, 1), pg_try_advisory_lock_shared(2), pg_try_advisory_lock(2) => f|t|t|f
 SELECT pg_advisory_unlock(1), pg_advisory_unlock(2), pg_advisory_unlock(3) => t|f|f

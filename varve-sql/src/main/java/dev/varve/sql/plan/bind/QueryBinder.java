@@ -48,11 +48,12 @@ final class QueryBinder {
     }
     Scope scope = with(query.with(), outer);
     Relation rows = body(query.body(), query.order(), scope);
+    Rel unlimited = rows.plan();
     if (query.limit() != null || query.offset() != null) {
       rows = rows.withPlan(limit(rows.plan(), query, scope));
     }
     depth--;
-    return binder.locking.apply(rows, query.locking(), nested);
+    return binder.locking.apply(query, unlimited, rows, nested);
   }
 
   private Rel limit(Rel input, Query query, Scope scope) {

@@ -3,10 +3,10 @@ package dev.varve.sql.plan.bind;
 import dev.varve.sql.plan.CommonTable;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
-import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -46,29 +46,28 @@ final class RowLocking {
     uses.computeIfAbsent(plan, _ -> new ArrayList<>(1)).add(use);
   }
 
-  /// Adds the locks to a query's plan, which includes its limit.
+  /// Adds a query's locks to its rows.
   ///
+  /// @param unlimited the plan of the rows before the query's limit
   /// @param nested whether the query is part of another statement
-  Relation apply(Relation rows, List<Locking> clauses, boolean nested) {
-    if (clauses.isEmpty()) {
+  Relation apply(Query query, Rel unlimited, Relation rows, boolean nested) {
+    if (query.locking().isEmpty()) {
       return rows;
     }
     used = true;
-    Rel plan = rows.plan();
-    Rel.Limit limit = plan instanceof Rel.Limit l && !aliases.containsKey(l) ? l : null;
-    List<Rel.LockTarget> targets = targets(limit == null ? plan : limit.input(), clauses);
-    if (limit == null) {
-      return rows.withPlan(new Rel.Lock(plan, targets));
+    List<Rel.LockTarget> targets = targets(unlimited, query.locking());
+    boolean skips = targets.stream().anyMatch(each -> each.policy() == Locking.Policy.SKIP_LOCKED);
+    if (skips && query.withTies()) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "SKIP LOCKED cannot be combined with WITH TIES")
+          .at(query.locking().getFirst().position());
     }
     // Where no row is left out, the sort and the limit can still be planned as one.
-    boolean keepsAll =
-        limit.offset() == Scalars.NULL
-            && targets.stream().noneMatch(each -> each.policy() == Locking.Policy.SKIP_LOCKED);
-    plan =
-        keepsAll
-            ? new Rel.Lock(limit, targets)
-            : new Rel.Limit(new Rel.Lock(limit.input(), targets), limit.count(), limit.offset());
-    if (!nested || keepsAll) {
+    if (rows.plan() == unlimited || query.withTies() || (!skips && query.offset() == null)) {
+      return rows.withPlan(new Rel.Lock(rows.plan(), targets));
+    }
+    Rel.Limit limit = (Rel.Limit) rows.plan();
+    Rel plan = new Rel.Limit(new Rel.Lock(unlimited, targets), limit.count(), limit.offset());
+    if (!nested) {
       return rows.withPlan(plan);
     }
     // A second run could skip other rows and so exceed the limit. Stored rows allow only one.
@@ -116,6 +115,7 @@ final class RowLocking {
       return;
     }
     seen.add(alias);
+    int before = scans.size();
     if (wanted.isEmpty() || wanted.contains(alias)) {
       Rels.visit(
           rel,
@@ -126,6 +126,10 @@ final class RowLocking {
               scans.add(scan);
             }
           });
+    }
+    if (wanted.contains(alias) && scans.size() == before) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, Names.quote(alias) + " has no table rows to lock");
     }
   }
 
