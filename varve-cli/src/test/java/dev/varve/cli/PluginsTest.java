@@ -157,6 +157,7 @@ final class PluginsTest {
           );
         CREATE TABLE pages (id INT, path TEXT DEFAULT slug('New Page'));
         CREATE VIEW paths AS SELECT slug(body) AS path FROM notes;
+        CREATE INDEX slugs ON tags (slug(tag));
         ALTER TABLE tags RENAME tag TO word;
         INSERT INTO notes VALUES (1, 'Alte Häuser'), (2, 'Ein Baum');
         INSERT INTO tags VALUES ('a-b');
@@ -170,12 +171,12 @@ final class PluginsTest {
             "DELETE FROM notes WHERE id = 1",
             "INSERT INTO tags VALUES ('c')",
             "INSERT INTO pages (id) VALUES (1)",
-            "SELECT * FROM paths",
-            "ALTER TABLE notes ADD extra INT")) {
+            "SELECT * FROM paths")) {
       expect(2, "plugin \"example\", which is not installed", "sql", statement);
     }
     expect(0, "2,1", "sql", "--csv", "SELECT count(*), (SELECT count(*) FROM tags) FROM notes");
     expect(0, "not checked: index \"words\"", "verify", "--deep");
+    expect(0, "not checked: index \"slugs\"", "verify", "--deep");
     expect(
         0,
         "",

@@ -204,12 +204,20 @@ public final class RowRules {
     return convert(context, next, column);
   }
 
+  /// Returns whether a row that is not complete yet has a value that a sequence would follow.
+  boolean givesNumber(@Nullable Object[] row) {
+    for (int i : numbered) {
+      if (row[i] != null && row[i] != TableWriter.DEFAULT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Raises the sequences of the columns to which a stored row gave values of its own.
   void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
     for (int i : numbered) {
-      if (row[i] instanceof Long id
-          && (old == null || !id.equals(old[i]))
-          && !context.transaction.interrupts.sequences.isLast(columns[i].sequenceId(), id)) {
+      if (row[i] instanceof Long id && (old == null || !id.equals(old[i]))) {
         new Sequences(context).raise(columns[i].sequenceId(), id);
       }
     }

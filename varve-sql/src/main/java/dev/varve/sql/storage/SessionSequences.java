@@ -32,11 +32,6 @@ final class SessionSequences {
     return id == lastId && id != 0 ? Long.valueOf(lastValue) : earlier.get(id);
   }
 
-  /// Returns whether the session has just taken this value from a sequence.
-  boolean isLast(int id, long value) {
-    return id == lastId && value == lastValue;
-  }
-
   int lastId() {
     return lastId;
   }

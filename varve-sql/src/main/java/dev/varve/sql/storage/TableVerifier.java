@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Compares every index and foreign key with its table's rows, on one snapshot and in constant
 /// memory.
@@ -59,15 +60,18 @@ public final class TableVerifier {
         verifier.notices);
   }
 
-  private boolean isCheckable(Index index) {
+  /// Returns nothing for an index that needs a missing plugin.
+  private Stream<IndexKeys> checkable(Table table, Index index) {
     try {
       if (!index.isOrdered() && context.indexKind(index) instanceof DerivedKind derived) {
         derived.requireAvailable(index);
       }
-      return true;
+      return Stream.of(
+          new IndexKeys(table, index, context.transaction.store.compiler(context.schema())));
     } catch (SqlException e) {
-      notices.add("not checked: " + e.getMessage());
-      return false;
+      String subject = index.isOrdered() ? "index " + Names.quote(index.name()) + ": " : "";
+      notices.add("not checked: " + subject + e.getMessage());
+      return Stream.empty();
     }
   }
 
@@ -80,13 +84,7 @@ public final class TableVerifier {
           SeriesVerifier.faults(context, table));
     }
     List<IndexKeys> indexes =
-        table.finishedIndexes().stream()
-            .filter(this::isCheckable)
-            .map(
-                index ->
-                    new IndexKeys(
-                        table, index, context.transaction.store.compiler(context.schema())))
-            .toList();
+        table.finishedIndexes().stream().flatMap(index -> checkable(table, index)).toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];
     try (RowCursor cursor = context.scan(table, table.allColumns())) {

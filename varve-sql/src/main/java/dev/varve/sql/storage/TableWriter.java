@@ -42,14 +42,14 @@ public final class TableWriter {
 
   /// Inserts a row.
   public void insert(@Nullable Object[] row) {
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
-    add(row);
+    boolean givesNumber = complete(row);
+    add(row, givesNumber);
   }
 
   /// Inserts a row unless it collides in one of the unique indexes `arbiters`.
   public @Nullable Conflict insertOrConflict(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    boolean givesNumber = complete(row);
     for (Index index : arbiters) {
       byte[] owner = rows.owner(context, rows.rules.keys(index), row);
       if (owner != null) {
@@ -58,7 +58,7 @@ public final class TableWriter {
         return new Conflict(owner, requireNonNull(read(node)), isWritten(node));
       }
     }
-    add(row);
+    add(row, givesNumber);
     return null;
   }
 
@@ -66,7 +66,7 @@ public final class TableWriter {
   /// no lock behind, and waits only for a transaction that inserts or deletes the key.
   public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    boolean givesNumber = complete(row);
     int locks = context.transaction.lockCount();
     for (Index index : arbiters) {
       IndexKeys keys = rows.rules.keys(index);
@@ -76,16 +76,25 @@ public final class TableWriter {
         return false;
       }
     }
-    add(row);
+    add(row, givesNumber);
     return true;
   }
 
-  private void add(@Nullable Object[] row) {
+  /// Completes a new row, and returns whether it came with a value for a serial column.
+  private boolean complete(@Nullable Object[] row) {
+    boolean givesNumber = rows.rules.givesNumber(row);
+    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT);
+    return givesNumber;
+  }
+
+  private void add(@Nullable Object[] row, boolean givesNumber) {
     rows.add(context, rows.key(row, null), row, false);
     if (foreignKeys != null) {
       foreignKeys.requireParents(null, row, false);
     }
-    rows.rules.follow(context, null, row);
+    if (givesNumber) {
+      rows.rules.follow(context, null, row);
+    }
     report(row);
   }
 

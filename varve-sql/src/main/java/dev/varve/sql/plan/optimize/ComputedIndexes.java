@@ -8,8 +8,11 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Binds each partial or expression index once for each scan, however often the scan is planned.
 final class ComputedIndexes {
@@ -25,10 +28,18 @@ final class ComputedIndexes {
     this.functions = functions;
   }
 
-  IndexExpressions of(Rel.Scan scan, Index index) {
-    return bound.computeIfAbsent(
-        new Use(scan.columns().getLast(), index.id()),
-        _ -> IndexExpressions.of(index, scan, context.schema(), functions));
+  /// Returns null if the index needs a function that is not installed.
+  @Nullable IndexExpressions of(Rel.Scan scan, Index index) {
+    try {
+      return bound.computeIfAbsent(
+          new Use(scan.columns().getLast(), index.id()),
+          _ -> IndexExpressions.of(index, scan, context.schema(), functions));
+    } catch (SqlException e) {
+      if (e.state() != SqlState.UNDEFINED_FUNCTION) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /// Returns whether an index of the input may be in the order of computed columns. If so, notes

@@ -169,7 +169,7 @@ final class ScanPlanner {
   /// the conditions allow.
   private @Nullable Candidate computed(Index index) {
     IndexExpressions bound = estimates.computed.of(scan, index);
-    if (!Implication.holds(conditions, bound.predicate())) {
+    if (bound == null || !Implication.holds(conditions, bound.predicate())) {
       return null;
     }
     List<Var> key = new ArrayList<>();
