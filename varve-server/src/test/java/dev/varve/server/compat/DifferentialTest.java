@@ -53,6 +53,8 @@ class DifferentialTest {
       }
       List<String[]> commands =
           Stream.generate(new CommandGenerator(section, seed)::next)
+              // Varve accepts a start without an end, as Valkey does.
+              .filter(words -> !(words[0].equals("bitcount") && words.length == 3))
               .limit(COMMANDS_PER_SEED)
               .toList();
       boolean same = true;
@@ -128,7 +130,10 @@ class DifferentialTest {
   @Test
   void arity_flags_key_positions_and_categories_match() {
     for (Command<Handler> command : DataCommands.all()) {
-      assertEquals(describe(redis.client(), command), describe(varve.client(), command));
+      List<String> expected = describe(redis.client(), command);
+      if (!expected.isEmpty()) { // Redis 7.2 lacks the commands that Valkey added.
+        assertEquals(expected, describe(varve.client(), command));
+      }
     }
   }
 
