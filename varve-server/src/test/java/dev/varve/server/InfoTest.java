@@ -1,11 +1,17 @@
 package dev.varve.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.kv.StoreOptions;
+import dev.varve.server.command.Args;
+import dev.varve.server.session.LocalSession;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +46,18 @@ final class InfoTest {
     server.connect().send("SET k v");
     TestServer.await(() -> client.call("INFO clients").contains("blocked_clients:1"));
     assertTrue(client.call("CLIENT UNPAUSE", "INFO clients").contains("blocked_clients:0"));
+  }
+
+  @Test
+  void session_without_a_socket_cannot_ask_for_messages() {
+    try (LocalSession session =
+        server.service().openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+      for (Args command : List.of(Args.of("MONITOR"), Args.of("CLIENT", "TRACKING", "ON"))) {
+        assertEquals(
+            "-ERR this command needs a Redis connection",
+            TestClient.show(session.execute(command).join()));
+      }
+    }
   }
 
   @Test

@@ -32,6 +32,10 @@ final class Housekeeping implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("varve-timer").factory());
   private @Nullable Table probe;
   private long ticks;
+
+  /// The heap of the tracking and access tables, for the timer's thread.
+  private volatile long tableBytes;
+
   private final Set<Shard> cleaning = new HashSet<>();
   private boolean cleanupFailed;
 
@@ -59,6 +63,7 @@ final class Housekeeping implements AutoCloseable {
     long growth =
         service.shard.view().cacheBytes()
             + (service.partitions == null ? 0 : service.partitions.cacheBytes())
+            + tableBytes
             + Math.max(0, service.buffers.total())
             - reservation.bytes();
     if (growth < 0) {
@@ -74,6 +79,7 @@ final class Housekeeping implements AutoCloseable {
       var _ = service.dispatcher.checkPause();
     }
     service.blocking.expire();
+    tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes();
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
       service.disconnections.tick();

@@ -36,6 +36,8 @@ public final class LocalSession implements AutoCloseable {
   public synchronized CompletableFuture<Reply> execute(Args args) {
     if (args.size() == 0
         || args.word(0).endsWith("subscribe")
+        || args.is(0, "monitor")
+        || (args.is(0, "client") && args.is(1, "tracking"))
         || (args.is(0, "client") && args.is(1, "reply"))) {
       return CompletableFuture.completedFuture(
           Reply.error("ERR this command needs a Redis connection"));
@@ -71,7 +73,10 @@ public final class LocalSession implements AutoCloseable {
   private final class Replies implements Transport {
     @Override
     public void send(Output output) {
-      output.replies().forEach(LocalSession.this::answer);
+      // Another client may redirect its invalidations here.
+      output.replies().stream()
+          .filter(reply -> !(reply instanceof Reply.Push))
+          .forEach(LocalSession.this::answer);
       session.written(output);
       if (output.isLast()) {
         close();
