@@ -9,7 +9,6 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleUnaryOperator;
 
 /// Mathematical functions of `double precision`.
@@ -46,13 +45,23 @@ final class FloatFunctions {
     partial(f, "erfc", SpecialFunctions::erfc);
     addAngles(f);
     f.add("pi() double", _ -> Math.PI);
-    f.add("random rand() double", _ -> ThreadLocalRandom.current().nextDouble(), VOLATILE);
+    f.add("random rand() double", a -> a.context().settings().random().nextDouble(), VOLATILE);
+    f.add("setseed(double) text", FloatFunctions::seed, VOLATILE);
     f.add(
         "random_normal(double?, double?) double",
         a ->
             (a.count() > 0 ? a.number(0) : 0)
-                + (a.count() > 1 ? a.number(1) : 1) * ThreadLocalRandom.current().nextGaussian(),
+                + (a.count() > 1 ? a.number(1) : 1)
+                    * a.context().settings().random().nextGaussian(),
         VOLATILE);
+  }
+
+  private static String seed(Arguments a) {
+    if (!(Math.abs(a.number(0)) <= 1)) {
+      throw Builtins.invalid("the seed must be between -1 and 1");
+    }
+    a.context().settings().seed(a.number(0));
+    return SessionFunctions.VOID;
   }
 
   private static void addAngles(Builtins f) {

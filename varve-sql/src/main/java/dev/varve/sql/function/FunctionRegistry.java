@@ -35,10 +35,16 @@ public final class FunctionRegistry {
   /// Creates a registry of the built-in functions.
   public FunctionRegistry() {}
 
-  /// Adds a function or an overload. Its results are converted to the declared type.
+  /// Adds a function or an overload. Its results are converted to the declared type. It replaces a
+  /// built-in function with the same parameters, and all of a name that is newer than 0.1.1.
   public synchronized void register(String name, ScalarFunction function) {
     String key = name.toLowerCase(Locale.ROOT);
+    List<ScalarFunction> builtIn = Builtins.ALL.getOrDefault(key, List.of());
     List<ScalarFunction> overloads = new ArrayList<>(overloads(key));
+    overloads.removeIf(
+        f ->
+            builtIn.contains(f)
+                && (!ReservedNames.contains(key) || f.parameters().equals(function.parameters())));
     if (overloads.stream().anyMatch(f -> f.parameters().equals(function.parameters()))) {
       throw new SqlException(
           SqlState.DUPLICATE_FUNCTION,
@@ -64,8 +70,8 @@ public final class FunctionRegistry {
     }
   }
 
-  /// Adds a plugin's functions, and returns their sorted names. A name must be new, so that
-  /// installing or removing a plugin never changes which overload a statement calls.
+  /// Adds a plugin's functions, and returns their sorted names. A name must be new, or hide all
+  /// built-in functions of a name that is newer than 0.1.1.
   public synchronized Set<String> addPlugin(FunctionPlugin plugin) {
     String owner = plugin.name();
     Set<String> names = new TreeSet<>();
@@ -74,7 +80,7 @@ public final class FunctionRegistry {
       plugin.addFunctions(
           (name, function) -> {
             checkName(name, "[a-z_][a-z0-9_]*");
-            if (names.add(name) && contains(name)) {
+            if (names.add(name) && (isAdded(name) || ReservedNames.contains(name))) {
               throw new SqlException(
                   SqlState.DUPLICATE_FUNCTION, "function " + name + " already exists");
             }
@@ -135,6 +141,11 @@ public final class FunctionRegistry {
       throw new SqlException(
           SqlState.EXTERNAL_ROUTINE_EXCEPTION, "function " + name + origin + " failed: " + e, e);
     }
+  }
+
+  /// Returns whether the application or a plugin has added a function of this name.
+  public boolean isAdded(String name) {
+    return added.containsKey(name);
   }
 
   /// Returns whether a function or operator has this name.

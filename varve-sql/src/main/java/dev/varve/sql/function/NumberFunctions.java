@@ -13,7 +13,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -165,7 +165,9 @@ final class NumberFunctions {
     BigDecimal range = high.subtract(low);
     BigInteger steps;
     do {
-      steps = new BigInteger(range.unscaledValue().bitLength(), ThreadLocalRandom.current());
+      steps =
+          new BigInteger(
+              range.unscaledValue().bitLength(), Random.from(a.context().settings().random()));
     } while (steps.compareTo(range.unscaledValue()) > 0);
     return Casts.convert(low.add(new BigDecimal(steps, range.scale())), a.resultType());
   }

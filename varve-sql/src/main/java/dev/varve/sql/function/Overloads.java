@@ -172,7 +172,9 @@ final class Overloads {
     SqlType common = SqlType.NULL;
     for (int i = 0; i < arguments.size(); i++) {
       SqlType next = function.parameter(i).kind() == Kind.NULL ? arguments.get(i) : SqlType.NULL;
-      SqlType merged = SqlType.common(common, next);
+      // `nullif` compares as `=` does, so it must not round a decimal to a real.
+      boolean compares = name.equals("nullif") && next.kind() == Kind.DECIMAL;
+      SqlType merged = compares ? SqlType.common(common, next) : SqlType.unified(common, next);
       if (merged == null && common.kind() != Kind.TEXT && next.kind() != Kind.TEXT) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH, name + " cannot combine " + common + " and " + next);

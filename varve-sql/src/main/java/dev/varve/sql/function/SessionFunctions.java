@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The functions that read and change the session's settings, and take its advisory locks.
 final class SessionFunctions {
   /// The result of a function that has none.
-  private static final String VOID = "";
+  static final String VOID = "";
 
   private SessionFunctions() {}
 

@@ -250,7 +250,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               c.type().name(),
               JdbcTypes.precision(c.type()),
               null,
-              c.type().scale(),
+              JdbcTypes.scale(c.type()),
               10,
               c.notNull() ? columnNoNulls : columnNullable,
               r.entry().comments().get(Entry.part(c)),
@@ -295,7 +295,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
           type.name(),
           JdbcTypes.precision(type),
           null,
-          type.scale(),
+          JdbcTypes.scale(type),
           bestRowNotPseudo);
     }
     return rows.result(connection);

@@ -40,7 +40,7 @@ final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaDa
 
   @Override
   public int getScale(int index) throws SQLException {
-    return type(index).scale();
+    return JdbcTypes.scale(type(index));
   }
 
   @Override

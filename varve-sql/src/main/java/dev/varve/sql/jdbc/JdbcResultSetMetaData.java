@@ -78,7 +78,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public int getScale(int index) throws SQLException {
-    return column(index).type().scale();
+    return JdbcTypes.scale(column(index).type());
   }
 
   @Override

@@ -30,6 +30,10 @@ final class JdbcTypes {
         : of(type).precision();
   }
 
+  static int scale(SqlType type) {
+    return type.kind() == SqlType.Kind.INTERVAL && type.scale() < 0 ? 6 : type.scale();
+  }
+
   /// Returns the type to which `setObject` converts a value for a code of [Types].
   static SqlType target(int code, Object value) {
     return switch (code) {

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one session's settings. Changes belong to the transaction: the session calls
@@ -117,6 +119,7 @@ public final class Settings implements TypeContext {
   private final Set<String> chosen = new HashSet<>();
 
   private boolean zoneOffered;
+  private @Nullable RandomGenerator seeded;
   private boolean served;
   private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
 
@@ -266,6 +269,16 @@ public final class Settings implements TypeContext {
     set(name, text, false);
     commit();
     initial = state.current;
+  }
+
+  /// Returns the source of the session's random numbers.
+  public RandomGenerator random() {
+    return seeded != null ? seeded : ThreadLocalRandom.current();
+  }
+
+  /// Makes [#random] repeatable. A rollback does not undo this.
+  public void seed(double seed) {
+    seeded = new SeededRandom(seed);
   }
 
   /// Notes the zone that a client sends without being asked to. Unlike a parameter given to

@@ -29,6 +29,15 @@ final class RegionZone extends Zone {
           "NZDT", "NZST", "PDT", "PKT", "PST", "SAST", "SST", "UTC", "WAT", "WEST", "WET", "WIB",
           "WIT", "WITA");
 
+  /// Zones to which only the JDK gives one of those names.
+  private static final Set<String> NUMERIC =
+      Set.of(
+          "Antarctica/Casey",
+          "Antarctica/Troll",
+          "Asia/Colombo",
+          "Atlantic/Azores",
+          "Europe/Minsk");
+
   /// Holds the names by their lower case, which are read when a zone is first named.
   private static final class Ids {
     static final Map<String, String> ALL = new HashMap<>();
@@ -97,7 +106,9 @@ final class RegionZone extends Zone {
       TimeZone zone = TimeZone.getTimeZone(ZoneId.of(name(), ZoneId.SHORT_IDS));
       List<ZoneOffsetTransition> changes = rules.getTransitions();
       // The JDK gives Arabian time the short name of Atlantic time.
-      boolean numeric = zone.getRawOffset() > 0 && shortName(zone, false).equals("AST");
+      boolean numeric =
+          NUMERIC.contains(name())
+              || (zone.getRawOffset() > 0 && shortName(zone, false).equals("AST"));
       names =
           new ShortNames(
               numeric ? "" : shortName(zone, false),

@@ -261,6 +261,18 @@ public record SqlType(
         : Casts.isImplicit(b, a) ? a.unconstrained() : null;
   }
 
+  /// Like [#common], for alternatives such as those of `CASE`: a `real` with an exact number stays
+  /// a `real`.
+  public static @Nullable SqlType unified(SqlType a, SqlType b) {
+    SqlType common = common(a, b);
+    return common != null
+            && common.kind == Kind.DOUBLE
+            && a.kind != Kind.DOUBLE
+            && b.kind != Kind.DOUBLE
+        ? REAL
+        : common;
+  }
+
   /// Returns whether this is `smallint`, `integer` or `bigint`.
   public boolean isInteger() {
     return kind == Kind.INTEGER || kind == Kind.BIGINT || kind == Kind.SMALLINT;

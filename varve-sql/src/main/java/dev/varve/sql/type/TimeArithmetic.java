@@ -31,7 +31,8 @@ public final class TimeArithmetic {
   /// Returns the type of `a op b`, or null. The caller tries the other order for `+` and `*`.
   static @Nullable SqlType resultType(char op, SqlType a, SqlType b) {
     if (op != '+' && op != '-') {
-      return a.kind() == Kind.INTERVAL && op != '%' && b.isNumeric() ? SqlType.INTERVAL : null;
+      boolean span = a.kind() == Kind.INTERVAL || a.kind() == Kind.TIME;
+      return span && op != '%' && b.isNumeric() ? SqlType.INTERVAL : null;
     }
     if (op == '-' && (a.isDateTime() ? b.isDateTime() : a.kind() == Kind.TIME && a.isSame(b))) {
       return a.kind() == Kind.DATE && b.kind() == Kind.DATE ? SqlType.INTEGER : SqlType.INTERVAL;
@@ -66,11 +67,11 @@ public final class TimeArithmetic {
 
   private static Object ordered(char op, Object a, Object b, SqlType type, TypeContext context) {
     if (b instanceof Number number) {
-      if (a instanceof Interval span) {
+      if (!(a instanceof LocalDate date)) {
+        Interval span = (Interval) Casts.convert(a, SqlType.INTERVAL);
         double factor = Decimals.toDouble(number);
         return op == '*' ? span.times(factor) : span.dividedBy(factor);
       }
-      LocalDate date = (LocalDate) a;
       long days = op == '-' ? Math.negateExact((Long) b) : (Long) b;
       return DateTimes.isFinite(date) ? DateTimes.date(Math.addExact(date.toEpochDay(), days)) : a;
     }

@@ -6,6 +6,7 @@ SELECT interval '1 mon 1 day' * 1.5, interval '1 mon' / 7, 3 * interval '20 min'
 SELECT date 'infinity' + 1, timestamp 'infinity' - interval '1 day', timestamp '2024-01-01' - interval 'infinity', timestamp 'infinity' - timestamp '2024-01-01' => infinity|infinity|-infinity|infinity
 SELECT interval 'infinity' * -2, interval 'infinity' + interval '1 day', interval '1 day' / 'infinity'::float8, isfinite(date 'infinity'), isfinite(interval '1 day') => -infinity|infinity|00:00:00|f|t
 SELECT date '3000000-01-01' > timestamp '2024-01-01', date '3000000-01-01' < timestamp 'infinity', date 'infinity' = timestamp 'infinity' => t|t|t
+SELECT time '10:00' * 3, 0.5 * time '10:00', time '10:00' / 4 => 30:00:00|05:00:00|02:30:00
 SELECT date 'infinity' - date '2024-01-01' => error 22008
 SELECT timestamp 'infinity' - timestamp 'infinity' => error 22008
 SELECT interval 'infinity' * 0 => error 22008

@@ -61,6 +61,12 @@ SELECT count(*) FROM ticks WHERE a = '2024-01-01 00:00:01' => 1
 SELECT count(*) FROM ticks WHERE a = '2024-01-01 00:00:00.7' => 0
 CREATE INDEX ON ticks (a) => ok
 SELECT count(*) FROM ticks WHERE a > '2024-01-01 00:00:00.7' AND a < 'infinity' => 1
+CREATE TABLE terms (a interval day, b interval year to month, c timestamp(1)[]) => ok
+INSERT INTO terms VALUES ('3', '14', '{"2024-01-01 10:00:00.26"}'), ('36 hours', '1 year 40 days', NULL) => ok 2
+UPDATE terms SET a = '5' WHERE c IS NULL => ok 1
+SELECT * FROM terms ORDER BY a => 3 days|1 year 2 mons|{"2024-01-01 10:00:00.3"}; 5 days|1 year|NULL
+CREATE TABLE more_terms (LIKE terms) => ok
+SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid IN ('ticks'::regclass, 'more_terms'::regclass) AND attnum > 0 ORDER BY attrelid, attnum => timestamp(0) without time zone; timestamp(3) with time zone; time(2) without time zone; time(0) with time zone; interval(1); interval day to minute; interval day; interval year to month; timestamp(1) without time zone[]
 SELECT extract(microseconds FROM current_timestamp(0))::int % 1000000, localtime(0) = localtime::time(0), current_time(2) IS NULL => 0|t|f
 SELECT current_time, localtime, localtimestamp, current_date => @types current_time timetz, localtime time, localtimestamp timestamp, current_date date
 

@@ -32,6 +32,9 @@ SELECT factorial(40000) => error 22003
 SELECT width_bucket(5.35, 0, 10, 5), width_bucket(-1, 0, 10, 5), width_bucket(10, 0, 10, 5), width_bucket(2::float8, 10, 0, 5), width_bucket('inf'::numeric, 0, 1, 3) => 3|0|6|5|4
 SELECT width_bucket(1, 2, 2, 5) => error 2201G
 SELECT random(3, 3), random(1, 6) BETWEEN 1 AND 6, scale(random(0.00, 1)), random_normal(5, 0) => 3|t|2|5
+SELECT setseed(-0.25) => ''
+SELECT random(), random() => 0.5553213340039351|0.25148985326005135
+SELECT setseed(2) => error 22023
 SELECT random(2, 1) => error 22023
 
 ## Powers and logarithms
@@ -88,6 +91,8 @@ SELECT 2147483647.5::int => error 22003
 SELECT 1e15::float8, 1e14::float8, 0.0001::float8, 0.00001::float8, 1e23::float8, 5e-324::float8, '-0'::float8, 1000000::real, 123456.7::real, 1.4e-45::real, 33554448::real => 1e+15|100000000000000|0.0001|1e-05|9.999999999999999e+22|5e-324|-0|1e+06|123456.7|1e-45|3.3554448e+07
 SELECT 0.1::real + 0.2::real, 0.1::real + 0.2::float8, 16777216::real + 1::real, 'nan'::float8 / 0, power(1, 'nan'::float8), power(-1, 'inf'::float8), sign('nan'::float8) => 0.3|0.30000000149011613|1.6777216e+07|NaN|1|1|0
 SELECT float4send(1.5), int2send(-2::int2), numeric_send(-12345.06), numeric_send(0.00), numeric_send('NaN') => \x3fc00000|\xfffe|\x0003000140000002000109290258|\x0000000000000002|\x00000000c0000000
+SELECT coalesce(0.1::real, 0), greatest(0.1::real, 0), CASE WHEN true THEN 0.1::real ELSE 0.5 END, ARRAY[0.1::real, 1], 0.1::real = 0.1, 0.1::real IN (0.1, 0.2), nullif(0.1::real, 0), nullif(0.1::real, 0.1) IS NULL, bool(1) => 0.1|0.1|0.1|{0.1,1}|f|t|0.1|f|t
+SELECT 0.1::real UNION ALL SELECT 1 => 0.1; 1
 SELECT 3e38::real * 10::real => error 22003
 SELECT 1e308::float8 * 10 => error 22003
 SELECT exp(1000::float8) => error 22003

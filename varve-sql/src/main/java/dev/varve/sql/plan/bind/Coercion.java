@@ -117,7 +117,7 @@ final class Coercion {
         text |= value.type().kind() == SqlType.Kind.TEXT;
         continue;
       }
-      SqlType wider = SqlType.common(common, value.type());
+      SqlType wider = SqlType.unified(common, value.type());
       if (wider == null) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH,

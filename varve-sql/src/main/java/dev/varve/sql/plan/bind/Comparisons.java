@@ -97,6 +97,10 @@ record Comparisons(Binder binder, Scope scope) {
       return lazy;
     }
     List<Scalar> values = binder.types.comparable(exprs().bindAll(operands), "IN");
+    if (values.size() > 2 && values.getFirst().type().kind() == SqlType.Kind.REAL) {
+      // As in PostgreSQL, a list takes the type of the operand, although `=` would widen both.
+      values = binder.types.unify(values, "IN");
+    }
     return values.size() == 1
         ? Scalars.FALSE
         : SessionTime.onColumn(

@@ -32,6 +32,7 @@ final class ExprBinder {
           "timestamptz",
           "interval",
           "text",
+          "bool",
           "int2",
           "int4",
           "int8",
@@ -367,7 +368,7 @@ final class ExprBinder {
       args = types.unify(args, name);
       return new Scalar.Apply(Op.COALESCE, args, args.getFirst().type());
     }
-    if (args.size() == 1 && CAST_FUNCTIONS.contains(name)) {
+    if (args.size() == 1 && CAST_FUNCTIONS.contains(name) && !binder.functions.isAdded(name)) {
       return cast(args.getFirst(), new TypeName(name, List.of(), call.position()));
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
