@@ -15,7 +15,7 @@ final class ServerPagesTest {
       client.expect("ACL SETUSER ada on nopass ~cache:* +get", "OK");
       FormatPage.read("server-data").requireEntries("keys", stored(server, "keys"));
       FormatPage.read("server-data").requireEntries("expiry", stored(server, "expiry"));
-      client.expect("FUNCTION LOAD \"#!lua name=a\\nredis.register_function('f',type)\"", "a");
+      client.expect("FUNCTION LOAD \"#!lua name=a\\nredis.register_function('f',redis.log)\"", "a");
       byte[] library = {'f', 'a'};
       FormatPage.read("server-functions")
           .require("library", library, stored(server, "state").get(library));

@@ -71,7 +71,10 @@ public final class Meter {
     return used;
   }
 
-  /// Takes a census and renews the grant.
+  /// Takes a census and returns the live bytes.
+public long measure() { var _ = count(); return used; }
+
+/// Takes a census and renews the grant.
   public void collect() {
     long visited = count();
     granted = governor.reserve(used, Math.max(FREE_BYTES, 2 * used));
@@ -81,8 +84,7 @@ public final class Meter {
   /// Returns what a finished program was granted and no longer holds.
   public void shrink() {
     if (granted > kept) {
-      var _ = count();
-      long wanted = Math.min(granted, Math.max(FREE_BYTES, 2 * used));
+      long wanted = Math.min(granted, Math.max(FREE_BYTES, 2 * measure()));
       granted = governor.reserve(Math.min(used, wanted / 2), wanted);
       kept = granted;
     }

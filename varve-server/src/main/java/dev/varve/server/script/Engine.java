@@ -18,7 +18,6 @@ import dev.varve.server.reply.Reply;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +59,8 @@ public final class Engine implements AutoCloseable {
     api = new ServerApi(lua, REDIS_VERSION);
     LuaTable standard = Libraries.open(lua);
     Libraries.define(standard, "pcall", Engine::protectedCall);
-    globals = sandbox(standard, api.forScripts(), Set.of());
-    // Random numbers and the clock would let a library differ between nodes.
-    loadGlobals = sandbox(standard, api.forLoading(), Set.of("math", "os"));
+globals = sandbox(standard, api.forScripts());
+loadGlobals = sandbox(new LuaTable(lua.meter()), api.forLoading());
     retained = new LuaTable(lua.meter());
     lua.hold(retained);
   }
@@ -116,18 +114,11 @@ public final class Engine implements AutoCloseable {
     cacheBytes = bytes;
   }
 
-  /// Returns an upper estimate of the interpreter's memory.
-  public long usedBytes() {
-    return lua.meter().used();
+  /// Returns the memory of the live values.
+public long usedBytes() { return lua.meter().measure();
   }
 
-  private LuaTable sandbox(LuaTable standard, LuaTable server, Set<String> hidden) {
-    LuaTable table = new LuaTable(lua.meter());
-    for (int at = standard.advance(0); at != 0; at = standard.advance(at)) {
-      if (!hidden.contains(standard.key(at).toString())) {
-        table.put(standard.key(at), standard.value(at));
-      }
-    }
+private LuaTable sandbox(LuaTable table, LuaTable server) {
     return ServerApi.strict(
         lua, table.with("_G", table).with("redis", server).with("server", server));
   }

@@ -17,7 +17,10 @@ final class Capacity {
   /// How much more than the last commands added is freed at a time, after the limit was lowered.
   private static final int EXTRA_STEPS = 128;
 
-  private final Service service;
+  /// Under a lower limit not even the first key fits.
+private static final int KEY_BYTES_MIN = 11;
+
+private final Service service;
   private final Shard shard;
   private final Databases databases;
   private final Evictor evictor;
@@ -51,8 +54,7 @@ final class Capacity {
   /// between commands.
   boolean makeRoom() {
     long limit = service.config().number(Setting.MAXMEMORY);
-    full = false;
-    try {
+    full = limit < KEY_BYTES_MIN; try {
       databases.begin(System.currentTimeMillis());
       if (limit == 0) {
         evictor.stopMeasuring();

@@ -24,8 +24,7 @@ import java.util.stream.Stream;
 /// `CONFIG`, `SLOWLOG`, `INFO` and other commands about the server as a whole.
 final class ServerCommands {
   /// The names that Redis uses for our settings.
-  private static final Map<String, String> ALIASES =
-      Map.of(
+  private static final Map<String, String> ALIASES = Map.of("lua-time-limit", "busy-reply-threshold", 
           "maxclients",
           "max-clients",
           "timeout",
@@ -207,8 +206,7 @@ final class ServerCommands {
     settings(call.service)
         .forEach(
             (name, value) -> {
-              if (IntStream.range(2, args.size())
-                  .anyMatch(i -> Texts.matches(args.word(i), name))) {
+              if (!name.equals(Setting.MASTERAUTH.key()) && IntStream.range(2, args.size()).anyMatch(i -> Texts.matches(args.word(i), name))) {
                 found.put(name, Texts.wire(value));
               }
             });
@@ -219,7 +217,7 @@ final class ServerCommands {
   private static Map<String, String> settings(Service service) {
     ServerConfig config = service.config();
     Map<String, String> values = new TreeMap<>();
-    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD, Setting.MASTERAUTH))) {
+    for (Setting setting : EnumSet.complementOf(EnumSet.of(Setting.PASSWORD))) {
       values.put(setting.key(), setting.normalize(config.text(setting)));
     }
     values.put("maxclients", config.text(Setting.MAX_CLIENTS));
