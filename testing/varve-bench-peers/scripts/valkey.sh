@@ -125,17 +125,17 @@ cpu() {
 scripts() {
   start_varve 2g
   start_valkey
-  local jobs=${JOBS:-50000} before
-  # Rounds up to 0 warm up both servers and are not counted.
-  for round in $(seq -2 "${ROUNDS:-3}"); do
+  local jobs=${JOBS:-20000} before
+  node "$(dirname "$0")/bullmq.cjs" "$port" $((6 * jobs)) # Warms up the JIT compiler.
+  for _ in $(seq "${ROUNDS:-3}"); do
     for each in "$port" "$peer_port"; do
       before=$(cpu "$each")
       node "$(dirname "$0")/bullmq.cjs" "$each" "$jobs"
-      echo $((($(cpu "$each") - before) / jobs)) >>"$work/$((round > 0))-$each"
+      echo $((($(cpu "$each") - before) / jobs)) >>"$work/cpu-$each"
     done
   done
   echo 'microseconds of CPU time per job: varve valkey ratio'
-  echo "$(median "$work/1-$port") $(median "$work/1-$peer_port")" | awk '{ printf "%s %.2f\n", $0, $1 / $2 }'
+  echo "$(median "$work/cpu-$port") $(median "$work/cpu-$peer_port")" | awk '{ printf "%s %.2f\n", $0, $1 / $2 }'
 }
 
 case ${1:-} in

@@ -72,9 +72,12 @@ public final class Meter {
   }
 
   /// Takes a census and returns the live bytes.
-public long measure() { var _ = count(); return used; }
+  public long measure() {
+    var _ = count();
+    return used;
+  }
 
-/// Takes a census and renews the grant.
+  /// Takes a census and renews the grant.
   public void collect() {
     long visited = count();
     granted = governor.reserve(used, Math.max(FREE_BYTES, 2 * used));

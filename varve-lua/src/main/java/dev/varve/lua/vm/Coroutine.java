@@ -23,6 +23,9 @@ public final class Coroutine extends HeapObject {
   private static final int SLOT_BYTES = 24;
   private static final int FRAME_BYTES = 64;
 
+  /// A loop copies this many values faster than `System.arraycopy`.
+  private static final int FEW = 4;
+
   @Nullable Object[] stack = new Object[32];
   Frame[] frames = new Frame[4];
   int depth;
@@ -120,8 +123,16 @@ public final class Coroutine extends HeapObject {
     int copied = Math.min(count, end - slot);
     reserve(end);
     meter.scan(4L * copied);
-    System.arraycopy(values, from, stack, slot, copied);
-    Arrays.fill(stack, slot + copied, end, null);
+    if (copied <= FEW && (values != stack || from >= slot + copied || slot >= from + copied)) {
+      for (int i = 0; i < copied; i++) {
+        stack[slot + i] = values[from + i];
+      }
+    } else {
+      System.arraycopy(values, from, stack, slot, copied);
+    }
+    for (int i = slot + copied; i < end; i++) {
+      stack[i] = null;
+    }
     top = end;
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs instructions. Calls between Lua functions use no Java stack.
 final class Interpreter {
+  private static final Cell[] NO_CELLS = {};
   private static final LuaString COUNT_FIELD = LuaString.of("n");
   private static final List<String> RANGE_PARTS = List.of("initial value", "limit", "step");
 
@@ -321,7 +322,8 @@ final class Interpreter {
   }
 
   private Closure closure(Prototype prototype, @Nullable Object[] stack, int base, Cell[] outer) {
-    Cell[] upvalues = new Cell[prototype.captures.length];
+    Cell[] upvalues =
+        prototype.captures.length == 0 ? NO_CELLS : new Cell[prototype.captures.length];
     for (int i = 0; i < upvalues.length; i++) {
       int source = prototype.captures[i];
       upvalues[i] = source >= 0 ? cell(stack[base + source]) : outer[~source];

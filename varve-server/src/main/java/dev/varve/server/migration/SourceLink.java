@@ -34,6 +34,7 @@ public final class SourceLink implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(SourceLink.class.getName());
   private static final Duration BEAT = Duration.ofSeconds(1);
+  private static final Duration SNAPSHOT_RETRY = Duration.ofSeconds(10);
   private static final Pattern FULL = Pattern.compile("FULLRESYNC (\\w{40}) (\\d{1,18})");
   private static final Pattern CONTINUED = Pattern.compile("CONTINUE(?: (\\w{40}))?");
   private static final String MARKED = "$EOF:";
@@ -126,8 +127,10 @@ public final class SourceLink implements AutoCloseable {
       } catch (MigrationException | LimitException | CommandException e) {
         report(State.FAILED, e);
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        // Each snapshot costs the source a fork, so a failed one is not repeated at once.
+        Duration wait = state == State.SYNC ? SNAPSHOT_RETRY : BEAT;
         report(State.CONNECT, e);
-        pause();
+        pause(wait);
       }
     }
   }
@@ -147,8 +150,8 @@ public final class SourceLink implements AutoCloseable {
     state = next;
   }
 
-  private void pause() {
-    LockSupport.parkNanos(closed ? 0 : BEAT.toNanos());
+  private void pause(Duration length) {
+    LockSupport.parkNanos(closed ? 0 : length.toNanos());
   }
 
   private void unlessClosed(Runnable changes) {
@@ -304,7 +307,7 @@ public final class SourceLink implements AutoCloseable {
 
   private void beat() {
     while (!closed && state != State.FAILED) {
-      pause();
+      pause(BEAT);
       try {
         acknowledge();
       } catch (IOException e) {

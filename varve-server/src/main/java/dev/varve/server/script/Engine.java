@@ -59,8 +59,8 @@ public final class Engine implements AutoCloseable {
     api = new ServerApi(lua, REDIS_VERSION);
     LuaTable standard = Libraries.open(lua);
     Libraries.define(standard, "pcall", Engine::protectedCall);
-globals = sandbox(standard, api.forScripts());
-loadGlobals = sandbox(new LuaTable(lua.meter()), api.forLoading());
+    globals = sandbox(standard, api.forScripts());
+    loadGlobals = sandbox(new LuaTable(lua.meter()), api.forLoading());
     retained = new LuaTable(lua.meter());
     lua.hold(retained);
   }
@@ -115,10 +115,11 @@ loadGlobals = sandbox(new LuaTable(lua.meter()), api.forLoading());
   }
 
   /// Returns the memory of the live values.
-public long usedBytes() { return lua.meter().measure();
+  public long usedBytes() {
+    return lua.meter().measure();
   }
 
-private LuaTable sandbox(LuaTable table, LuaTable server) {
+  private LuaTable sandbox(LuaTable table, LuaTable server) {
     return ServerApi.strict(
         lua, table.with("_G", table).with("redis", server).with("server", server));
   }

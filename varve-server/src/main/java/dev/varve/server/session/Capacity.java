@@ -18,9 +18,9 @@ final class Capacity {
   private static final int EXTRA_STEPS = 128;
 
   /// Under a lower limit not even the first key fits.
-private static final int KEY_BYTES_MIN = 11;
+  private static final int KEY_BYTES_MIN = 11;
 
-private final Service service;
+  private final Service service;
   private final Shard shard;
   private final Databases databases;
   private final Evictor evictor;
@@ -54,7 +54,8 @@ private final Service service;
   /// between commands.
   boolean makeRoom() {
     long limit = service.config().number(Setting.MAXMEMORY);
-    full = limit < KEY_BYTES_MIN; try {
+    full = limit < KEY_BYTES_MIN;
+    try {
       databases.begin(System.currentTimeMillis());
       if (limit == 0) {
         evictor.stopMeasuring();

@@ -224,7 +224,7 @@ final class Dispatcher {
     long began = System.nanoTime();
     Reply reply;
     try {
-      if (call.inTransaction || call.retry) {
+      if ((call.inTransaction && call.script == null) || call.retry) {
         authorize(call); // The rules may have changed while it waited.
       }
       if (service.routing != null) {

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 /// `CONFIG`, `SLOWLOG`, `INFO` and other commands about the server as a whole.
 final class ServerCommands {
   /// The names that Redis uses for our settings.
-  private static final Map<String, String> ALIASES = Map.of("lua-time-limit", "busy-reply-threshold", 
+  private static final Map<String, String> ALIASES =
+      Map.of(
+          "lua-time-limit",
+          "busy-reply-threshold",
           "maxclients",
           "max-clients",
           "timeout",
@@ -206,7 +209,9 @@ final class ServerCommands {
     settings(call.service)
         .forEach(
             (name, value) -> {
-              if (!name.equals(Setting.MASTERAUTH.key()) && IntStream.range(2, args.size()).anyMatch(i -> Texts.matches(args.word(i), name))) {
+              if (!name.equals(Setting.MASTERAUTH.key())
+                  && IntStream.range(2, args.size())
+                      .anyMatch(i -> Texts.matches(args.word(i), name))) {
                 found.put(name, Texts.wire(value));
               }
             });

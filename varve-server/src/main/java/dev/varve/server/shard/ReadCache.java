@@ -2,6 +2,7 @@ package dev.varve.server.shard;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Caches small entries, and the absence of keys, in a ring buffer of fixed size.
@@ -128,6 +129,8 @@ final class ReadCache {
   }
 
   private static long hash(long owner, byte[] key) {
-    return ((Arrays.hashCode(key) + (owner << 32)) * 0x9E3779B97F4A7C15L) >>> 28;
+    CRC32C crc = new CRC32C(); // `Arrays.hashCode` collides on keys made of small numbers.
+    crc.update(key, 0, key.length);
+    return ((crc.getValue() + (owner << 32)) * 0x9E3779B97F4A7C15L) >>> 28;
   }
 }

@@ -101,8 +101,8 @@ final class FollowingTest {
   @Test
   void follows_across_a_restart_until_the_cut_over(@TempDir Path directory) throws IOException {
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(64));
-    try (TestServer server =
-        new TestServer(Varve.open(directory, options), "http-port=off")) { server.connect().expect("CONFIG SET masterauth secret", "OK");
+    try (TestServer server = new TestServer(Varve.open(directory, options), "http-port=off")) {
+      server.connect().expect("CONFIG SET masterauth secret", "OK");
       server.connect().expect("SET stale 1", "OK");
       TestClient client = follow(server);
       client.expect("CONFIG GET masterauth", "[]");
