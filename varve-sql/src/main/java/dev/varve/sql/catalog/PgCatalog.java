@@ -118,6 +118,10 @@ public final class PgCatalog {
                             s.cache(),
                             s.cycle())));
     define(
+        "pg_depend",
+        "#objid #refobjid #refobjsubid deptype #classid=1259 #refclassid=1259 #objsubid=0",
+        rows -> rows.objects.schema.all(Sequence.class).forEach(rows::ownership));
+    define(
         "pg_sequences",
         "schemaname sequencename sequenceowner data_type +start_value +min_value +max_value"
             + " +increment_by ?cycle +cache_size +last_value",
@@ -389,6 +393,19 @@ public final class PgCatalog {
       if (sql != null) {
         add(relation.oid(), i + 1, sql);
       }
+    }
+  }
+
+  private void ownership(Sequence sequence) {
+    Dependency owner = sequence.owner();
+    if (owner != null) {
+      List<Integer> slots =
+          objects.schema.table(owner.on()).columns().stream().map(Column::slot).toList();
+      add(
+          Oids.of(sequence.id()),
+          Oids.of(owner.on()),
+          slots.indexOf(owner.slot()) + 1,
+          sequence.isIdentity(objects.schema) ? "i" : "a");
     }
   }
 

@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -326,7 +327,9 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
           index.isOrdered() ? direction : null,
           null,
           null,
-          index.shape().predicate());
+          index.shape().predicate() == null
+              ? null
+              : Identifiers.parenthesize(index.shape().predicate()));
     }
     return rows.result(connection, "NON_UNIQUE", "TYPE", "INDEX_NAME");
   }

@@ -73,7 +73,7 @@ class SequenceTest {
             .mapToObj(
                 _ ->
                     CompletableFuture.runAsync(
-                        () -> seen.addAll(take(database, 5000)), Thread.ofPlatform()::start))
+                        () -> seen.addAll(take(database, 5000)), task -> new Thread(task).start()))
             .toList()
             .forEach(CompletableFuture::join);
       }

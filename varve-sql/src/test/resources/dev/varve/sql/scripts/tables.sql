@@ -129,3 +129,5 @@ SELECT conname, contype, conkey, condeferrable, convalidated, conenforced FROM p
 SELECT constraint_name, constraint_type, is_deferrable, enforced FROM information_schema.table_constraints WHERE table_name = 't' ORDER BY 1 => t_a_check|CHECK|NO|NO; t_id_not_null|CHECK|NO|YES; t_pkey|PRIMARY KEY|YES|YES
 SELECT indnatts, indnkeyatts, indkey, indoption, indisprimary, indimmediate, indnullsnotdistinct FROM pg_index WHERE indrelid = 't'::regclass ORDER BY 1 => 1|1|1|0|t|f|f; 3|2|0 3 1|0 2|f|t|t
 SELECT pg_get_indexdef('i'::regclass) => CREATE UNIQUE INDEX i ON public.t USING btree (abs(a), b NULLS FIRST) INCLUDE (id) NULLS NOT DISTINCT WHERE (a > 1)
+ALTER SEQUENCE s OWNED BY t.a => ok
+SELECT objid::regclass::text, refobjsubid, deptype FROM pg_depend d JOIN pg_sequence s ON s.seqrelid = d.objid WHERE refobjid = 't'::regclass AND classid = 'pg_class'::regclass ORDER BY 1 => s|2|a; t_id_seq|1|i
