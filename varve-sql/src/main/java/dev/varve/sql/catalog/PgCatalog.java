@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The read-only tables of `pg_catalog` that PostgreSQL's clients query. Arrays in them are text.
+/// The read-only tables of `pg_catalog` that PostgreSQL's clients query. Most arrays in them are text.
 public final class PgCatalog {
   /// The start of each table's name.
   public static final String PREFIX = "pg_catalog.";
@@ -44,8 +44,7 @@ public final class PgCatalog {
           SqlType.REAL,
           '?',
           SqlType.BOOLEAN,
-          '@',
-          ObjectIdType.REGPROC.type());
+          '*', SqlType.SMALLINT.array(), '@', ObjectIdType.REGPROC.type());
 
   /// @param constants the values of the last columns
   private record Definition(
@@ -94,10 +93,10 @@ public final class PgCatalog {
         rows -> rows.relations().forEach(rows::index));
     define(
         "pg_constraint",
-        "#oid conname contype #conrelid #conindid conkey #confrelid confkey confupdtype confdeltype"
+        "#oid conname contype #conrelid #conindid *conkey #confrelid *confkey confupdtype confdeltype"
             + " #connamespace #contypid ?condeferrable ?condeferred ?convalidated ?conenforced"
             + " confmatchtype confdelsetcols #conparentid=0"
-            + " ?conislocal=true #coninhcount=0",
+            + " ?conislocal=true #coninhcount=0 ?connoinherit=false",
         rows -> rows.objects.constraints.forEach(rows::constraint));
     define(
         "pg_sequence",
@@ -465,11 +464,11 @@ public final class PgCatalog {
         constraint.type(),
         constraint.entry().kind().isRelation() ? Oids.of(constraint.entry().id()) : 0,
         constraint.index(),
-        "{" + numbers(constraint.columns(), ",") + "}",
+        positions(constraint.columns()),
         parent == null ? 0 : PgObjects.oid(parent),
         key == null || parent == null
             ? null
-            : "{" + numbers(parent.index(key.parentIndexId()).columns(), ",") + "}",
+            : positions(parent.index(key.parentIndexId()).columns()),
         key == null ? " " : letter(key.onUpdate()),
         key == null ? " " : letter(key.onDelete()),
         Oids.of(constraint.entry().namespace()),
@@ -484,7 +483,9 @@ public final class PgCatalog {
             : "{" + numbers(key.resetOnDelete(), ",") + "}");
   }
 
-  private static String numbers(List<Integer> positions, String separator) {
+  private static Object positions(List<Integer> columns) { return Casts.convert("{" + numbers(columns, ",") + "}", SqlType.SMALLINT.array()); }
+
+private static String numbers(List<Integer> positions, String separator) {
     return positions.stream()
         .map(i -> Integer.toString(i == Index.EXPRESSION ? 0 : i + 1))
         .collect(Collectors.joining(separator));
