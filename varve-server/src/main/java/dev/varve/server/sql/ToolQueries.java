@@ -33,16 +33,15 @@ final class ToolQueries {
               "NULL AS \"Column privileges\", NULL AS \"Policies\""),
           // getPrimaryKeys
           new Rule(
-              "\\(" + EXPAND + "\\)\\.n AS KEY_SEQ", "pg_array_position($1::text, a.attnum) AS KEY_SEQ"),
+              "\\(" + EXPAND + "\\)\\.n AS KEY_SEQ",
+              "pg_array_position($1::text, a.attnum) AS KEY_SEQ"),
           new Rule(EXPAND + " AS KEYS", "NULL AS KEYS"),
           new Rule("result\\.A_ATTNUM = \\(result\\.KEYS\\)\\.x", "result.KEY_SEQ IS NOT NULL"),
           // getIndexInfo
           new Rule(
               "\\(" + EXPAND + "\\)\\.n( AS ORDINAL_POSITION.*)(JOIN pg_catalog\\.pg_am )",
               "pos.n$2 JOIN generate_series(1, 32) pos(n) ON pos.n <= i.indnatts $3"),
-          
-          new Rule(
-              "(tmp\\.I_INDOPTION)\\[([\\w. -]{1,40})]", "pg_array_element($1, $2)"),
+          new Rule("(tmp\\.I_INDOPTION)\\[([\\w. -]{1,40})]", "pg_array_element($1, $2)"),
           // getSQLKeywords: the reserved words that the standard does not have
           new Rule(
               "^select string_agg\\(word, ','\\) from pg_catalog\\.pg_get_keywords\\(\\).*",

@@ -25,6 +25,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -358,6 +359,31 @@ final class PgJdbcTest {
         assertEquals("57014", outcome.get());
       }
       assertEquals("1", run(connection, "SELECT n FROM t"));
+    }
+  }
+
+  @Test
+  void schemas_and_user_types_reach_the_driver() throws SQLException {
+    try (Connection connection = connect(server, "currentSchema=app", "prepareThreshold=-1")) {
+      run(
+          connection,
+          "CREATE SCHEMA app; CREATE TYPE mood AS ENUM ('ok'); CREATE DOMAIN age AS INT; CREATE"
+              + " TABLE t (m mood, ms mood[], a age, r regclass); COMMENT ON TABLE t IS 'note'");
+      try (PreparedStatement insert =
+          connection.prepareStatement("INSERT INTO t VALUES (?, ?, ?, 't')")) {
+        insert.setObject(1, "ok", Types.OTHER);
+        insert.setArray(2, connection.createArrayOf("mood", new String[] {"ok"}));
+        insert.setInt(3, 7);
+        insert.executeUpdate();
+      }
+      assertEquals("ok,{ok},7,t", run(connection, "SELECT * FROM app.t"));
+      DatabaseMetaData meta = connection.getMetaData();
+      assertEquals("app", connection.getSchema());
+      assertEquals(
+          "app,note", rows(meta.getTables(null, null, "t", null), "TABLE_SCHEM", "REMARKS"));
+      assertEquals(
+          "mood,12;_mood,2003;age,2001;regclass,1111",
+          rows(meta.getColumns(null, "app", "t", "%"), "TYPE_NAME", "DATA_TYPE"));
     }
   }
 

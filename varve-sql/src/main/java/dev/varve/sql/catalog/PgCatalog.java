@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The read-only tables of `pg_catalog` that PostgreSQL's clients query. Most arrays in them are text.
+/// The read-only tables of `pg_catalog` that PostgreSQL's clients query. Most arrays in them are
+/// text.
 public final class PgCatalog {
   /// The start of each table's name.
   public static final String PREFIX = "pg_catalog.";
@@ -44,7 +45,10 @@ public final class PgCatalog {
           SqlType.REAL,
           '?',
           SqlType.BOOLEAN,
-          '*', SqlType.SMALLINT.array(), '@', ObjectIdType.REGPROC.type());
+          '*',
+          SqlType.SMALLINT.array(),
+          '@',
+          ObjectIdType.REGPROC.type());
 
   /// @param constants the values of the last columns
   private record Definition(
@@ -93,10 +97,10 @@ public final class PgCatalog {
         rows -> rows.relations().forEach(rows::index));
     define(
         "pg_constraint",
-        "#oid conname contype #conrelid #conindid *conkey #confrelid *confkey confupdtype confdeltype"
-            + " #connamespace #contypid ?condeferrable ?condeferred ?convalidated ?conenforced"
-            + " confmatchtype confdelsetcols #conparentid=0"
-            + " ?conislocal=true #coninhcount=0 ?connoinherit=false",
+        "#oid conname contype #conrelid #conindid *conkey #confrelid *confkey confupdtype"
+            + " confdeltype #connamespace #contypid ?condeferrable ?condeferred ?convalidated"
+            + " ?conenforced confmatchtype confdelsetcols #conparentid=0 ?conislocal=true"
+            + " #coninhcount=0 ?connoinherit=false",
         rows -> rows.objects.constraints.forEach(rows::constraint));
     define(
         "pg_sequence",
@@ -483,9 +487,11 @@ public final class PgCatalog {
             : "{" + numbers(key.resetOnDelete(), ",") + "}");
   }
 
-  private static Object positions(List<Integer> columns) { return Casts.convert("{" + numbers(columns, ",") + "}", SqlType.SMALLINT.array()); }
+  private static Object positions(List<Integer> columns) {
+    return Casts.convert("{" + numbers(columns, ",") + "}", SqlType.SMALLINT.array());
+  }
 
-private static String numbers(List<Integer> positions, String separator) {
+  private static String numbers(List<Integer> positions, String separator) {
     return positions.stream()
         .map(i -> Integer.toString(i == Index.EXPRESSION ? 0 : i + 1))
         .collect(Collectors.joining(separator));

@@ -14,14 +14,19 @@ import dev.varve.Varve;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -329,6 +334,32 @@ class CatalogTest {
       run(session, "CREATE VIEW v" + i + " AS SELECT * FROM t" + i);
     }
     return threads.getCurrentThreadAllocatedBytes() - start;
+  }
+
+  @Test
+  void a_load_creates_and_extends_a_table_in_a_schema() throws IOException {
+    try (Database database = Database.inMemory()) {
+      Session session = database.session();
+      run(session, "CREATE SCHEMA s");
+      for (String name : List.of("S.Parts", "s.parts")) {
+        Iterator<Object[]> input = List.<Object[]>of(new Object[] {1L}).iterator();
+        TableLoader.Rows rows =
+            new TableLoader.Rows() {
+              @Override
+              public Object[] next() {
+                return input.hasNext() ? input.next() : null;
+              }
+
+              @Override
+              public boolean skip(SqlException cause) {
+                throw cause;
+              }
+            };
+        new TableLoader(session, name)
+            .load(List.of(new Column("n", SqlType.INTEGER, 0)), List.of(), null, rows, _ -> {});
+      }
+      assertEquals("2", run(session, "SELECT count(*) FROM s.parts"));
+    }
   }
 
   @Test
