@@ -8,7 +8,9 @@ import dev.varve.kv.Store;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -69,6 +71,23 @@ final class LargeRepliesTest {
         }
       }
     }
+  }
+
+  @Test
+  void results_of_set_operations_stream() {
+    fill(client, "SADD a $", 1000);
+    fill(client, "SADD b $", 500);
+    client.call("SADD b x", "SADD c x y");
+    Map.of("SUNION c b none a", 1002, "SINTER a b", 500, "SDIFF a b c", 500)
+        .forEach(
+            (read, size) -> {
+              client.send(read);
+              List<Reply> items = ((Reply.Array) client.resp.read()).items();
+              assertEquals(size, items.size(), read);
+              assertEquals(
+                  size, new HashSet<>(items.stream().map(TestClient::show).toList()).size());
+              assertTrue(client.call("MULTI", read, "EXEC").contains("-OOM"), read);
+            });
   }
 
   @Test

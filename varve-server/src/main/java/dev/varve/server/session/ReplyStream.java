@@ -36,6 +36,8 @@ final class ReplyStream implements AutoCloseable {
       };
 
   private final FrozenView view;
+  private final Databases databases;
+  private final long now;
   private final Listing listing;
   private final long pageBytes;
   private long sent;
@@ -57,7 +59,9 @@ final class ReplyStream implements AutoCloseable {
     }
   }
 
-  private ReplyStream(FrozenView view, Listing listing, long pageBytes) {
+  private ReplyStream(FrozenView view, Databases databases, Listing listing, long pageBytes) {
+    this.databases = databases;
+    now = databases.get(0).now();
     this.view = view;
     this.listing = listing;
     this.pageBytes = pageBytes;
@@ -66,7 +70,9 @@ final class ReplyStream implements AutoCloseable {
   /// Runs a command. If its reply is large, sets [Call#stream] and returns a placeholder.
   static Reply run(Call call, Streamable handler) {
     Database db = call.db();
-    db.allowance().lowerTo(WHOLE_BYTES_MAX);
+    if (!handler.costly()) {
+      db.allowance().lowerTo(WHOLE_BYTES_MAX);
+    }
     try {
       return handler.run(call, call.args);
     } catch (CommandException e) {
@@ -90,13 +96,14 @@ final class ReplyStream implements AutoCloseable {
     if (call.service.routing != null) {
       call.service.routing.checkCurrent(call);
     }
+    long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
     FrozenView view = call.shard().view().freeze();
     try {
-      Databases databases = new Databases(view, NOBODY, Long.MAX_VALUE);
+      Databases databases = new Databases(view, NOBODY, clientBytes);
       databases.begin(now);
       Listing listing = lister.apply(view, databases);
-      long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
-      call.stream = new ReplyStream(view, listing, Math.min(PAGE_BYTES_MAX, clientBytes / 8));
+      call.stream =
+          new ReplyStream(view, databases, listing, Math.min(PAGE_BYTES_MAX, clientBytes / 8));
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;
@@ -115,6 +122,8 @@ final class ReplyStream implements AutoCloseable {
   List<Reply> nextPage() {
     List<Reply> page = new ArrayList<>();
     pageSize = 0;
+    databases.begin(now); // Each page has its own allowance.
+
     listing
         .source()
         .drainTo(

@@ -22,7 +22,7 @@ record Operand(
     Consumer<Predicate<Scored>> members,
     double weight) {
   /// The estimated memory of an open collection, which holds its key's record.
-  private static final int OPEN_BYTES = 1024;
+  static final int OPEN_BYTES = 1024;
 
   static List<Operand> open(Context context, List<byte[]> keys, boolean allowSorted) {
     List<Operand> operands = new ArrayList<>();

@@ -115,7 +115,10 @@ final class SetCommands {
           "readonly",
           READS_ALL,
           "Returns the " + operation.noun + ".",
-          (c, a) -> reply(combine(c, operation, a.from(1))));
+          new Streamable(
+              (c, a) -> reply(combine(c, operation, a.from(1))),
+              (c, a) -> SetListing.of(c, operation, a.from(1)),
+              true));
       table.add(
           "s" + operation.stem() + "store destination key [key ...]",
           -3,
