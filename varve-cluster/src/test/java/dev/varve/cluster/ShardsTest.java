@@ -19,6 +19,7 @@ import dev.varve.server.reply.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -476,5 +477,18 @@ final class ShardsTest {
         assertEquals("[message, news, " + key + "]", Nodes.text(subscriber.read()));
       }
     }
+  }
+
+  @Test
+  void large_reply_streams_with_the_write_that_precedes_it() {
+    RespClient leader = leaderOf("a");
+    String element = "e".repeat(10_000);
+    IntStream.range(0, 200).forEach(_ -> leader.send(Args.of("RPUSH", "a", element)));
+    leader.send(Args.of("LRANGE", "a", "0", "-1"));
+    leader.send(Args.of("DEL", "a"));
+    leader.flush();
+    IntStream.range(0, 200).forEach(_ -> leader.read());
+    assertEquals(Collections.nCopies(200, element).toString(), Nodes.text(leader.read()));
+    assertEquals("1", Nodes.text(leader.read()));
   }
 }
