@@ -28,18 +28,22 @@ final class JsonBuilders {
     JsonFunctions.addBoth(
         f, "JSON_build_object(any?) JSON", a -> object(a, 0, false, false), VARIADIC, ACCEPTS_NULL);
     JsonFunctions.addBoth(f, "JSON_object(text[], text[]?) JSON", JsonBuilders::ofTexts);
+    addAggregates(f, "json");
+    addAggregates(f, "jsonb");
+  }
+
+  /// Each type has its own bodies, because a query computes calls with equal bodies only once.
+  private static void addAggregates(Builtins f, String type) {
     for (String suffix : new String[] {"", "_strict", "_unique", "_unique_strict"}) {
       boolean strict = suffix.contains("strict");
       boolean unique = suffix.contains("unique");
-      JsonFunctions.addBoth(
-          f,
-          "JSON_object_agg" + suffix + "(any, any) JSON",
+      f.add(
+          type + "_object_agg" + suffix + "(any, any) " + type,
           AggregateFunction.of(group -> members(group, strict, unique)),
           ACCEPTS_NULL);
       if (!unique) {
-        JsonFunctions.addBoth(
-            f,
-            "JSON_agg" + suffix + "(any) JSON",
+        f.add(
+            type + "_agg" + suffix + "(any) " + type,
             AggregateFunction.of(group -> elements(group, strict)),
             ACCEPTS_NULL);
       }

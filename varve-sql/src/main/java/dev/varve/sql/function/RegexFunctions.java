@@ -11,8 +11,6 @@ final class RegexFunctions {
     for (String type : new String[] {"text", "bpchar"}) {
       f.add("~(" + type + ", text) bool", a -> new Matches(a, "").exists());
       f.add("~*(" + type + ", text) bool", a -> new Matches(a, "i").exists());
-      f.add("!~(" + type + ", text) bool", a -> !new Matches(a, "").exists());
-      f.add("!~*(" + type + ", text) bool", a -> !new Matches(a, "i").exists());
     }
     f.add("regexp_like(text, text, text?) bool", a -> new Matches(a, local(a, 2)).exists());
     f.add("substring(text, text) text", a -> substring(new Matches(a, "")));

@@ -10,6 +10,7 @@ SELECT * FROM json_each('[1]') => error 22023
 SELECT json_build_object('a', 1.50, 'b', NULL, 'a', '[1, 2]'::json), json_build_array(1, 'x', true), json_object('{a,b}', '{1,2}'), array_to_json('{{1,2},{3,NULL}}'::int[]) => {"a" : 1.50, "b" : null, "a" : [1, 2]}|[1, "x", true]|{"a" : "1", "b" : "2"}|[[1,2],[3,null]]
 SELECT to_json(timestamp '2024-03-05 14:07:09.5'), to_json(timestamptz '2024-03-05 14:07:09+00'), to_json(date '2024-03-05'), to_json(0.1::real), to_json('\x01'::bytea), to_json('a'::char(2)) => "2024-03-05T14:07:09.5"|"2024-03-05T14:07:09+00:00"|"2024-03-05"|0.1|"\\x01"|"a "
 SELECT json_agg(v), json_object_agg(k, v) FROM (VALUES ('a', 1), ('b', NULL)) t(k, v) => [1, null]|{ "a" : 1, "b" : null }
+SELECT json_agg(t), jsonb_agg(t), json_object_agg(b, a), jsonb_object_agg(b, a) FROM (VALUES (1, 2)) t(b, a) => [{"b":1,"a":2}]|[{"a": 2, "b": 1}]|{ "1" : 2 }|{"1": 2}
 SELECT json_build_object(NULL, 1) => error 22004
 SELECT * FROM json_to_record('{"a": {"x":  1}, "b": "text"}') AS r(a json, b varchar(4), c int) => {"x":  1}|text|NULL
 

@@ -6,6 +6,7 @@ SELECT E'7\n' ~ '^7$', E'7\n' ~ '(?n)^7$', E'a\nb' ~ 'a.b', E'a\nb' ~ '(?p)a[^x]
 SELECT 'A' ~ '\x41', 'A' ~ '\101', 'é' ~ '\u00e9', '😀' ~ '^.$', '😀' ~ '\U0001F600', E'\b' ~ '\b', 'a b' ~ 'a\b', '\' ~ '\B', ' ' ~ '[[.space.]]' => t|t|t|t|t|t|f|t|t
 SELECT 'ab' ~ '(?x) a  b # note', 'AB' ~ '(?i)ab', 'a.b' ~ '***=a.b', 'axb' ~ '(?q)a.b', 'aa' ~ '(?b)^\(a\)\1$', 'a+' ~ '(?b)a+$', 'd' ~ '(?e)\d', 'a{x' ~ 'a{x' => t|t|t|f|t|t|t|t
 SELECT 'Ab' ~* '^[a-b]+$', 'Ab' !~ 'a', 'Ab' !~* 'a', 'aA' ~* '(a)\1', 'a' ~* '[^A]', NULL ~ 'a' => t|t|f|t|f|NULL
+SELECT 'é' ~ '\w', 'é' ~ '[[:alpha:][:print:]]', 'é' ~ '\W', 'éa' ~ '\ma', chr(8195) ~ '\s' => f|f|t|t|f
 SELECT 'a' ~ '(a' => error 2201B
 SELECT 'a' ~ '[[:letter:]]' => error 2201B
 SELECT 'a' ~ 'a{3,2}' => error 2201B

@@ -3,7 +3,8 @@ package dev.varve.sql.type.regex;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A set of code points, with the ASCII members as bits.
+/// A set of code points, with the ASCII members as bits. As in the collation `C`, the named classes
+/// have only ASCII members.
 final class CharSet {
   static final CharSet ALL = new CharSet(_ -> true);
   static final CharSet NOT_NEWLINE = new CharSet(c -> c != '\n');
@@ -36,15 +37,15 @@ final class CharSet {
   }
 
   static boolean isSpace(int c) {
-    return c < 128 ? c == ' ' || (c >= '\t' && c <= '\r') : Character.isWhitespace(c);
+    return c == ' ' || (c >= '\t' && c <= '\r');
   }
 
   private static boolean isAlnum(int c) {
-    return Character.isAlphabetic(c) || Character.isDigit(c);
+    return c < 128 && Character.isLetterOrDigit(c);
   }
 
   private static boolean isPrint(int c) {
-    return !Character.isISOControl(c) && Character.isDefined(c);
+    return c >= ' ' && c <= '~';
   }
 
   /// Returns the POSIX class of this name, or null.
@@ -57,11 +58,11 @@ final class CharSet {
       case "cntrl" -> Character::isISOControl;
       case "digit" -> CharSet::isDigit;
       case "graph" -> c -> isPrint(c) && !isSpace(c);
-      case "lower" -> Character::isLowerCase;
+      case "lower" -> c -> c >= 'a' && c <= 'z';
       case "print" -> CharSet::isPrint;
       case "punct" -> c -> isPrint(c) && !isSpace(c) && !isAlnum(c);
       case "space" -> CharSet::isSpace;
-      case "upper" -> Character::isUpperCase;
+      case "upper" -> c -> c >= 'A' && c <= 'Z';
       case "word" -> CharSet::isWord;
       case "xdigit" -> c -> c < 128 && Character.digit(c, 16) >= 0;
       default -> null;

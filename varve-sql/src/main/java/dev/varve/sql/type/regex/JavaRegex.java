@@ -25,7 +25,9 @@ final class JavaRegex extends Regex {
   }
 
   private static String property(MatchResult name) {
-    return "\\\\p{Is" + name.group(1).toUpperCase(Locale.ROOT) + name.group(2) + "}";
+    return "\\\\p{"
+        + (name.group(1).toUpperCase(Locale.ROOT) + name.group(2)).replace("Xd", "XD")
+        + "}";
   }
 
   @Override
