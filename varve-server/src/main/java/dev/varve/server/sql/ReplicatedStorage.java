@@ -38,6 +38,11 @@ final class ReplicatedStorage implements Storage {
     return false;
   }
 
+  @Override
+  public boolean isUpgraded() {
+    return cluster.sharding().isUpgraded();
+  }
+
   /// Returns whether this node has led without a break. Once false, it stays false.
   boolean isCurrent() {
     if (!ended && !mayRun(cluster, term)) {

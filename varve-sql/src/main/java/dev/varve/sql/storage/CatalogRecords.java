@@ -63,7 +63,7 @@ record CatalogRecords(Keyspace keyspace) {
   }
 
   /// A catalog without a header is read as an empty released one.
-  private boolean isReleased() {
+  boolean isReleased() {
     byte[] header = keyspace.get(HEADER);
     return header == null || ByteBuffer.wrap(header).getInt() < FORMAT;
   }

@@ -162,6 +162,7 @@ public final class RowRules {
     for (int i : generated) {
       row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
     }
+    context.transaction.store.gate.checkRow(row);
     if (hasNull) {
       checkNulls(context, row, purpose);
     }

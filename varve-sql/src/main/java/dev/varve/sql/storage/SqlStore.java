@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,7 @@ public final class SqlStore {
   /// The number of open transactions that hold a lock.
   final AtomicInteger writers = new AtomicInteger();
 
+  final UpgradeGate gate;
   private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
@@ -68,11 +70,13 @@ public final class SqlStore {
     for (SpatialKind kind : SpatialKind.values()) {
       register(kind.registration());
     }
-    storage
-        .store()
-        .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
-        .map(CatalogRecords::new)
-        .ifPresent(this::load);
+    Optional<CatalogRecords> records =
+        storage
+            .store()
+            .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
+            .map(CatalogRecords::new);
+    gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
+    records.ifPresent(this::load);
   }
 
   private void load(CatalogRecords catalog) {
@@ -91,6 +95,11 @@ public final class SqlStore {
   /// Returns whether the store rejects all writes.
   public boolean isReadOnly() {
     return storage.store().isReadOnly();
+  }
+
+  /// Returns false while an unfinished upgrade of the cluster rules out schema changes.
+  public boolean mayChangeSchema() {
+    return gate.isOpen();
   }
 
   /// Returns the memory of statements and transactions.
@@ -291,6 +300,9 @@ public final class SqlStore {
       List<WriteSet.Node> lastWrites,
       @Nullable Schema own) {
     transaction.validateReads();
+    if (own != null) {
+      gate.checkSchemaChange();
+    }
     Catalog merged = own == null ? null : own.catalog().onto(schema.catalog());
     List<Catalog.Change> changes =
         merged == null ? List.of() : merged.changesSince(schema.catalog());

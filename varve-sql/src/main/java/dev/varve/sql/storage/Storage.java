@@ -36,6 +36,11 @@ public interface Storage {
     return true;
   }
 
+  /// Returns whether every node that applies the commits reads what release 0.2.0 added.
+  default boolean isUpgraded() {
+    return true;
+  }
+
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
   ///

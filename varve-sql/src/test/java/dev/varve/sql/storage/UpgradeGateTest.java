@@ -1,0 +1,69 @@
+package dev.varve.sql.storage;
+
+import static dev.varve.sql.session.Scripts.check;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.varve.Varve;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.sql.session.Database;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class UpgradeGateTest {
+  private record Mixed(Store store, AtomicBoolean upgraded) implements Storage {
+    @Override
+    public boolean isUpgraded() {
+      return upgraded.get();
+    }
+  }
+
+  /// Release 0.1.1 wrote the records for `t (id SERIAL PRIMARY KEY, n NUMERIC, d DATE, ts
+  /// TIMESTAMP, tz TIMESTAMPTZ, tm TIME, span INTERVAL)`.
+  @Test
+  void only_what_the_old_nodes_can_read_is_written_until_the_upgrade_ends() throws IOException {
+    try (Store store = Varve.inMemory();
+        InputStream records = getClass().getResourceAsStream("released-times.hex")) {
+      Mixed storage = new Mixed(store, new AtomicBoolean());
+      Keyspace catalog = storage.keyspace("catalog");
+      for (String line : new String(records.readAllBytes(), UTF_8).lines().toList()) {
+        String[] parts = line.split(" ", -1);
+        catalog.put(HexFormat.of().parseHex(parts[0]), HexFormat.of().parseHex(parts[1]));
+      }
+      try (Database database = Database.through(storage)) {
+        check(
+            database,
+            """
+            INSERT INTO t (n, d) VALUES (1.5, '9999-12-31'), (2, '0001-01-01') RETURNING id => 1;2
+            UPDATE t SET tm = '23:59:59.999999', span = '1 day', tz = now()
+            DELETE FROM t WHERE id = 2
+            CREATE TABLE IF NOT EXISTS t (id INT)
+            DROP TABLE IF EXISTS missing
+            CREATE TABLE u (id INT) => !55000 finish the upgrade
+            CREATE TEMP TABLE u (id INT) => !55000
+            CREATE SEQUENCE s => !55000
+            CREATE INDEX ON t (n) => !55000
+            CREATE INDEX CONCURRENTLY ON t (n) => !55000
+            GRANT SELECT ON t TO PUBLIC => !55000
+            ALTER DATABASE varve SET timezone = 'Asia/Tokyo' => !55000
+            DROP TABLE t => !55000
+            UPDATE t SET n = 'NaN' => !55000 finish the upgrade
+            UPDATE t SET d = 'infinity' => !55000
+            UPDATE t SET ts = '0001-01-01 BC' => !55000
+            UPDATE t SET tz = '10000-01-01 00:00Z' => !55000
+            UPDATE t SET tm = '24:00' => !55000
+            INSERT INTO t (span) VALUES ('infinity') => !55000
+            SELECT id, n FROM t => 1,1.5
+            """);
+        assertEquals(1, catalog.get(new byte[] {'h'})[3]);
+        storage.upgraded.set(true);
+        check(database, "UPDATE t SET n = 'NaN'\nCREATE SEQUENCE s");
+        assertEquals(2, catalog.get(new byte[] {'h'})[3]);
+      }
+    }
+  }
+}
