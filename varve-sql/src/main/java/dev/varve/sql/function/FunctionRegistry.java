@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The scalar functions of one database: the built-in ones and those that the application adds.
@@ -35,17 +36,13 @@ public final class FunctionRegistry {
   /// Creates a registry of the built-in functions.
   public FunctionRegistry() {}
 
-  /// Adds a function or an overload. Its results are converted to the declared type. It replaces a
-  /// built-in function with the same parameters, and all of a name that is newer than 0.1.1.
+  /// Adds a function or an overload. Its results are converted to the declared type. It takes
+  /// precedence over built-in functions that are newer than release 0.1.1.
   public synchronized void register(String name, ScalarFunction function) {
     String key = name.toLowerCase(Locale.ROOT);
-    List<ScalarFunction> builtIn = Builtins.ALL.getOrDefault(key, List.of());
-    List<ScalarFunction> overloads = new ArrayList<>(overloads(key));
-    overloads.removeIf(
-        f ->
-            builtIn.contains(f)
-                && (!ReservedNames.contains(key) || f.parameters().equals(function.parameters())));
-    if (overloads.stream().anyMatch(f -> f.parameters().equals(function.parameters()))) {
+    List<ScalarFunction> overloads = new ArrayList<>(added.getOrDefault(key, List.of()));
+    if (Stream.concat(reserved(key), overloads.stream())
+        .anyMatch(f -> f.parameters().equals(function.parameters()))) {
       throw new SqlException(
           SqlState.DUPLICATE_FUNCTION,
           "function " + signature(key, function.parameters()) + " already exists");
@@ -70,8 +67,8 @@ public final class FunctionRegistry {
     }
   }
 
-  /// Adds a plugin's functions, and returns their sorted names. A name must be new, or hide all
-  /// built-in functions of a name that is newer than 0.1.1.
+  /// Adds a plugin's functions, and returns their sorted names. A name must not be that of another
+  /// added function, or of a scalar function of release 0.1.1.
   public synchronized Set<String> addPlugin(FunctionPlugin plugin) {
     String owner = plugin.name();
     Set<String> names = new TreeSet<>();
@@ -80,7 +77,7 @@ public final class FunctionRegistry {
       plugin.addFunctions(
           (name, function) -> {
             checkName(name, "[a-z_][a-z0-9_]*");
-            if (names.add(name) && (isAdded(name) || ReservedNames.contains(name))) {
+            if (names.add(name) && (added.containsKey(name) || ReservedFunctions.isScalar(name))) {
               throw new SqlException(
                   SqlState.DUPLICATE_FUNCTION, "function " + name + " already exists");
             }
@@ -121,7 +118,7 @@ public final class FunctionRegistry {
       return;
     }
     for (Matcher note = PLUGIN_NOTE.matcher(storedSql); note.find(); ) {
-      if (!contains(note.group(1))) {
+      if (!added.containsKey(note.group(1))) {
         throw new SqlException(
             SqlState.UNDEFINED_FUNCTION,
             "a constraint, default or view needs the function %s of the plugin %s, which is not installed; install it, or drop what needs it"
@@ -141,11 +138,6 @@ public final class FunctionRegistry {
       throw new SqlException(
           SqlState.EXTERNAL_ROUTINE_EXCEPTION, "function " + name + origin + " failed: " + e, e);
     }
-  }
-
-  /// Returns whether the application or a plugin has added a function of this name.
-  public boolean isAdded(String name) {
-    return added.containsKey(name);
   }
 
   /// Returns whether a function or operator has this name.
@@ -172,12 +164,39 @@ public final class FunctionRegistry {
         .anyMatch(f -> f.traits().contains(ScalarFunction.Trait.VOLATILE));
   }
 
+  /// Returns whether the application has added a function that statements call by this name.
+  public boolean isAdded(String name) {
+    return added.containsKey(name) && !ReservedFunctions.isAggregate(name);
+  }
+
+  private static List<ScalarFunction> builtIn(String name) {
+    return Builtins.ALL.getOrDefault(name, List.of());
+  }
+
+  private static Stream<ScalarFunction> reserved(String name) {
+    return builtIn(name).stream().filter(f -> ReservedFunctions.contains(name, f.parameters()));
+  }
+
   private List<ScalarFunction> overloads(String name) {
-    return added.getOrDefault(name, Builtins.ALL.getOrDefault(name, List.of()));
+    if (!isAdded(name)) {
+      return builtIn(name);
+    }
+    return Stream.concat(
+            builtIn(name).stream().filter(f -> !(f.body() instanceof AggregateFunction)),
+            added.getOrDefault(name, List.of()).stream())
+        .toList();
   }
 
   /// Chooses the overload that needs the least conversion; on a tie, the first registered.
   public BoundFunction resolve(String name, List<SqlType> arguments) {
+    if (isAdded(name)) {
+      List<ScalarFunction> own = added.getOrDefault(name, List.of());
+      List<ScalarFunction> preferred = Stream.concat(reserved(name), own.stream()).toList();
+      int best = Overloads.choose(preferred, arguments, !isWord(name));
+      if (best >= preferred.size() - own.size()) {
+        return Overloads.bind(name, preferred.get(best), arguments);
+      }
+    }
     List<ScalarFunction> overloads = overloads(name);
     int best = Overloads.choose(overloads, arguments, !isWord(name));
     if (best < 0) {

@@ -105,7 +105,7 @@ final class Overloads {
           ? widening
           : from.isInteger() || to.kind() == Kind.TIMESTAMP ? NARROWING : IMPOSSIBLE;
     }
-    return Casts.isImplicit(from, to) ? DECLARED : isText(from) ? PARSING : IMPOSSIBLE;
+    return Casts.isImplicit(from, to) ? DECLARED : from.isString() ? PARSING : IMPOSSIBLE;
   }
 
   /// Returns the type for which `anyelement` stands, or null if the arguments do not agree.

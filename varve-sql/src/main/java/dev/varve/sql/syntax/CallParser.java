@@ -4,9 +4,12 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// Parses function calls, including those with keywords between their arguments, and windows.
 final class CallParser {
+  private static final Set<String> NORMAL_FORMS = Tokens.words("nfc nfd nfkc nfkd");
+
   private final Tokens in;
   private final ExprParser exprs;
   private final QueryParser queries;
@@ -157,8 +160,9 @@ final class CallParser {
 
   private Expr normalize(int at) {
     List<Expr> arguments = new ArrayList<>(List.of(exprs.expression()));
-    if (in.accept(",")) {
-      arguments.add(new Expr.Literal(in.optionValue(), at));
+    while (in.accept(",")) {
+      boolean form = NORMAL_FORMS.contains(in.peek().text()) && in.peek(1).is(")");
+      arguments.add(form ? new Expr.Literal(in.optionValue(), at) : exprs.expression());
     }
     return new Expr.Call("normalize", arguments, at);
   }
@@ -190,7 +194,7 @@ final class CallParser {
       in.next();
       return new Expr.Operation("=>", List.of(name, exprs.expression()), at);
     }
-    boolean variadic = !in.peek(1).is(",") && !in.peek(1).is(")") && in.accept("variadic");
+    boolean variadic = exprs.acceptModifier("variadic");
     return variadic
         ? new Expr.Operation("variadic", List.of(exprs.expression()), at)
         : exprs.expression();
@@ -226,7 +230,7 @@ final class CallParser {
       filter = closed(exprs.expression());
     }
     Expr.Window over = null;
-    if (in.accept("over")) {
+    if (in.at("over") && (in.peek(1).is("(") || in.isName(1)) && in.accept("over")) {
       over = in.at("(") ? window() : new Expr.Window(in.name(), List.of(), List.of(), null);
     }
     return new Expr.Call(name, arguments, distinct, order, filter, over, at);

@@ -75,6 +75,18 @@ final class ExprParser {
     return left;
   }
 
+  /// Consumes a word that stands before an operand, unless it is a column's name here.
+  boolean acceptModifier(String word) {
+    if (!in.at(word)) {
+      return false;
+    }
+    Token next = in.peek(1);
+    // As in PostgreSQL, the bound in `BETWEEN SYMMETRIC -1 AND 1` has a sign.
+    boolean signed = !word.equals("variadic") && (next.is("-") || next.is("+"));
+    boolean column = !signed && (next.is(",") || next.is(")") || next.is(".") || precedence(1) > 0);
+    return !column && in.accept(word);
+  }
+
   private int precedence(int ahead) {
     Token token = in.peek(ahead);
     if (token.kind() != Kind.WORD && token.kind() != Kind.SYMBOL) {
@@ -98,7 +110,8 @@ final class ExprParser {
               ? ZONE
               : 0;
       case "overlaps" -> in.peek(ahead + 1).is("(") ? ZONE : 0;
-      case "::", "collate" -> CAST;
+      case "::" -> CAST;
+      case "collate" -> in.isName(ahead + 1) || in.peek(ahead + 1).is("default") ? CAST : 0;
       default -> token.kind() == Kind.SYMBOL && OPERATORS.contains(token.text()) ? OTHER : 0;
     };
   }
@@ -219,7 +232,7 @@ final class ExprParser {
         operands = in.longList(operands, SHORT_LIST, queries, parser -> parser.exprs.expression());
         in.expect(")");
       }
-    } else if (operator.equals("between") && in.accept("symmetric")) {
+    } else if (operator.equals("between") && acceptModifier("symmetric")) {
       Expr first = operand();
       in.expect("and");
       Expr second = operand();
@@ -229,7 +242,9 @@ final class ExprParser {
           operation(operator, at, left, first, second),
           operation(operator, at, left, second, first));
     } else {
-      in.accept("asymmetric");
+      if (operator.equals("between")) {
+        acceptModifier("asymmetric");
+      }
       operands.add(operand());
       if (operator.equals("between")) {
         in.expect("and");

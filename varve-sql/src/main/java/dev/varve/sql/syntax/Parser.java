@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Turns SQL text into syntax trees. Every failure is an `SqlException`.
 public final class Parser {
@@ -72,6 +73,11 @@ public final class Parser {
   public static TypeName parseType(String sql) {
     Parser parser = new Parser(sql, _ -> {});
     return parser.finish(TypeParser.parse(parser.in));
+  }
+
+  /// Returns the meaning of a call of a built-in SQL/JSON function, or null for other calls.
+  public static @Nullable Expr expand(Expr.Call call) {
+    return SqlJsonParser.expand(call);
   }
 
   /// Splits a script at its semicolons and omits empty statements.

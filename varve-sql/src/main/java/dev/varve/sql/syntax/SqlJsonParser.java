@@ -1,6 +1,8 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,21 +39,63 @@ final class SqlJsonParser {
     return call("IS_JSON", operand, literal(typed ? in.next().text() : "value"), literal(unique()));
   }
 
-  /// Parses the arguments and the closing parenthesis of one of the [#FUNCTIONS].
+  /// Parses the arguments and the closing parenthesis of one of the [#FUNCTIONS]. Without clauses,
+  /// the result is an ordinary call, because the application may have a function of that name.
   Expr function(String name) {
+    if (name.endsWith("agg")) {
+      return aggregate(name.equals("json_objectagg"));
+    }
+    if (name.equals("json_array") && (in.at("select") || in.at("with") || in.at("values"))) {
+      Expr rows = new Expr.Subquery(queries.query(), at);
+      return constructor("ARRAY", List.of(new Expr.Operation("array query", List.of(rows), at)));
+    }
+    List<Expr> arguments = atEndOfList() ? List.of() : in.list(() -> formatted(exprs.expression()));
+    boolean emptyObject = name.equals("json_object") && arguments.isEmpty();
+    return in.at(")") && !emptyObject
+        ? closed(new Expr.Call(name, arguments, at))
+        : withClauses(name, arguments);
+  }
+
+  /// Returns what an ordinary call of one of the [#FUNCTIONS] stands for, or null for other calls.
+  static @Nullable Expr expand(Expr.Call call) {
+    String name = call.name();
+    if (!FUNCTIONS.contains(name) || name.endsWith("agg") || name.equals("json_object")) {
+      return null;
+    }
+    Tokens end = new Tokens(")", 0, _ -> {});
+    QueryParser queries = new QueryParser(end);
+    return new SqlJsonParser(end, queries.exprs, queries, call.position())
+        .withClauses(name, call.arguments());
+  }
+
+  private void requireCount(String name, List<Expr> arguments, int count) {
+    if (arguments.size() != count) {
+      throw new SqlException(
+              SqlState.SYNTAX_ERROR,
+              name + " takes " + (count == 1 ? "one argument" : "two arguments") + " here")
+          .at(at);
+    }
+  }
+
+  private Expr withClauses(String name, List<Expr> given) {
+    List<Expr> arguments = new ArrayList<>(given);
     return switch (name) {
-      case "json" -> closed(call("JSON", formatted(exprs.expression()), literal(unique())));
-      case "json_serialize" -> {
-        Expr document = call("JSON", formatted(exprs.expression()), literal(false));
-        yield closed(converted(document, returning("text")));
+      case "json" -> {
+        requireCount(name, given, 1);
+        yield closed(call("JSON", given.getFirst(), literal(unique())));
       }
-      case "json_object" -> object();
-      case "json_array" -> array();
-      case "json_objectagg", "json_arrayagg" -> aggregate(name.equals("json_objectagg"));
+      case "json_serialize" -> {
+        requireCount(name, given, 1);
+        yield closed(converted(call("JSON", given.getFirst(), literal(false)), returning("text")));
+      }
+      case "json_object" -> object(arguments);
+      case "json_array" -> {
+        arguments.addFirst(literal(absentOnNull(true)));
+        yield constructor("ARRAY", arguments);
+      }
       default -> {
-        Expr document = formatted(exprs.expression());
-        in.expect(",");
-        List<Expr> arguments = new ArrayList<>(List.of(document, exprs.expression(), passing()));
+        requireCount(name, given, 2);
+        arguments.add(passing());
         List<Expr> clauses =
             switch (name) {
               case "json_exists" -> List.of(existsOnError());
@@ -229,32 +273,18 @@ final class SqlJsonParser {
     return formatted(exprs.expression());
   }
 
-  private Expr object() {
-    List<Expr> pairs = new ArrayList<>();
-    if (!atEndOfList()) {
-      do {
+  /// @param pairs the first key, unless the object is empty
+  private Expr object(List<Expr> pairs) {
+    if (!pairs.isEmpty()) {
+      requireCount("json_object", pairs, 1);
+      pairs.add(value());
+      while (in.accept(",")) {
         pairs.add(exprs.expression());
-        if (pairs.size() == 1 && (in.at(",") || in.at(")"))) {
-          // The function that takes one or two arrays of text.
-          pairs.addAll(in.accept(",") ? List.of(exprs.expression()) : List.of());
-          return closed(new Expr.Call("json_object", pairs, at));
-        }
         pairs.add(value());
-      } while (in.accept(","));
+      }
     }
     pairs.addAll(0, List.of(literal(absentOnNull(false)), literal(unique())));
     return constructor("OBJECT", pairs);
-  }
-
-  private Expr array() {
-    if (in.at("select") || in.at("with") || in.at("values")) {
-      Expr rows = new Expr.Subquery(queries.query(), at);
-      return constructor("ARRAY", List.of(new Expr.Operation("array query", List.of(rows), at)));
-    }
-    List<Expr> elements =
-        atEndOfList() ? new ArrayList<>() : in.list(() -> formatted(exprs.expression()));
-    elements.addFirst(literal(absentOnNull(true)));
-    return constructor("ARRAY", elements);
   }
 
   private Expr constructor(String kind, List<Expr> arguments) {

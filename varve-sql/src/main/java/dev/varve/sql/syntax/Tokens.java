@@ -217,8 +217,13 @@ final class Tokens {
   }
 
   boolean atName() {
-    return current.kind() == Kind.QUOTED_NAME
-        || (current.kind() == Kind.WORD && !RESERVED.contains(current.text()));
+    return isName(0);
+  }
+
+  boolean isName(int ahead) {
+    Token token = peek(ahead);
+    return token.kind() == Kind.QUOTED_NAME
+        || (token.kind() == Kind.WORD && !RESERVED.contains(token.text()));
   }
 
   Name name() {

@@ -146,6 +146,9 @@ public final class CharType extends DataType {
   /// Beside `varchar(n)`, trailing spaces are ignored on both sides.
   @Override
   public @Nullable SqlType commonWith(SqlType other) {
+    if (other.definition() instanceof NameType) {
+      return SqlType.TEXT;
+    }
     return other.kind() == Kind.TEXT && other.precision() > 0 ? CHAR : null;
   }
 }

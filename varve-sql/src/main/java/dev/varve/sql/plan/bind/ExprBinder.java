@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Names;
@@ -306,10 +307,15 @@ final class ExprBinder {
   private Scalar call(Expr.Call call) {
     String name = call.name();
     List<Expr> arguments = call.arguments();
-    if (name.equals("merge_action") && arguments.isEmpty()) {
+    boolean builtIn = !binder.functions.isAdded(name);
+    Expr expanded = builtIn ? Parser.expand(call) : null;
+    if (expanded != null) {
+      return bind(expanded);
+    }
+    if (builtIn && name.equals("merge_action") && arguments.isEmpty()) {
       return scope.mergeAction();
     }
-    if (name.equals("grouping") && !arguments.isEmpty()) {
+    if (builtIn && name.equals("grouping") && !arguments.isEmpty()) {
       return SetCallBinder.grouping(scope, bindAll(arguments));
     }
     if (binder.functions.isAggregate(name)) {
@@ -334,7 +340,8 @@ final class ExprBinder {
                       .filter(binder.functions::isAggregate)
                       .toList()));
     }
-    if (SEQUENCE_FUNCTIONS.contains(name)
+    if (builtIn
+        && SEQUENCE_FUNCTIONS.contains(name)
         && !arguments.isEmpty()
         && arguments.getFirst() instanceof Expr.Literal(String _, int at)) {
       arguments = new ArrayList<>(arguments);
@@ -368,7 +375,7 @@ final class ExprBinder {
       args = types.unify(args, name);
       return new Scalar.Apply(Op.COALESCE, args, args.getFirst().type());
     }
-    if (args.size() == 1 && CAST_FUNCTIONS.contains(name) && !binder.functions.isAdded(name)) {
+    if (args.size() == 1 && CAST_FUNCTIONS.contains(name) && (builtIn || name.equals("date"))) {
       return cast(args.getFirst(), new TypeName(name, List.of(), call.position()));
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
