@@ -113,6 +113,9 @@ final class NumberFunctions {
   }
 
   private static BigDecimal decimal(Arguments a, int index) {
+    if (Decimals.isLong(a.get(index))) {
+      a.context().checkCancelled();
+    }
     return Casts.decimal((Number) a.get(index));
   }
 

@@ -96,8 +96,7 @@ final class DecimalType extends DataType {
 
   @Override
   public long size(Object value) {
-    int digits = ((BigDecimal) value).precision();
-    return digits <= SqlType.DIGITS_MAX ? 0 : digits / 2;
+    return Decimals.isLong(value) ? ((BigDecimal) value).precision() / 2 : 0;
   }
 
   @Override
@@ -129,7 +128,7 @@ final class DecimalType extends DataType {
   @Override
   public void writeKey(KeyWriter key, Object value) {
     BigDecimal number = (BigDecimal) value;
-    if (number.precision() > SqlType.DIGITS_MAX) {
+    if (Decimals.isLong(number)) {
       // Dividing away the zeros one by one would take seconds.
       String digits = number.unscaledValue().toString();
       int end = digits.length();

@@ -3,6 +3,7 @@ package dev.varve.sql.type;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /// The values of `numeric` and their arithmetic, with PostgreSQL's result scales.
 ///
@@ -41,6 +42,11 @@ public final class Decimals {
   /// Returns whether a value is NaN.
   public static boolean isNaN(BigDecimal value) {
     return !isFinite(value) && value.compareTo(NAN) == 0;
+  }
+
+  /// Returns whether a value is a decimal of so many digits that one operation on it takes a while.
+  public static boolean isLong(@Nullable Object value) {
+    return value instanceof BigDecimal number && number.precision() > SqlType.DIGITS_MAX;
   }
 
   /// Converts any number to a double.

@@ -116,3 +116,7 @@ SELECT to_char(1, 'S9MI') => error 42601
 SELECT to_number('1,234.50', '9,999.99'), to_number('12.5-', '99.9S'), to_number('<7>', '9PR'), to_number('$ 42', 'L999'), to_number('1.239', '9.99'), to_number('3rd', '9th'), to_number('mcmxciv', 'RN'), to_number('1234', '99V99') => 1234.50|-12.5|-7|42|1.23|3|1994|12.340000000000000000
 SELECT to_number('abc', '999') => error 22P02
 SELECT to_number('IIII', 'RN') => error 22P02
+
+## Long numbers in a filter can be cancelled
+SET statement_timeout = 50 => ok
+SELECT count(*) FROM generate_series(1, 100000000) i WHERE (1e100000 + i) / (7e50000 + i) < 0 => error 57014

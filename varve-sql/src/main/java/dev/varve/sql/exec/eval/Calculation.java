@@ -28,6 +28,9 @@ class Calculation extends Evaluator {
   public @Nullable Object value(Batch batch, int row) {
     Object a = left.value(batch, row);
     Object b = right.value(batch, row);
+    if (owner != null && (Decimals.isLong(a) || Decimals.isLong(b))) {
+      owner.functions().checkCancelled();
+    }
     return a == null || b == null
         ? null
         : Arithmetic.apply(op, a, b, type, owner == null ? TypeContext.DEFAULT : owner.functions());
