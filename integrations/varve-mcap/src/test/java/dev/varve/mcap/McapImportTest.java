@@ -96,7 +96,7 @@ class McapImportTest {
                 "7",
                 "{",
                 "",
-                "{\"a\":1e99999}",
+                "{\"a\":1e999999}",
                 "{\"a\":".repeat(100)));
     assertEquals(
         "[[1, null, [1,{\"é\":2}], true, null], [1.5, null, null, null, null], [null, x, null,"

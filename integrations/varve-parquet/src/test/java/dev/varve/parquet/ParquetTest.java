@@ -59,6 +59,15 @@ class ParquetTest {
   }
 
   @Test
+  void the_constraints_of_a_new_table_are_named_after_it() throws IOException {
+    Path file = export("SELECT 1 AS id");
+    ParquetImport.of(file).key("id").into(db.database, "d");
+    db.sql("ALTER TABLE d DROP CONSTRAINT d_pkey, DROP CONSTRAINT d_id_not_null");
+    db.sql("INSERT INTO d VALUES (NULL)");
+    assertEquals(new ParquetImport.Report("d", 1, 0, true), load(file, "d"));
+  }
+
+  @Test
   void every_type_and_name_survives_a_round_trip() throws IOException {
     db.sql(Tables.ALL_TYPES, Tables.ALL_VALUES, "INSERT INTO t (id) VALUES (2)");
     load(export("SELECT * FROM t"), "copy");

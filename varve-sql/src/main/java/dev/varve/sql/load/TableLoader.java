@@ -189,11 +189,24 @@ public final class TableLoader {
         notes.accept("table " + destination.sql() + " was not created");
         return;
       }
-      run("ALTER TABLE " + staging + " RENAME TO " + Names.quote(destination.text()));
+      session.atomically(() -> publish(stagingName));
       notes.accept("created table " + destination.sql() + " (" + definitions + ")");
     } finally {
       run("DROP TABLE IF EXISTS " + staging);
     }
+  }
+
+  /// Gives the table, and the constraints that were named after it, the destination's name.
+  private void publish(Name staging) {
+    String alter = "ALTER TABLE " + staging.sql() + " RENAME ";
+    for (Column column : session.schema().table(staging).columns()) {
+      String name = column.notNullName();
+      if (name != null && name.startsWith(staging.text())) {
+        String lasting = destination.text() + name.substring(staging.text().length());
+        run(alter + "CONSTRAINT " + Names.quote(name) + " TO " + Names.quote(lasting));
+      }
+    }
+    run(alter + "TO " + Names.quote(destination.text()));
   }
 
   private void insert(Table target, List<Column> columns, Rows rows) throws IOException {
