@@ -185,11 +185,7 @@ public final class InformationSchema {
           ++position,
           c.defaultSql(),
           yes(!c.notNull()),
-          type.isArray()
-              ? "ARRAY"
-              : named != null
-                  ? "USER-DEFINED"
-                  : text && type.kind() == SqlType.Kind.TEXT ? "character varying" : type.name(),
+          type.isArray() ? "ARRAY" : named != null ? "USER-DEFINED" : builtInName(type),
           text ? type.precision() : null,
           decimal ? type.precision() : null,
           decimal ? type.scale() : null,
@@ -210,6 +206,15 @@ public final class InformationSchema {
           c.generatedSql() == null ? "NEVER" : "ALWAYS",
           c.generatedSql());
     }
+  }
+
+  private static String builtInName(SqlType type) {
+    if (type.kind() == SqlType.Kind.TEXT && type.precision() > 0) {
+      return "character varying";
+    }
+    return type.name().startsWith("time")
+        ? type.definition().standardName(type.unconstrained())
+        : type.name();
   }
 
   private void indexes() {

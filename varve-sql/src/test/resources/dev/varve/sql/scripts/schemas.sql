@@ -221,3 +221,5 @@ SHOW TABLES => @varve s.t|BASE TABLE|btree; t|BASE TABLE|btree
 SHOW INDEXES FROM s.t => @varve s.t|t_pkey|btree|n|YES|YES
 SELECT pg_table_size('t') > 500, pg_indexes_size('t') = pg_relation_size('t_n_key'), pg_total_relation_size('t'::regclass) = pg_table_size('t') + pg_indexes_size('t'), pg_relation_size('s.t') => t|t|t|0
 SELECT pg_size_pretty(n::bigint) FROM (VALUES (10239), (10240), (-20480), (10485247), (10485248), (9000000000000000000)) v (n) => 10239 bytes; 10 kB; -20 kB; 10239 kB; 10 MB; 7994 PB
+CREATE TABLE times (a time, b timetz, c timestamp(3), d timestamptz, e varchar(2)) => ok
+SELECT data_type FROM information_schema.columns WHERE table_name = 'times' ORDER BY ordinal_position => time without time zone; time with time zone; timestamp without time zone; timestamp with time zone; character varying
