@@ -105,6 +105,9 @@ Code;Unit Price;Day;Phone;Big;Ok
     expect(1, "'2.5' does not fit type bigint", load("csv", "n,id\n2.5,2\n3,3\n"));
     expect(2, "no column \"x\"", load("csv", "id,x\n4,4\n"));
     assertEquals("{'id':1,'n':1}\n{'id':3,'n':3}", json("SELECT * FROM t"));
+    assertEquals(
+        "{'conname':'t_id_not_null'}\n{'conname':'t_pkey'}",
+        json("SELECT conname FROM pg_constraint ORDER BY 1"));
   }
 
   @Test

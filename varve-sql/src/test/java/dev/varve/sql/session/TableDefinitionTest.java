@@ -19,7 +19,7 @@ class TableDefinitionTest {
   private static final String EVERYTHING =
       """
       CREATE TABLE t (
-        id bigint GENERATED ALWAYS AS IDENTITY (START 5 INCREMENT 2 CYCLE) PRIMARY KEY,
+        id bigint GENERATED ALWAYS AS IDENTITY (START 5 INCREMENT 2 CYCLE SEQUENCE NAME ids) PRIMARY KEY,
         plain smallserial, tuned serial, a int CONSTRAINT given NOT NULL DEFAULT 1, b int, s text,
         stored int GENERATED ALWAYS AS (a + 1) STORED, virtual int GENERATED ALWAYS AS (a - 1),
         UNIQUE NULLS NOT DISTINCT (a, b) INCLUDE (s) INITIALLY DEFERRED,
@@ -67,7 +67,7 @@ class TableDefinitionTest {
     }
     for (String clause :
         List.of(
-            "(START WITH 5 INCREMENT BY 2 CYCLE)",
+            "(SEQUENCE NAME ids START WITH 5 INCREMENT BY 2 CYCLE)",
             "plain smallserial",
             "INCREMENT BY 3",
             "CONSTRAINT given NOT NULL",
