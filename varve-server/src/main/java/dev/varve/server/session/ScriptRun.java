@@ -215,7 +215,9 @@ final class ScriptRun implements Caller {
     if (user != null && denial != null) {
       service.denials.denied(call, denial);
       return "ERR ACL failure in script: " + denial.message(user.name());
-    } else if (command.has(Flag.WRITE) && (readOnly || writeRefusal() != null)) {
+    } else if (command.has(Flag.WRITE)
+        ? readOnly || writeRefusal() != null
+        : readOnly && Spreading.isPublish(call)) {
       return readOnly
           ? "ERR Write commands are not allowed from read-only scripts."
           : writeRefusal();
