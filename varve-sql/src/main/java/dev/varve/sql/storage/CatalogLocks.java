@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.ValueCodec;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.ReleasedCatalog;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
@@ -100,14 +101,14 @@ record CatalogRecords(Keyspace keyspace) {
   }
 
   void putCounters(WriteBatch batch, WriteSet table) {
-    SpaceState state = table.space;
+    SpaceState state = SpaceState.of(table);
     putCounters(
         batch,
         state.space,
         state.rows + table.rowDelta,
         state.lastRowId.get(),
         state.lastAutoIncrement.get(),
-        table.position());
+        state.positionAfterCommit());
   }
 
   void putCounters(

@@ -9,7 +9,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
@@ -294,7 +295,8 @@ final class ForeignKeys {
 
   private void scanLatest(WriteSet set, KeyRange range, Consumer<Entries> action) {
     try (Entries entries =
-        new MergedEntries(set.space.committed(range), set, range, false, Integer.MAX_VALUE)) {
+        new MergedEntries(
+            SpaceState.of(set).committed(range), set, range, false, Integer.MAX_VALUE)) {
       while (entries.next()) {
         context.checkCancelled();
         action.accept(entries);

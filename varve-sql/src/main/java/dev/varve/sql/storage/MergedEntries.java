@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.txn.WriteSet;
 import org.jspecify.annotations.Nullable;
 
 /// Committed entries, overlaid with what the transaction wrote before a given statement.

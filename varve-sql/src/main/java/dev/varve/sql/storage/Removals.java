@@ -9,6 +9,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.WriteSet;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

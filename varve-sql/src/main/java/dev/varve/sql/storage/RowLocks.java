@@ -2,11 +2,12 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.WriteSet.Node;
 import dev.varve.sql.syntax.Locking.Policy;
 import dev.varve.sql.syntax.Locking.Strength;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
 import java.util.List;

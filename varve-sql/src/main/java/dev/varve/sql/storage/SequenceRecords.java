@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -80,6 +81,7 @@ record SequenceRecords(SqlStore store) {
   /// @param dropped the spaces whose counters the commit deletes
   List<SequenceCounter.Stored> put(
       WriteBatch batch, SqlTransaction transaction, Schema schema, Set<Space> dropped) {
+    transaction.counted().forEach(table -> SpaceState.of(table).newPosition = null);
     for (Space space : dropped) {
       SequenceCounter.Stored carried = store.open(space).position;
       if (carried != null
@@ -102,7 +104,7 @@ record SequenceRecords(SqlStore store) {
         if (carrier == null) {
           put(batch, record);
         } else {
-          carrier.position = record;
+          SpaceState.of(carrier).newPosition = record;
         }
         records.add(record);
       }
@@ -114,9 +116,9 @@ record SequenceRecords(SqlStore store) {
   private static @Nullable WriteSet carrier(
       SqlTransaction transaction, SequenceCounter counter, Schema schema) {
     for (WriteSet table : transaction.counted()) {
-      SequenceCounter.Stored held = table.space.position;
+      SequenceCounter.Stored held = SpaceState.of(table).position;
       // A table that a savepoint has undone is still counted.
-      if (table.position == null
+      if (SpaceState.of(table).newPosition == null
           && !transaction.obsolete.contains(table.space.space)
           && (held == null || held.counter() == counter || !isIn(schema, held.counter()))) {
         return table;
@@ -138,8 +140,8 @@ record SequenceRecords(SqlStore store) {
 
   static void applied(SqlTransaction transaction, List<SequenceCounter.Stored> records) {
     for (int i = 0; !records.isEmpty() && i < transaction.counted().size(); i++) {
-      WriteSet table = transaction.counted().get(i);
-      table.space.position = table.position();
+      SpaceState table = SpaceState.of(transaction.counted().get(i));
+      table.position = table.positionAfterCommit();
     }
     for (int i = 0; i < records.size(); i++) {
       records.get(i).counter().written(records.get(i).step());

@@ -8,6 +8,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.txn.WriteSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,63 +1,52 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.txn.LockQueues;
-import dev.varve.sql.txn.ModeLock;
-import java.util.ArrayList;
-import java.util.Arrays;
+import dev.varve.sql.txn.SharedSpace;
+import dev.varve.sql.txn.WriteSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The counters and locks of one space, shared by all transactions.
-///
-/// There is no lock table: a writer searches the write sets of the space's other writers. A lone
-/// writer therefore locks almost for free, and a commit releases any number of locks at once.
-final class SpaceState {
-  final Space space;
-  final Keyspace keyspace;
-  final AtomicLong lastRowId = new AtomicLong();
-  final AtomicLong lastAutoIncrement = new AtomicLong();
-  volatile long rows;
-
-  /// The number of the last commit that wrote here, set before that commit becomes visible.
-  volatile long lastCommit;
-
-  /// No committed key is greater, so appending needs no search for a duplicate.
-  private volatile byte @Nullable [] ceiling;
-
+/// A space with what its table, index or sequence keeps in memory.
+final class SpaceState extends SharedSpace {
   volatile @Nullable RowRules rules;
   volatile @Nullable SequenceCounter sequence;
 
-  /// The position of a sequence that is stored with these counters. The commit lock guards it.
+  /// The position of a sequence that is stored with the counters, and the one that replaces it in
+  /// the running commit. The commit lock guards both.
   SequenceCounter.@Nullable Stored position;
+
+  SequenceCounter.@Nullable Stored newPosition;
 
   /// The online index builds on this table.
   final List<IndexBackfill> backfills = new CopyOnWriteArrayList<>();
 
-  /// The lock of `LOCK TABLE`, if the space holds a table's rows.
-  final ModeLock tableLock = new ModeLock();
-
-  private final List<WriteSet> writers = new ArrayList<>();
-  private final LockQueues queues = new LockQueues();
-  private @Nullable SqlTransaction exclusive;
   private final @Nullable SeriesView series;
 
   SpaceState(Space space, Keyspace keyspace) {
-    this.space = space;
-    this.keyspace = keyspace;
+    super(space, keyspace);
     series = space.columnar() ? new SeriesView(space, keyspace, false) : null;
   }
 
-  byte @Nullable [] committed(byte[] key) {
-    if (series != null) {
-      return series.get(key);
-    }
-    return Arrays.compareUnsigned(key, ceiling) > 0 ? null : keyspace.get(key);
+  static SpaceState of(WriteSet writes) {
+    return (SpaceState) writes.space;
+  }
+
+  @Override
+  protected KeyRange keys() {
+    return Keys.all(space);
+  }
+
+  @Override
+  protected void leaving(WriteSet writes) {
+    backfills.forEach(backfill -> backfill.note(writes));
+  }
+
+  @Override
+  public byte @Nullable [] committed(byte[] key) {
+    return series != null ? series.get(key) : super.committed(key);
   }
 
   /// Scans the latest committed entries.
@@ -67,150 +56,8 @@ final class SpaceState {
         : new SeriesEntries(new SeriesView(space, keyspace, false), range, false);
   }
 
-  void raiseCeiling(byte[] key) {
-    if (Arrays.compareUnsigned(key, ceiling) > 0) {
-      ceiling = key;
-    }
-  }
-
-  /// Takes the shared lock that every writer of the space holds.
-  synchronized WriteSet join(SqlTransaction transaction) {
-    transaction.await(this, () -> exclusive);
-    if (ceiling == null) {
-      try (Cursor cursor = keyspace.cursor(Keys.all(space))) {
-        ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
-      }
-    }
-    WriteSet writes = new WriteSet(transaction, this);
-    writers.add(writes);
-    return writes;
-  }
-
-  /// Blocks new writers, then waits for the current ones to finish.
-  synchronized WriteSet lockExclusive(SqlTransaction transaction) {
-    WriteSet own = transaction.writes(this);
-    if (exclusive != transaction) {
-      transaction.await(this, () -> exclusive);
-      exclusive = transaction;
-      try {
-        transaction.await(
-            this,
-            () -> writers.size() == 1 ? null : writers.get(writers.get(0) == own ? 1 : 0).owner);
-      } catch (RuntimeException e) {
-        exclusive = null;
-        notifyAll();
-        throw e;
-      }
-    }
-    return own;
-  }
-
-  /// Takes a combination of the locks defined in [WriteSet].
-  WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
-    own.owner.charge(0); // Pays for the previous node, outside the monitor.
-    WriteSet.Node node;
-    LockQueues.Ticket ticket;
-    synchronized (this) {
-      node = own.node(key);
-      // A transaction that already has a lock on the key may be what the queue is waiting for.
-      if ((locks & WriteSet.WRITE) == 0
-          || node.locks != 0
-          || writers.size() == 1
-          || !own.owner.waits) {
-        return acquire(node, locks, 0);
-      }
-      if (!queues.has(key) && holder(own, key, locks) == null) {
-        return grant(node, locks);
-      }
-      ticket = queues.join(key, own.owner.interrupts);
-    }
-    try {
-      long start = System.nanoTime();
-      ticket.awaitTurn(own.owner.store.lockWaits, start);
-      return acquire(node, locks, start);
-    } finally {
-      synchronized (this) {
-        queues.leave(key, ticket);
-      }
-      if (node.locks == 0) {
-        own.owner.store.lockWaits.released(own.owner.interrupts);
-      }
-    }
-  }
-
-  /// Like [#lock], but returns null instead of waiting.
-  WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
-    own.owner.charge(0);
-    synchronized (this) {
-      if (holder(own, key, locks) != null) {
-        return null;
-      }
-      WriteSet.Node node = own.node(key);
-      return grant(node, locks & ~node.locks);
-    }
-  }
-
-  /// Returns whether another transaction may be about to commit the deletion of a key.
-  synchronized boolean isBeingDeleted(WriteSet own, byte[] key) {
-    for (WriteSet other : writers) {
-      WriteSet.Node node = other == own ? null : other.find(key);
-      WriteSet.Version version = node == null ? null : node.version;
-      if (version == null ? other != own && other.isDiscarded() : version.value() == null) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /// @param start when the wait began, or 0 if it begins now
-  private synchronized WriteSet.Node acquire(WriteSet.Node node, int locks, long start) {
-    int needed = locks & ~node.locks;
-    if (needed != 0 && writers.size() > 1 && holder(node.set, node.key, needed) != null) {
-      node.set.owner.await(
-          this, start == 0 ? System.nanoTime() : start, () -> holder(node.set, node.key, needed));
-    }
-    return grant(node, needed);
-  }
-
-  private static WriteSet.Node grant(WriteSet.Node node, int needed) {
-    if (needed != 0) {
-      node.set.owner.locked(node);
-      node.earlierLocks = (short) (node.earlierLocks << WriteSet.LOCK_BITS | node.locks);
-      node.locks = (byte) (node.locks | needed);
-      node.set.owner.observe(node.key);
-    }
-    return node;
-  }
-
-  private @Nullable SqlTransaction holder(WriteSet own, byte[] key, int locks) {
-    int conflicting = WriteSet.conflicts(locks);
-    for (WriteSet other : writers) {
-      WriteSet.Node node = other == own ? null : other.find(key);
-      if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
-        return other.owner;
-      }
-    }
-    return null;
-  }
-
-  /// Undoes the last grant on a key.
-  synchronized void unlock(WriteSet.Node node) {
-    node.locks = (byte) (node.earlierLocks & ((1 << WriteSet.LOCK_BITS) - 1));
-    node.earlierLocks = (short) (node.earlierLocks >> WriteSet.LOCK_BITS);
-    notifyAll();
-  }
-
-  /// Frees a write set whose commit is about to be applied.
-  synchronized void discard(WriteSet own) {
-    own.discard();
-  }
-
-  synchronized void leave(WriteSet own) {
-    backfills.forEach(backfill -> backfill.note(own));
-    writers.remove(own);
-    if (exclusive == own.owner) {
-      exclusive = null;
-    }
-    notifyAll();
+  /// Returns the position that the counters hold after the running commit.
+  SequenceCounter.@Nullable Stored positionAfterCommit() {
+    return newPosition != null ? newPosition : position;
   }
 }

@@ -14,6 +14,8 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockWaits;
+import dev.varve.sql.txn.UnsyncedCommits;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.kv.WriteBatch;
@@ -10,8 +9,9 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.txn.LockMode;
-import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.Transaction;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
@@ -25,19 +25,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A SQL transaction: a snapshot, buffered writes, locks and an optional schema change.
+/// A SQL transaction: a snapshot, statements, tables and an optional schema change.
 ///
 /// @threads one at a time
 /// @lifetime until [#commit] or [#close]
-public final class SqlTransaction implements AutoCloseable {
-  /// Memory is reserved in steps of this size, and the first step is free.
-  private static final long RESERVATION_STEP = 256 << 10;
-
-  private static final int VERSION_BYTES = 56;
-
+public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// A point to which the transaction can be rolled back.
   public record Mark(
       int statement,
@@ -58,9 +52,6 @@ public final class SqlTransaction implements AutoCloseable {
   final SqlStore store;
   final Interrupts interrupts;
   final @Nullable ReadSet reads;
-
-  /// False while the transaction gives up on a lock instead of waiting for it.
-  boolean waits = true;
 
   /// The schema with this transaction's changes, if it has made any.
   @Nullable Schema changedSchema;
@@ -84,23 +75,16 @@ public final class SqlTransaction implements AutoCloseable {
 
   private final Isolation isolation;
   private final boolean readOnly;
-  private final Map<Space, WriteSet> sets = new HashMap<>();
   private final Map<Integer, TableRows> tables = new HashMap<>();
-  private final List<WriteSet> counted = new ArrayList<>();
-  private final ArrayList<WriteSet.Node> written = new ArrayList<>();
-  private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
   private @Nullable ReadView view;
   @Nullable Instant now;
-
-  private long credit = RESERVATION_STEP;
-  private long reserved;
-  private int statement;
 
   private boolean ended;
   private boolean submitted;
   private boolean retentionDue;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
+    super(interrupts, store.lockWaits);
     this.store = store;
     this.isolation = isolation;
     this.readOnly = readOnly;
@@ -126,7 +110,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Returns whether a statement has run or a table was locked.
   public boolean isStarted() {
-    return statement > 0 || !sets.isEmpty();
+    return statement > 0 || isWriter();
   }
 
   /// Returns whether the transaction was committed, rolled back or aborted by a conflict.
@@ -136,7 +120,7 @@ public final class SqlTransaction implements AutoCloseable {
 
   /// Returns whether a commit would change rows or the schema.
   public boolean hasChanges() {
-    return !written.isEmpty() || changedSchema != null;
+    return !written().isEmpty() || changedSchema != null;
   }
 
   /// Returns the schema that the next statement would see.
@@ -233,7 +217,7 @@ public final class SqlTransaction implements AutoCloseable {
   /// Returns the current point, for [#rollbackTo].
   public Mark mark() {
     requireOpen();
-    return new Mark(statement, written.size(), locked.size(), locks.mark(), changedSchema);
+    return new Mark(statement, written().size(), lockCount(), locks.mark(), changedSchema);
   }
 
   /// Undoes later changes, and releases the locks taken for them.
@@ -244,37 +228,11 @@ public final class SqlTransaction implements AutoCloseable {
     unlockAfter(mark.locks());
     locks.rollbackTo(mark.others());
     store.lockWaits.released(interrupts);
-    long spare = Math.min(reserved, credit - RESERVATION_STEP);
-    if (spare > 0) {
-      memory.charge(-spare);
-      reserved -= spare;
-      credit -= spare;
-    }
-  }
-
-  int lockCount() {
-    return locked.size();
-  }
-
-  /// Releases the key locks after the first `count`, which must not cover any writes.
-  void unlockAfter(int count) {
-    if (locked.size() > count) {
-      while (locked.size() > count) {
-        WriteSet.Node node = locked.removeLast();
-        node.set.space.unlock(node);
-      }
-      store.lockWaits.released(interrupts);
-    }
+    trimMemory();
   }
 
   private void undo(Mark mark) {
-    while (written.size() > mark.writes()) {
-      WriteSet.Node node = written.removeLast();
-      WriteSet.Version version = requireNonNull(node.version);
-      node.set.rowDelta -= version.rowDelta();
-      node.version = version.older();
-      credit += cost(node, version.value());
-    }
+    undoAfter(mark.writes());
     changedSchema = mark.schema();
     deferred.undoAfter(mark.statement());
   }
@@ -295,28 +253,12 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  @Nullable WriteSet findWrites(Space space) {
-    return sets.isEmpty() ? null : sets.get(space);
-  }
-
   SpaceState state(Space space) {
     SpaceState state = store.find(space);
     if (state == null) {
       throw conflict();
     }
     return state;
-  }
-
-  WriteSet writes(SpaceState state) {
-    WriteSet writes = sets.get(state.space);
-    if (writes == null) {
-      writes = state.join(this);
-      sets.put(state.space, writes);
-      if (sets.size() == 1) {
-        store.writers.incrementAndGet();
-      }
-    }
-    return writes;
   }
 
   /// Locks a table against schema changes, and checks that `schema` still describes it.
@@ -331,7 +273,7 @@ public final class SqlTransaction implements AutoCloseable {
     }
     TableRows known = tables.get(table.id());
     if (known != null && known.table == table) {
-      known.hold = locks.forStatement(known.writes.space, mode, known.hold);
+      known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
       return known;
     }
     requireStored(table);
@@ -343,7 +285,7 @@ public final class SqlTransaction implements AutoCloseable {
     if (latest.catalog() != seen && !latest.catalog().hasSameTable(seen, table.id())) {
       throw conflict();
     }
-    TableRows rows = new TableRows(table, writes, schema);
+    TableRows rows = new TableRows(this, table, writes, schema);
     rows.hold = hold;
     tables.put(table.id(), rows);
     return rows;
@@ -355,56 +297,18 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  void await(SpaceState monitor, Supplier<@Nullable SqlTransaction> holder) {
-    if (holder.get() != null) {
-      await(monitor, System.nanoTime(), holder);
-    }
+  @Override
+  protected void reserve(long bytes) {
+    memory.charge(bytes);
   }
 
-  /// Waits for a lock that is taken.
-  void await(SpaceState monitor, long start, Supplier<@Nullable SqlTransaction> holder) {
-    if (!waits) {
-      throw LockWaits.notAvailable("a row");
-    }
-    store.lockWaits.await(
-        interrupts,
-        monitor,
-        start,
-        () -> {
-          SqlTransaction other = holder.get();
-          return other == null ? null : other.interrupts;
-        });
+  @Override
+  protected void startedWriting() {
+    store.writers.incrementAndGet();
   }
 
-  void locked(WriteSet.Node node) {
-    locked.add(node);
-  }
-
-  /// Sets the value of a key; null deletes it.
-  void write(WriteSet.Node node, byte @Nullable [] value, int rowDelta) {
-    charge(cost(node, value));
-    WriteSet.Version version = new WriteSet.Version(value, statement, rowDelta, node.version);
-    written.add(node);
-    node.version = version;
-    node.set.rowDelta += rowDelta;
-    if (rowDelta != 0) {
-      saveCounters(node.set);
-    }
-  }
-
-  /// Includes a table's counters in the commit.
-  void saveCounters(WriteSet rows) {
-    if (!counted.contains(rows)) {
-      counted.add(rows);
-    }
-  }
-
-  List<WriteSet.Node> written() {
-    return written;
-  }
-
-  /// Notes that a result depends on the value of a key.
-  void observe(byte[] key) {
+  @Override
+  public void observe(byte[] key) {
     if (interrupts.tracksReads()) {
       interrupts.observe(store.unsynced.lastWriter(key));
     }
@@ -418,37 +322,9 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  List<WriteSet> counted() {
-    return counted;
-  }
-
-  /// A value counts twice, because the commit copies it into a batch. A large row of a time series
-  /// is also copied into a segment of its own size.
-  private static long cost(WriteSet.Node node, byte @Nullable [] value) {
-    long length = value == null ? 0 : value.length;
-    return VERSION_BYTES
-        + length * (length > RESERVATION_STEP && node.set.space.space.columnar() ? 3 : 2);
-  }
-
-  /// Charges memory. It may wait, so the caller must hold no monitor.
-  void charge(long bytes) {
-    if (bytes > credit) {
-      long more = Math.max(bytes - credit, RESERVATION_STEP);
-      memory.charge(more);
-      reserved += more;
-      credit += more;
-    }
-    credit -= bytes;
-  }
-
-  /// Notes memory that the next [#charge] pays for.
-  void owe(long bytes) {
-    credit -= bytes;
-  }
-
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
-    return reserved > 0 && reserved > store.storage.store().options().memory().bytes() / 16;
+    return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() / 16;
   }
 
   void validateReads() {
@@ -464,7 +340,7 @@ public final class SqlTransaction implements AutoCloseable {
     boolean working = interrupts.working;
     interrupts.working = true;
     try {
-      if (written.isEmpty() && changedSchema == null) {
+      if (written().isEmpty() && changedSchema == null) {
         return;
       }
       deferred.checkBeforeCommit(this);
@@ -501,17 +377,14 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   private CompletableFuture<Void> apply() {
-    if (readers > 0 && reserved > store.storage.store().options().memory().bytes() / 2) {
+    if (readers > 0 && reserved() > store.storage.store().options().memory().bytes() / 2) {
       throw new SqlException(
           SqlState.OUT_OF_MEMORY,
           "uncommitted changes above half of the store's memory cannot commit while their"
               + " transaction has an open result; the transaction was rolled back");
     }
     WriteBatch batch = new WriteBatch();
-    List<WriteSet.Node> lastWrites = new ArrayList<>();
-    for (WriteSet writes : sets.values()) {
-      addWrites(writes, batch, lastWrites);
-    }
+    List<WriteSet.Node> lastWrites = addWrites(batch);
     // The engines need not keep old values for this snapshot.
     if (reads == null) {
       releaseView();
@@ -519,37 +392,13 @@ public final class SqlTransaction implements AutoCloseable {
     return store.commit(this, batch, lastWrites, changedSchema);
   }
 
-  private static void addWrites(WriteSet writes, WriteBatch batch, List<WriteSet.Node> lastWrites) {
-    WriteSet.Node last = null;
-    for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
-      if (node.version != null && writes.space.space.columnar()) {
-        last = node;
-      } else if (node.version != null) {
-        byte[] value = node.version.value();
-        if (value == null) {
-          batch.delete(writes.space.keyspace, node.key);
-        } else {
-          batch.put(writes.space.keyspace, node.key, value);
-        }
-        last = node;
-      }
-    }
-    if (last != null) {
-      lastWrites.add(last);
-    }
-  }
-
   /// Hands the transaction's memory to the engines, which may need as much again for its batch.
   void submit() {
     if (readers == 0 && isLarge()) {
-      written.clear();
-      written.trimToSize();
-      locked.clear();
-      locked.trimToSize();
-      sets.values().forEach(writes -> writes.space.discard(writes));
+      discardWrites();
     }
-    if (reserved > 0) {
-      memory.lend(reserved);
+    if (reserved() > 0) {
+      memory.lend(reserved());
     }
     submitted = true;
   }
@@ -558,7 +407,7 @@ public final class SqlTransaction implements AutoCloseable {
   void writeSeries(WriteBatch batch, Schema schema) {
     for (TableRows rows : tables.values()) {
       Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
-      WriteSet writes = table == null ? null : sets.get(table.space());
+      WriteSet writes = table == null ? null : findWrites(table.space());
       if (table != null && writes != null) {
         retentionDue |= new SeriesCommit(table, writes, batch).write(store);
       }
@@ -580,17 +429,12 @@ public final class SqlTransaction implements AutoCloseable {
     }
     ended = true;
     store.forget(obsolete);
-    if (!sets.isEmpty()) {
-      sets.forEach((_, writes) -> writes.space.leave(writes));
+    if (isWriter()) {
       store.writers.decrementAndGet();
     }
+    // Table locks go first, because leaving also forgets the waits for this transaction.
     locks.release();
-    if (!sets.isEmpty()) {
-      store.lockWaits.released(interrupts);
-    }
-    if (reserved > 0) {
-      memory.charge(-reserved);
-    }
+    leave();
     releaseView();
   }
 }

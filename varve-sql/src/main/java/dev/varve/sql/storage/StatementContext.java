@@ -20,6 +20,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -206,7 +207,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Returns the table's latest number of rows, which may differ from the snapshot's.
   public long rowCount(Table table) {
     WriteSet own = transaction.findWrites(table.space());
-    SpaceState state = own != null ? own.space : transaction.store.find(table.space());
+    SpaceState state = own != null ? SpaceState.of(own) : transaction.store.find(table.space());
     return table.isVirtual() || state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
   }
 

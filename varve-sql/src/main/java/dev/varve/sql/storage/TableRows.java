@@ -6,8 +6,9 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.WriteSet.Node;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
@@ -30,12 +31,12 @@ final class TableRows {
   private final byte @Nullable [] seriesPrefix;
   private final RowCodec codec = new RowCodec();
 
-  TableRows(Table table, WriteSet writes, Schema schema) {
+  TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
     this.writes = writes;
-    transaction = writes.owner;
+    this.transaction = transaction;
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
-    rules = RowRules.of(table, writes.space, transaction.store, schema);
+    rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
   }
 
@@ -78,7 +79,7 @@ final class TableRows {
 
   /// Returns whether another transaction changed a locked key after the statement's snapshot.
   static boolean changed(StatementContext context, Node node) {
-    SpaceState state = node.set.space;
+    SpaceState state = SpaceState.of(node.set);
     return node.version == null
         && state.lastCommit > context.view.commit
         && !Arrays.equals(state.committed(node.key), context.view.get(state.space, node.key));
@@ -236,7 +237,11 @@ final class TableRows {
     transaction.observe(shared.set.space.space);
     try (Entries entries =
         new MergedEntries(
-            shared.set.space.committed(range), shared.set, range, false, Integer.MAX_VALUE)) {
+            SpaceState.of(shared.set).committed(range),
+            shared.set,
+            range,
+            false,
+            Integer.MAX_VALUE)) {
       boolean first = entries.next();
       return first && entries.next();
     }

@@ -4,7 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.WriteSet.Node;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.txn.WriteSet.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

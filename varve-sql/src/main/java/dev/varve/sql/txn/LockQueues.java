@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// competes for the lock, so none starves and a commit wakes one thread instead of all.
 ///
 /// @threads under the space's monitor, except for [Ticket#awaitTurn]
-public final class LockQueues {
+final class LockQueues {
   /// A place in a queue.
-  public static final class Ticket {
+  static final class Ticket {
     private final LockOwner owner;
     private volatile @Nullable Ticket ahead;
     private @Nullable Ticket behind;
@@ -21,7 +21,7 @@ public final class LockQueues {
     }
 
     /// Waits until the ticket is the first. For deadlock detection, it waits for the one ahead.
-    public synchronized void awaitTurn(LockWaits waits, long start) {
+    synchronized void awaitTurn(LockWaits waits, long start) {
       if (ahead != null) {
         waits.await(
             owner,
@@ -43,12 +43,12 @@ public final class LockQueues {
   private final Map<byte[], Ticket> last = new TreeMap<>(Arrays::compareUnsigned);
 
   /// Returns whether anyone waits for a key.
-  public boolean has(byte[] key) {
+  boolean has(byte[] key) {
     return last.containsKey(key);
   }
 
   /// Takes the last place in the queue of a key.
-  public Ticket join(byte[] key, LockOwner owner) {
+  Ticket join(byte[] key, LockOwner owner) {
     Ticket ticket = new Ticket(owner);
     Ticket ahead = last.put(key, ticket);
     if (ahead != null) {
@@ -59,7 +59,7 @@ public final class LockQueues {
   }
 
   /// Gives up a place.
-  public void leave(byte[] key, Ticket ticket) {
+  void leave(byte[] key, Ticket ticket) {
     Ticket ahead = ticket.ahead;
     if (ahead != null) {
       ahead.behind = ticket.behind;

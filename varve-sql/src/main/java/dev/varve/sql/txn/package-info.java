@@ -1,4 +1,4 @@
-/// Locks and waiting: table and advisory locks, queues for row locks, and deadlock detection.
+/// Transactions over keys: write sets, locks, deadlock detection and the batch of a commit.
 @NullMarked
 package dev.varve.sql.txn;
 

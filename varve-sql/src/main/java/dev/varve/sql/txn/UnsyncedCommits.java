@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.txn;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// that it may have seen, and seldom for another.
 ///
 /// @threads [#starting] and [#applied] under the commit lock; the rest is safe
-final class UnsyncedCommits {
+public final class UnsyncedCommits {
   private static final int SLOTS = 1 << 12;
 
   /// A commit with more writes counts as having written every key.
@@ -29,17 +29,17 @@ final class UnsyncedCommits {
   private final AtomicLongArray lastByKey = new AtomicLongArray(SLOTS);
 
   /// The last commit on which any statement may depend.
-  volatile long lastBulk;
+  public volatile long lastBulk;
 
   /// The last commit that may be visible.
-  volatile long last;
+  public volatile long last;
 
   private static int slot(byte[] key) {
     return (Arrays.hashCode(key) * 0x9E3779B9) >>> 20;
   }
 
   /// Records a commit before it becomes visible.
-  void starting(long number, List<WriteSet.Node> written, boolean changesSchema) {
+  public void starting(long number, List<WriteSet.Node> written, boolean changesSchema) {
     last = number;
     if (changesSchema || written.size() > KEYS_MAX) {
       lastBulk = number;
@@ -50,7 +50,8 @@ final class UnsyncedCommits {
     }
   }
 
-  void applied(long number, CompletableFuture<Void> durable) {
+  /// Records a commit that has become visible.
+  public void applied(long number, CompletableFuture<Void> durable) {
     while (!commits.isEmpty() && commits.element().durable.state() == Future.State.SUCCESS) {
       commits.remove();
     }
@@ -60,12 +61,12 @@ final class UnsyncedCommits {
   }
 
   /// Returns the last commit that may have written a key.
-  long lastWriter(byte[] key) {
+  public long lastWriter(byte[] key) {
     return lastByKey.get(slot(key));
   }
 
   /// Waits until the applied commits up to this number are durable.
-  void await(long number) {
+  public void await(long number) {
     for (Commit commit : commits) {
       if (commit.number > number) {
         return;

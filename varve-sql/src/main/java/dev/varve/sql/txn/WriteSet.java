@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.txn;
 
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /// This is a skip list with constant-time appends. Nodes are never unlinked, so open scans survive
 /// later writes. Other transactions search it for locks, so nodes are added and their locks changed
 /// only under the monitor of [#space].
-final class WriteSet {
+public final class WriteSet {
   /// Keeps others from writing the key.
-  static final int WRITE = 1;
+  public static final int WRITE = 1;
 
   /// Keeps others from removing the key, because a foreign key refers to it.
-  static final int REFERENCE = 2;
+  public static final int REFERENCE = 2;
 
   /// Marks a key that is being removed, and keeps others from referring to it.
-  static final int REMOVE = 4;
+  public static final int REMOVE = 4;
 
   /// Keeps others from writing the key, and lets them share it.
-  static final int SHARE = 8;
+  public static final int SHARE = 8;
 
   static final int LOCK_BITS = 4;
 
@@ -28,16 +28,18 @@ final class WriteSet {
   private static final Node[] NO_LINKS = {};
 
   /// A value, or null for a deletion, and the change it makes to the number of rows.
-  record Version(byte @Nullable [] value, int statement, int rowDelta, @Nullable Version older) {}
+  public record Version(
+      byte @Nullable [] value, int statement, int rowDelta, @Nullable Version older) {}
 
-  static final class Node {
-    final WriteSet set;
-    final byte[] key;
+  /// A key with its versions and locks. Only this package changes it.
+  public static final class Node {
+    public final WriteSet set;
+    public final byte[] key;
     private final @Nullable Node[] links;
-    @Nullable Node next;
-    @Nullable Node previous;
-    @Nullable Version version;
-    byte locks;
+    public @Nullable Node next;
+    public @Nullable Node previous;
+    public @Nullable Version version;
+    public byte locks;
 
     /// The value of `locks` before each of its additions, the latest in the lowest bits.
     short earlierLocks;
@@ -49,7 +51,7 @@ final class WriteSet {
     }
 
     /// Returns the last version written before a statement.
-    @Nullable Version before(int statement) {
+    public @Nullable Version before(int statement) {
       Version found = version;
       while (found != null && found.statement() >= statement) {
         found = found.older();
@@ -70,12 +72,9 @@ final class WriteSet {
     }
   }
 
-  final SqlTransaction owner;
-  final SpaceState space;
-  long rowDelta;
-
-  /// The position of a sequence that the commit stores with the space's counters.
-  SequenceCounter.@Nullable Stored position;
+  public final Transaction owner;
+  public final SharedSpace space;
+  public long rowDelta;
 
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
@@ -84,7 +83,7 @@ final class WriteSet {
   private final Node[] tails = new Node[LEVELS];
   private final Node[] path = new Node[LEVELS];
 
-  WriteSet(SqlTransaction owner, SpaceState space) {
+  WriteSet(Transaction owner, SharedSpace space) {
     this.owner = owner;
     this.space = space;
     Arrays.fill(tails, head);
@@ -100,17 +99,13 @@ final class WriteSet {
     Arrays.fill(path, head);
   }
 
-  /// Returns the position that the space's counters hold after the commit.
-  SequenceCounter.@Nullable Stored position() {
-    return position != null ? position : space.position;
-  }
-
-  boolean isDiscarded() {
+  /// Returns whether the nodes have been freed.
+  public boolean isDiscarded() {
     return discardedChanges >= 0;
   }
 
   /// Returns the number of keys that were written.
-  int changes() {
+  public int changes() {
     int changes = Math.max(0, discardedChanges);
     for (Node node = first(); node != null; node = node.next) {
       changes += node.version == null ? 0 : 1;
@@ -126,21 +121,24 @@ final class WriteSet {
         | ((locks & REMOVE) != 0 ? REFERENCE : 0);
   }
 
-  @Nullable Node first() {
+  /// Returns the node with the least key, or null.
+  public @Nullable Node first() {
     return head.next;
   }
 
-  @Nullable Node find(byte[] key) {
+  /// Returns a key's node, or null.
+  public @Nullable Node find(byte[] key) {
     Node node = atLeast(key);
     return node != null && Arrays.equals(node.key, key) ? node : null;
   }
 
-  @Nullable Node atLeast(byte[] key) {
+  /// Returns the first node at or after a key, or null.
+  public @Nullable Node atLeast(byte[] key) {
     return below(key).next;
   }
 
   /// Returns the last node before the key, or the head, whose empty key is in no range.
-  Node below(byte[] key) {
+  public Node below(byte[] key) {
     return isBefore(tails[0], key) ? tails[0] : search(key, false);
   }
 
@@ -194,7 +192,7 @@ final class WriteSet {
   }
 
   /// Returns the latest value of a locked key, including this transaction's own writes.
-  byte @Nullable [] latest(Node node) {
+  public byte @Nullable [] latest(Node node) {
     return node.version != null ? node.version.value() : space.committed(node.key);
   }
 }

@@ -1,0 +1,201 @@
+package dev.varve.sql.txn;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.sql.catalog.Space;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The counters and locks of one space, shared by all transactions.
+///
+/// There is no lock table: a writer searches the write sets of the space's other writers. A lone
+/// writer therefore locks almost for free, and a commit releases any number of locks at once.
+public abstract class SharedSpace {
+  public final Space space;
+  public final Keyspace keyspace;
+  public final AtomicLong lastRowId = new AtomicLong();
+  public final AtomicLong lastAutoIncrement = new AtomicLong();
+  public volatile long rows;
+
+  /// The number of the last commit that wrote here, set before that commit becomes visible.
+  public volatile long lastCommit;
+
+  /// No committed key is greater, so appending needs no search for a duplicate.
+  private volatile byte @Nullable [] ceiling;
+
+  /// The lock of `LOCK TABLE`, if the space holds a table's rows.
+  public final ModeLock tableLock = new ModeLock();
+
+  private final List<WriteSet> writers = new ArrayList<>();
+  private final LockQueues queues = new LockQueues();
+  private @Nullable Transaction exclusive;
+
+  /// Creates the state of a space without writers.
+  protected SharedSpace(Space space, Keyspace keyspace) {
+    this.space = space;
+    this.keyspace = keyspace;
+  }
+
+  /// Returns the range of the keyspace that belongs to the space.
+  protected abstract KeyRange keys();
+
+  /// Receives each write set when its transaction has ended, before its locks are released.
+  protected abstract void leaving(WriteSet writes);
+
+  /// Returns the latest committed value of a key, or null. The caller must have a write set here.
+  public byte @Nullable [] committed(byte[] key) {
+    return Arrays.compareUnsigned(key, ceiling) > 0 ? null : keyspace.get(key);
+  }
+
+  /// Notes a key that is about to be committed.
+  public void raiseCeiling(byte[] key) {
+    if (Arrays.compareUnsigned(key, ceiling) > 0) {
+      ceiling = key;
+    }
+  }
+
+  /// Takes the shared lock that every writer of the space holds.
+  synchronized WriteSet join(Transaction transaction) {
+    transaction.await(this, () -> exclusive);
+    if (ceiling == null) {
+      try (Cursor cursor = keyspace.cursor(keys())) {
+        ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
+      }
+    }
+    WriteSet writes = new WriteSet(transaction, this);
+    writers.add(writes);
+    return writes;
+  }
+
+  /// Blocks new writers, then waits for the current ones to finish.
+  public synchronized WriteSet lockExclusive(Transaction transaction) {
+    WriteSet own = transaction.writes(this);
+    if (exclusive != transaction) {
+      transaction.await(this, () -> exclusive);
+      exclusive = transaction;
+      try {
+        transaction.await(
+            this,
+            () -> writers.size() == 1 ? null : writers.get(writers.get(0) == own ? 1 : 0).owner);
+      } catch (RuntimeException e) {
+        exclusive = null;
+        notifyAll();
+        throw e;
+      }
+    }
+    return own;
+  }
+
+  /// Takes a combination of the locks defined in [WriteSet].
+  public WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
+    own.owner.charge(0); // Pays for the previous node, outside the monitor.
+    WriteSet.Node node;
+    LockQueues.Ticket ticket;
+    synchronized (this) {
+      node = own.node(key);
+      // A transaction that already has a lock on the key may be what the queue is waiting for.
+      if ((locks & WriteSet.WRITE) == 0
+          || node.locks != 0
+          || writers.size() == 1
+          || !own.owner.waits) {
+        return acquire(node, locks, 0);
+      }
+      if (!queues.has(key) && holder(own, key, locks) == null) {
+        return grant(node, locks);
+      }
+      ticket = queues.join(key, own.owner.session);
+    }
+    try {
+      long start = System.nanoTime();
+      ticket.awaitTurn(own.owner.lockWaits, start);
+      return acquire(node, locks, start);
+    } finally {
+      synchronized (this) {
+        queues.leave(key, ticket);
+      }
+      if (node.locks == 0) {
+        own.owner.lockWaits.released(own.owner.session);
+      }
+    }
+  }
+
+  /// Like [#lock], but returns null instead of waiting.
+  public WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
+    own.owner.charge(0);
+    synchronized (this) {
+      if (holder(own, key, locks) != null) {
+        return null;
+      }
+      WriteSet.Node node = own.node(key);
+      return grant(node, locks & ~node.locks);
+    }
+  }
+
+  /// Returns whether another transaction may be about to commit the deletion of a key.
+  public synchronized boolean isBeingDeleted(WriteSet own, byte[] key) {
+    for (WriteSet other : writers) {
+      WriteSet.Node node = other == own ? null : other.find(key);
+      WriteSet.Version version = node == null ? null : node.version;
+      if (version == null ? other != own && other.isDiscarded() : version.value() == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// @param start when the wait began, or 0 if it begins now
+  private synchronized WriteSet.Node acquire(WriteSet.Node node, int locks, long start) {
+    int needed = locks & ~node.locks;
+    if (needed != 0 && writers.size() > 1 && holder(node.set, node.key, needed) != null) {
+      node.set.owner.await(
+          this, start == 0 ? System.nanoTime() : start, () -> holder(node.set, node.key, needed));
+    }
+    return grant(node, needed);
+  }
+
+  private static WriteSet.Node grant(WriteSet.Node node, int needed) {
+    if (needed != 0) {
+      node.set.owner.locked(node);
+      node.earlierLocks = (short) (node.earlierLocks << WriteSet.LOCK_BITS | node.locks);
+      node.locks = (byte) (node.locks | needed);
+      node.set.owner.observe(node.key);
+    }
+    return node;
+  }
+
+  private @Nullable Transaction holder(WriteSet own, byte[] key, int locks) {
+    int conflicting = WriteSet.conflicts(locks);
+    for (WriteSet other : writers) {
+      WriteSet.Node node = other == own ? null : other.find(key);
+      if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
+        return other.owner;
+      }
+    }
+    return null;
+  }
+
+  /// Undoes the last grant on a key.
+  synchronized void unlock(WriteSet.Node node) {
+    node.locks = (byte) (node.earlierLocks & ((1 << WriteSet.LOCK_BITS) - 1));
+    node.earlierLocks = (short) (node.earlierLocks >> WriteSet.LOCK_BITS);
+    notifyAll();
+  }
+
+  /// Frees a write set whose commit is about to be applied.
+  synchronized void discard(WriteSet own) {
+    own.discard();
+  }
+
+  synchronized void leave(WriteSet own) {
+    leaving(own);
+    writers.remove(own);
+    if (exclusive == own.owner) {
+      exclusive = null;
+    }
+    notifyAll();
+  }
+}
