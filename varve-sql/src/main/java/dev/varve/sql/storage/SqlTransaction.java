@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-
 import dev.varve.kv.Isolation;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;

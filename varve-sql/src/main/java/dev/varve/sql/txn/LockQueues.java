@@ -1,6 +1,7 @@
 package dev.varve.sql.txn;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ final class LockQueues {
             start,
             () -> {
               Ticket other = ahead;
-              return other == null ? null : other.owner;
+              return other == null ? List.of() : List.of(other.owner);
             });
       }
     }

@@ -2,28 +2,29 @@ package dev.varve.sql.txn;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Waits for locks, and detects deadlocks among the waiting sessions.
-///
-/// A waiter names one holder at a time. If several share the lock, a cycle through another of them
-/// is found when the named one has finished.
 public final class LockWaits {
   private static final long POLL_MILLIS = 20;
 
-  private final Map<LockOwner, LockOwner> waitsFor = new ConcurrentHashMap<>();
+  private final Map<LockOwner, List<LockOwner>> waitsFor = new ConcurrentHashMap<>();
 
-  /// Waits on `monitor`, which the caller holds, until `holder` returns null. The timeout counts
+  /// Waits on `monitor`, which the caller holds, until `holders` returns nobody. The timeout counts
   /// from `start`.
   public void await(
-      LockOwner waiter, Object monitor, long start, Supplier<@Nullable LockOwner> holder) {
+      LockOwner waiter, Object monitor, long start, Supplier<List<LockOwner>> holders) {
     long timeout = waiter.lockTimeoutMillis();
     boolean working = waiter.setWorking(false);
     try {
-      for (LockOwner other = holder.get(); other != null; other = holder.get()) {
+      for (List<LockOwner> others = holders.get(); !others.isEmpty(); others = holders.get()) {
         waiter.check();
         if (timeout > 0 && (System.nanoTime() - start) / 1_000_000 >= timeout) {
           throw new SqlException(
@@ -32,8 +33,8 @@ public final class LockWaits {
                   + timeout
                   + " ms; end it or raise lock_timeout");
         }
-        if (waitsFor.get(waiter) != other) {
-          add(waiter, other);
+        if (!others.equals(waitsFor.get(waiter))) {
+          add(waiter, others);
         }
         monitor.wait(POLL_MILLIS);
       }
@@ -51,15 +52,22 @@ public final class LockWaits {
     return new SqlException(SqlState.LOCK_NOT_AVAILABLE, "could not obtain lock on " + what);
   }
 
-  private synchronized void add(LockOwner waiter, LockOwner holder) {
-    for (LockOwner next = holder; next != null; next = waitsFor.get(next)) {
+  private synchronized void add(LockOwner waiter, List<LockOwner> holders) {
+    Set<LockOwner> seen = new HashSet<>(holders);
+    for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      LockOwner next = open.remove();
       if (next == waiter) {
         throw new SqlException(
             SqlState.DEADLOCK_DETECTED,
             "deadlock detected; the transaction was rolled back and can be retried");
       }
+      for (LockOwner further : waitsFor.getOrDefault(next, List.of())) {
+        if (seen.add(further)) {
+          open.add(further);
+        }
+      }
     }
-    waitsFor.put(waiter, holder);
+    waitsFor.put(waiter, holders);
   }
 
   private synchronized void remove(LockOwner waiter) {
@@ -71,7 +79,7 @@ public final class LockWaits {
   public void released(LockOwner holder) {
     if (!waitsFor.isEmpty()) {
       synchronized (this) {
-        waitsFor.values().removeIf(other -> other == holder);
+        waitsFor.values().removeIf(others -> others.contains(holder));
       }
     }
   }

@@ -52,7 +52,7 @@ public final class ModeLock {
   /// Takes the lock, or returns null if that would have to wait.
   public synchronized @Nullable Hold tryAcquire(LockOwner owner, LockMode mode) {
     Hold request = new Hold(owner, mode);
-    if (blocker(request) != null) {
+    if (!blockers(request).isEmpty()) {
       return null;
     }
     holds.add(request);
@@ -62,11 +62,11 @@ public final class ModeLock {
   /// Takes the lock, and waits for it if necessary.
   public synchronized Hold acquire(LockOwner owner, LockMode mode, LockWaits waits) {
     Hold request = new Hold(owner, mode);
-    if (blocker(request) != null) {
+    if (!blockers(request).isEmpty()) {
       request.waited = true;
       queue.add(request);
       try {
-        waits.await(owner, this, System.nanoTime(), () -> blocker(request));
+        waits.await(owner, this, System.nanoTime(), () -> blockers(request));
       } finally {
         queue.remove(request);
         notifyAll();
@@ -79,31 +79,32 @@ public final class ModeLock {
   /// Waits until no other session holds `ACCESS EXCLUSIVE`, and returns whether one did.
   public synchronized boolean awaitReadable(LockOwner owner, LockWaits waits) {
     Hold request = new Hold(owner, LockMode.ACCESS_SHARE);
-    if (conflict(holds, request) == null) {
+    if (conflicts(holds, request).isEmpty()) {
       return false;
     }
-    waits.await(owner, this, System.nanoTime(), () -> conflict(holds, request));
+    waits.await(owner, this, System.nanoTime(), () -> conflicts(holds, request));
     return true;
   }
 
-  private @Nullable LockOwner blocker(Hold request) {
-    LockOwner holder = conflict(holds, request);
-    if (holder != null
+  private List<LockOwner> blockers(Hold request) {
+    List<LockOwner> holders = conflicts(holds, request);
+    if (!holders.isEmpty()
         || queue.isEmpty()
         || holds.stream().anyMatch(hold -> hold.owner == request.owner)) {
-      return holder;
+      return holders;
     }
-    return conflict(queue, request);
+    return conflicts(queue, request);
   }
 
-  /// Returns the owner of the first conflicting entry before the request.
-  private static @Nullable LockOwner conflict(List<Hold> entries, Hold request) {
+  /// Returns the owners of the conflicting entries before the request.
+  private static List<LockOwner> conflicts(List<Hold> entries, Hold request) {
+    List<LockOwner> owners = new ArrayList<>(0);
     for (int i = 0; i < entries.size() && entries.get(i) != request; i++) {
       Hold other = entries.get(i);
       if (other.owner != request.owner && other.mode.conflictsWith(request.mode)) {
-        return other.owner;
+        owners.add(other.owner);
       }
     }
-    return null;
+    return owners;
   }
 }

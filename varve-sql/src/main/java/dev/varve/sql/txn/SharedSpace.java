@@ -60,7 +60,7 @@ public abstract class SharedSpace {
 
   /// Takes the shared lock that every writer of the space holds.
   synchronized WriteSet join(Transaction transaction) {
-    transaction.await(this, () -> exclusive);
+    transaction.await(this, this::exclusiveHolder);
     if (ceiling == null) {
       try (Cursor cursor = keyspace.cursor(keys())) {
         ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
@@ -75,12 +75,16 @@ public abstract class SharedSpace {
   public synchronized WriteSet lockExclusive(Transaction transaction) {
     WriteSet own = transaction.writes(this);
     if (exclusive != transaction) {
-      transaction.await(this, () -> exclusive);
+      transaction.await(this, this::exclusiveHolder);
       exclusive = transaction;
       try {
         transaction.await(
             this,
-            () -> writers.size() == 1 ? null : writers.get(writers.get(0) == own ? 1 : 0).owner);
+            () ->
+                writers.stream()
+                    .filter(each -> each != own)
+                    .map(each -> each.owner.session)
+                    .toList());
       } catch (RuntimeException e) {
         exclusive = null;
         notifyAll();
@@ -104,7 +108,7 @@ public abstract class SharedSpace {
           || !own.owner.waits) {
         return acquire(node, locks, 0);
       }
-      if (!queues.has(key) && holder(own, key, locks) == null) {
+      if (!queues.has(key) && holders(own, key, locks).isEmpty()) {
         return grant(node, locks);
       }
       ticket = queues.join(key, own.owner.session);
@@ -127,7 +131,7 @@ public abstract class SharedSpace {
   public WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
     own.owner.charge(0);
     synchronized (this) {
-      if (holder(own, key, locks) != null) {
+      if (!holders(own, key, locks).isEmpty()) {
         return null;
       }
       WriteSet.Node node = own.node(key);
@@ -150,9 +154,9 @@ public abstract class SharedSpace {
   /// @param start when the wait began, or 0 if it begins now
   private synchronized WriteSet.Node acquire(WriteSet.Node node, int locks, long start) {
     int needed = locks & ~node.locks;
-    if (needed != 0 && writers.size() > 1 && holder(node.set, node.key, needed) != null) {
+    if (needed != 0 && writers.size() > 1 && !holders(node.set, node.key, needed).isEmpty()) {
       node.set.owner.await(
-          this, start == 0 ? System.nanoTime() : start, () -> holder(node.set, node.key, needed));
+          this, start == 0 ? System.nanoTime() : start, () -> holders(node.set, node.key, needed));
     }
     return grant(node, needed);
   }
@@ -167,15 +171,20 @@ public abstract class SharedSpace {
     return node;
   }
 
-  private @Nullable Transaction holder(WriteSet own, byte[] key, int locks) {
+  private List<LockOwner> exclusiveHolder() {
+    return exclusive == null ? List.of() : List.of(exclusive.session);
+  }
+
+  private List<LockOwner> holders(WriteSet own, byte[] key, int locks) {
+    List<LockOwner> holders = new ArrayList<>(0);
     int conflicting = WriteSet.conflicts(locks);
     for (WriteSet other : writers) {
       WriteSet.Node node = other == own ? null : other.find(key);
       if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
-        return other.owner;
+        holders.add(other.owner.session);
       }
     }
-    return null;
+    return holders;
   }
 
   /// Undoes the last grant on a key.

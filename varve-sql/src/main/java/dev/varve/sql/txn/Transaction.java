@@ -134,25 +134,18 @@ public abstract class Transaction {
     }
   }
 
-  void await(SharedSpace monitor, Supplier<@Nullable Transaction> holder) {
-    if (holder.get() != null) {
-      await(monitor, System.nanoTime(), holder);
+  void await(SharedSpace monitor, Supplier<List<LockOwner>> holders) {
+    if (!holders.get().isEmpty()) {
+      await(monitor, System.nanoTime(), holders);
     }
   }
 
   /// Waits for a lock that is taken.
-  void await(SharedSpace monitor, long start, Supplier<@Nullable Transaction> holder) {
+  void await(SharedSpace monitor, long start, Supplier<List<LockOwner>> holders) {
     if (!waits) {
       throw LockWaits.notAvailable("a row");
     }
-    lockWaits.await(
-        session,
-        monitor,
-        start,
-        () -> {
-          Transaction other = holder.get();
-          return other == null ? null : other.session;
-        });
+    lockWaits.await(session, monitor, start, holders);
   }
 
   /// A value counts twice, because the commit copies it into a batch. A large row of a time series

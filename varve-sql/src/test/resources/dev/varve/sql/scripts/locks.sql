@@ -70,6 +70,24 @@ b: DELETE FROM t => error 40P01
 COMMIT => ok
 b: ROLLBACK => ok
 
+## A third sharer does not hide a deadlock
+CREATE TABLE t (id int PRIMARY KEY) => ok
+INSERT INTO t VALUES (1) => ok 1
+c: BEGIN => ok
+c: SELECT * FROM t FOR SHARE => 1
+c: LOCK t IN SHARE MODE => ok
+BEGIN => ok
+SET deadlock_timeout = '1min' => ok
+LOCK t IN SHARE MODE => ok
+b: BEGIN => ok
+b: LOCK t IN SHARE MODE => ok
+DELETE FROM t => @blocks
+b: DELETE FROM t => error 40P01
+c: COMMIT => ok
+... => ok 1
+COMMIT => ok
+b: ROLLBACK => ok
+
 ## A waiter sees the new row
 CREATE TABLE t (id int PRIMARY KEY, n int) => ok
 INSERT INTO t VALUES (1, 0), (2, 0) => ok 2
