@@ -66,6 +66,7 @@ final class SqlClusterTest {
       nodes.onLeader(
           "DROP SCHEMA IF EXISTS app CASCADE; CREATE SCHEMA app; CREATE TYPE app.e AS ENUM ('x');"
               + " CREATE TABLE app.t AS SELECT 'x'::app.e");
+      nodes.onLeader("ALTER DATABASE varve SET app.region = 'north'");
       int first = nodes.awaitLeader(ALL);
       try (Connection old = nodes.connect(first)) {
         try {
@@ -80,6 +81,7 @@ final class SqlClusterTest {
       }
       assertEquals("", nodes.onLeader("SELECT * FROM log"));
       assertEquals("x", nodes.onLeader("SELECT * FROM app.t"));
+      assertEquals("north", nodes.onLeader("SELECT current_setting('app.region')"));
       // The former leader's temporary view would prevent this.
       nodes.onLeader("DROP TABLE IF EXISTS app.t");
       nodes.checkIndexes();
