@@ -46,6 +46,14 @@ final class EvictionTest {
   }
 
   @Test
+  void a_transaction_that_sets_a_bound_can_write() {
+    client.expect("CONFIG SET maxmemory 0", "OK");
+    client.expect("SET gone v PX 1", "OK");
+    TestServer.await(() -> info(client, "expired_keys") > 0); // Housekeeping has run.
+    assertEquals("[OK, OK]", client.call("MULTI", "CONFIG SET maxmemory 1gb", "SET k v", "EXEC"));
+  }
+
+  @Test
   void without_eviction_only_commands_that_add_data_fail() {
     assertTrue(each(0, 400, "SET k# " + VALUE).startsWith("-OOM"));
     assertTrue(info(client, "used_memory") < LIMIT + 1100);

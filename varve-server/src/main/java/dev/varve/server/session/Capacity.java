@@ -54,7 +54,7 @@ final class Capacity {
   /// between commands.
   boolean makeRoom() {
     long limit = service.config().number(Setting.MAXMEMORY);
-    full = limit < KEY_BYTES_MIN;
+    full = limit > 0 && limit < KEY_BYTES_MIN;
     try {
       databases.begin(System.currentTimeMillis());
       if (limit == 0) {
