@@ -70,8 +70,10 @@ final class SourceConnection implements AutoCloseable {
     send(words);
     String reply = line();
     if (!reply.startsWith("+")) {
+      // A server without the command AUTH quotes its arguments.
+      String shown = words[0].equals("AUTH") ? reply.split("[`'\"]", 2)[0] : reply;
       throw new IOException(
-          "it answers " + words[0] + " with " + reply.replaceAll("\\p{Cntrl}", "?"));
+          "it answers " + words[0] + " with " + shown.replaceAll("\\p{Cntrl}", "?"));
     }
     return reply.substring(1);
   }

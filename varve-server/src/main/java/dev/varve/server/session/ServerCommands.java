@@ -1,5 +1,7 @@
 package dev.varve.server.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.kv.Durability;
 import dev.varve.kv.UsageException;
 import dev.varve.server.auth.User;
@@ -263,7 +265,7 @@ final class ServerCommands {
         throw CommandException.error(failed + "duplicate parameter");
       } else if (Setting.find(key).filter(Setting::isDynamic).isPresent()) {
         try {
-          config = config.with(key, args.text(i + 1));
+          config = config.with(key, new String(args.get(i + 1), UTF_8));
         } catch (UsageException e) {
           throw CommandException.error(failed + e.getMessage());
         }

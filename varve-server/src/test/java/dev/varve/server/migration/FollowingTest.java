@@ -1,7 +1,9 @@
 package dev.varve.server.migration;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
@@ -96,6 +98,21 @@ final class FollowingTest {
 
   private void awaitApplied(TestClient client) {
     awaitInfo(client, "slave_repl_offset:" + offset + "\r");
+  }
+
+  @Test
+  void the_password_is_sent_as_given_and_never_reported() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      String password = new String("gehéim".getBytes(UTF_8), ISO_8859_1);
+      server.connect().expect("CONFIG SET masterauth \"geh\\xc3\\xa9im\"", "OK");
+      TestClient client = follow(server);
+      assertEquals("AUTH " + password, accept().getFirst());
+      link.close();
+      link = listener.accept();
+      write("-ERR unknown command 'AUTH', with args beginning with: '" + password + "'\r\n");
+      awaitInfo(client, "it answers AUTH with -ERR");
+      assertFalse(client.call("INFO").contains("geh"));
+    }
   }
 
   @Test
