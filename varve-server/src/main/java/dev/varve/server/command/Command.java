@@ -59,6 +59,9 @@ public record Command<H>(
       flags.add(Flag.MOVABLEKEYS);
     }
     flags.forEach(flag -> categories.addAll(implied(flag)));
+    if (categories.contains(Category.SCRIPTING)) {
+      categories.remove(Category.READ); // Permission to read is no permission to run code.
+    }
     categories.add(flags.contains(Flag.FAST) ? Category.FAST : Category.SLOW);
     String[] parts = usage.split(" ", 2);
     return new Command<>(
