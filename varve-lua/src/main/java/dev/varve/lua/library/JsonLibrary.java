@@ -14,6 +14,7 @@ import dev.varve.lua.vm.Arguments;
 import dev.varve.lua.vm.Builtin;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The table `cjson`, with its settings and its encoder.
@@ -26,22 +27,19 @@ final class JsonLibrary {
   private static final int AS_NULL = 2;
   private static final List<String> CHOICES = List.of("off", "on", "null");
 
-  private int sparseAsObject = OFF;
-  private int sparseRatio = 2;
-  private int sparseSafe = 10;
-  private final Setting encodeDepth = new Setting(DEPTH_MAX);
-  private final Setting decodeDepth = new Setting(DEPTH_MAX);
-  private final Setting precision = new Setting(14);
-  private final Setting encodeInvalid = new Setting(OFF);
-  private final Setting decodeInvalid = new Setting(ON);
+  private int sparseAsObject;
+  private int sparseRatio;
+  private int sparseSafe;
+  private final Setting encodeDepth = new Setting();
+  private final Setting decodeDepth = new Setting();
+  private final Setting precision = new Setting();
+  private final Setting keepBuffer = new Setting();
+  private final Setting encodeInvalid = new Setting();
+  private final Setting decodeInvalid = new Setting();
 
   /// A value that a function of the library changes and returns.
   private static final class Setting {
     int value;
-
-    Setting(int value) {
-      this.value = value;
-    }
 
     void define(LuaTable library, String name, int max) {
       Libraries.define(
@@ -64,24 +62,40 @@ final class JsonLibrary {
     }
   }
 
-  private JsonLibrary() {}
+  private JsonLibrary() {
+    reset();
+  }
 
-  static LuaTable create(Meter meter) {
+  private void reset() {
+    sparseAsObject = OFF;
+    sparseRatio = 2;
+    sparseSafe = 10;
+    encodeDepth.value = DEPTH_MAX;
+    decodeDepth.value = DEPTH_MAX;
+    precision.value = 14;
+    keepBuffer.value = ON;
+    encodeInvalid.value = OFF;
+    decodeInvalid.value = ON;
+  }
+
+  /// @param resets receives the action that restores the default settings
+  static LuaTable create(Meter meter, Consumer<Runnable> resets) {
     meter.allocate(4096);
     JsonLibrary json = new JsonLibrary();
+    resets.accept(json::reset);
     LuaTable library =
         new LuaTable(meter)
             .with("null", Userdata.NULL)
             .with("_NAME", LuaString.of("cjson"))
             .with("_VERSION", LuaString.of("2.1.0"));
-    define(library, "new", _ -> create(meter));
+    define(library, "new", _ -> create(meter, _ -> {}));
     define(library, "encode", json::encode);
     define(library, "decode", json::decode);
     define(library, "encode_sparse_array", json::configureSparse);
     json.encodeDepth.define(library, "encode_max_depth", Integer.MAX_VALUE);
     json.decodeDepth.define(library, "decode_max_depth", Integer.MAX_VALUE);
     json.precision.define(library, "encode_number_precision", 14);
-    new Setting(ON).defineChoice(library, "encode_keep_buffer", ON);
+    json.keepBuffer.defineChoice(library, "encode_keep_buffer", ON);
     json.encodeInvalid.defineChoice(library, "encode_invalid_numbers", AS_NULL);
     json.decodeInvalid.defineChoice(library, "decode_invalid_numbers", ON);
     return library;

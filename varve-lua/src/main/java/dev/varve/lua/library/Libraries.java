@@ -29,12 +29,12 @@ public final class Libraries {
         .with("_G", globals)
         .with("string", strings)
         .with("table", TableLibrary.create(meter).freeze())
-        .with("math", MathLibrary.create(meter).freeze())
+        .with("math", MathLibrary.create(meter, lua::onReset).freeze())
         .with("coroutine", CoroutineLibrary.create(meter).freeze())
         .with("os", os.freeze())
         .with("bit", BitLibrary.create(meter).freeze())
         .with("struct", StructLibrary.create(meter).freeze())
-        .with("cjson", JsonLibrary.create(meter).freeze())
+        .with("cjson", JsonLibrary.create(meter, lua::onReset).freeze())
         .with("cmsgpack", MessagePackLibrary.create(meter).freeze());
   }
 

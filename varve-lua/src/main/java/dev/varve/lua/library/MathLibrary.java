@@ -9,6 +9,7 @@ import dev.varve.lua.value.Values;
 import dev.varve.lua.vm.Arguments;
 import dev.varve.lua.vm.Builtin;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.DoubleUnaryOperator;
 
 /// The table `math`.
@@ -20,7 +21,8 @@ final class MathLibrary {
 
   private MathLibrary() {}
 
-  static LuaTable create(Meter meter) {
+  /// @param resets receives the action that forgets a seed
+  static LuaTable create(Meter meter, Consumer<Runnable> resets) {
     LuaTable library =
         new LuaTable(meter).with("pi", Math.PI).with("huge", Double.POSITIVE_INFINITY);
     unary(library, "abs", Math::abs);
@@ -51,6 +53,7 @@ final class MathLibrary {
     define(library, "min", args -> extreme(args, -1));
     define(library, "max", args -> extreme(args, 1));
     MathLibrary generator = new MathLibrary();
+    resets.accept(() -> generator.state = ThreadLocalRandom.current().nextLong());
     define(library, "random", generator::random);
     define(library, "randomseed", generator::seed);
     return library;

@@ -33,6 +33,7 @@ public final class Lua {
   private final Coroutine main;
   private final Interpreter interpreter;
   private final List<HeapObject> held = new ArrayList<>();
+  private final List<Runnable> resets = new ArrayList<>();
   private @Nullable Object[] yielded = Frame.NO_VALUES;
   int entries;
 
@@ -82,6 +83,16 @@ public final class Lua {
   /// Ends the latest [#hold].
   public void release() {
     held.removeLast();
+  }
+
+  /// Adds an action to [#resetLibraries].
+  public void onReset(Runnable action) {
+    resets.add(action);
+  }
+
+  /// Undoes what programs have set in the libraries, such as the seed of `math.random`.
+  public void resetLibraries() {
+    resets.forEach(Runnable::run);
   }
 
   /// Returns a metered string with one byte per character.

@@ -220,6 +220,7 @@ public final class Engine implements AutoCloseable {
     poll = () -> {};
     api.caller = null;
     api.registry = null;
+    lua.resetLibraries();
     shrink();
   }
 
