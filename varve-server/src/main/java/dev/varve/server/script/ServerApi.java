@@ -160,7 +160,11 @@ final class ServerApi {
 
   private static String withCode(String text) {
     String bare = text.startsWith("-") ? text.substring(1) : text;
-    return (bare.contains(" ") ? "" : "ERR ") + bare.replaceAll("[\r\n]++$", "");
+    int end = bare.length();
+    while (end > 0 && (bare.charAt(end - 1) == '\r' || bare.charAt(end - 1) == '\n')) {
+      end--;
+    }
+    return (bare.contains(" ") ? "" : "ERR ") + bare.substring(0, end);
   }
 
   private Object sha1(Arguments args) {
