@@ -1,16 +1,19 @@
 package dev.varve.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreOptions;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The limits of scripts, their rollback, and stored functions.
 final class ScriptingTest {
@@ -54,6 +57,92 @@ final class ScriptingTest {
       client.expect("DBSIZE", "1");
       client.expect(eval("return redis.call('publish', 'news', 'late')"), "1");
       assertEquals("[message, news, late]", listener.read());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'publish', 'news', s", "'get', s", "'set', s, i"})
+  void messages_that_wait_for_the_end_of_a_script_are_limited(String command) {
+    try (TestServer server =
+        new TestServer(
+            "http-port=off", "script-timeout=0", "max-request=1MiB", "max-client-buffer=2MiB")) {
+      server.connect().call("SUBSCRIBE news");
+      TestClient client = server.connect();
+      client.call("HELLO 3", "CLIENT TRACKING ON");
+      client.expectPart(
+          eval("local s = ('x'):rep(9999) for i = 1, 999 do redis.pcall(" + command + ") end"),
+          "raise max-client-buffer");
+      client.expect("DBSIZE", "0");
+    }
+  }
+
+  /// The overwritten values together exceed the heap.
+  @Test
+  void a_script_holds_no_values_that_it_has_overwritten() {
+    try (TestServer server = new TestServer("http-port=off", "script-timeout=0")) {
+      TestClient client = server.connect();
+      long rounds = Runtime.getRuntime().maxMemory() / 20_000;
+      client.expectPart(
+          eval(
+              "local s = ('x'):rep(24000) for i = 1, "
+                  + rounds
+                  + " do redis.call('set', 'k', s) end return 'done'"),
+          "done");
+    }
+  }
+
+  @Test
+  void a_script_that_overwrites_much_is_undone_to_its_own_start() {
+    try (TestServer server = new TestServer("http-port=off", "script-memory=4MiB")) {
+      TestClient client = server.connect();
+      String overwrites = "for i = 1, 200 do redis.call('set', 'k', ('x'):rep(20000 + i)) end ";
+      String replies =
+          client.call(
+              "MULTI",
+              eval(overwrites + "return 1"),
+              "SET k old",
+              eval(overwrites + "redis.call('set', 'other', 1) return ('x'):rep(1e7)"),
+              "MGET k other",
+              "EXEC");
+      assertTrue(replies.matches("\\[1, OK, -OOM .*, \\[old, null]]"), replies);
+    }
+  }
+
+  @Test
+  void settings_of_libraries_end_with_the_script() {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = server.connect();
+      String seeding = eval("math.randomseed(1)");
+      String drawing = eval("return math.random() .. math.random()");
+      assertNotEquals(client.call(seeding, drawing), client.call(seeding, drawing));
+      client.expect(
+          eval(
+              "cjson.encode_number_precision(1) cjson.encode_max_depth(1) cjson.decode_max_depth(1)"
+                  + " cjson.encode_sparse_array(true, 1, 1) return cjson.encode(12345)"),
+          "1e+04");
+      client.expect(eval("return cjson.encode(cjson.decode('[[12345]]'))"), "[[12345]]");
+      client.expect(eval("return cjson.encode({[2] = 1})"), "[null,1]");
+    }
+  }
+
+  @Test
+  void an_error_reply_may_have_many_line_breaks() {
+    try (TestServer server = new TestServer("http-port=off")) {
+      server
+          .connect()
+          .expect(eval("return #redis.error_reply(('\\\\n'):rep(1e6) .. 'x\\\\r').err"), "1000005");
+    }
+  }
+
+  @Test
+  void the_read_category_includes_no_scripts() {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = server.connect();
+      client.call("ACL SETUSER reader on >secret ~* +@read", "AUTH reader secret");
+      client.expect("EXISTS k", "0");
+      for (String command : List.of("EVAL_RO", "EVALSHA_RO", "FCALL_RO")) {
+        client.expectPart(command + " return 0", "-NOPERM");
+      }
     }
   }
 

@@ -66,7 +66,7 @@ final class Monitors {
     Reply reply = new Reply.Simple(line.toString());
     for (Session session : sessions) {
       if (session == call.session) {
-        call.shard().view().defer(() -> showOwn(session, reply));
+        call.shard().view().defer(line.length(), () -> showOwn(session, reply));
       } else {
         session.send(reply, Output.OnFailure.KEEP, call.replyShard());
       }

@@ -62,7 +62,11 @@ final class Notifications {
           .replicate(PubSub.Kind.CHANNEL, channel.getBytes(ISO_8859_1), message);
     }
     if (service.pubSub.hasSubscribers()) {
-      shard.view().defer(() -> service.pubSub.send(shard, channel, message));
+      shard
+          .view()
+          .defer(
+              (long) channel.length() + message.length,
+              () -> service.pubSub.send(shard, channel, message));
     }
   }
 }

@@ -15,6 +15,7 @@ import dev.varve.server.reply.Reply;
 import dev.varve.server.script.Caller;
 import dev.varve.server.script.Program;
 import dev.varve.server.script.ScriptFlag;
+import dev.varve.server.shard.PendingView;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ final class ScriptRun implements Caller {
           "sql",
           "unwatch");
 
+  /// Heap bytes of a published message for each of its receivers.
+  private static final int DELIVERY_BYTES = 32;
+
   final Call outer;
   final Program program;
 
@@ -49,6 +53,7 @@ final class ScriptRun implements Caller {
   private final boolean readOnly;
   private final long began = System.nanoTime();
   private final long now;
+  private final PendingView.Compound compound;
   private final List<Args> deferred = new ArrayList<>();
   private long deferredBytes;
   private boolean wrote;
@@ -62,6 +67,7 @@ final class ScriptRun implements Caller {
     service = outer.service;
     readOnly = outer.entry.command().has(Flag.READONLY) || program.has(ScriptFlag.NO_WRITES);
     now = outer.db().now();
+    compound = outer.shard().view().beginCompound();
   }
 
   long millis() {
@@ -188,7 +194,13 @@ final class ScriptRun implements Caller {
       return defer(args);
     }
     wrote |= entry.command().has(Flag.WRITE);
+    int published = service.pubSub.mark();
     Reply reply = service.dispatcher.run(call, now);
+    long receivers = (long) service.pubSub.mark() - published;
+    if (receivers > 0) {
+      compound.addMessage(ScriptMessages.size(args) + receivers * DELIVERY_BYTES);
+    }
+    compound.endCommand();
     if (outer.session.activeAt - began > Busy.QUIET_NANOS) {
       poll(); // One command can take as long as many steps.
     }

@@ -84,7 +84,8 @@ final class Tracking {
     if (!leads(call)) {
       call.session.uncached.addAll(names);
     } else if (tracker.mode != Tracker.Mode.BCAST) {
-      call.shard().view().defer(() -> remember(call.session, names));
+      long held = names.stream().mapToLong(name -> READER_BYTES + (long) name.length()).sum();
+      call.shard().view().defer(held, () -> remember(call.session, names));
     }
   }
 
@@ -130,6 +131,7 @@ final class Tracking {
       shard
           .view()
           .defer(
+              key.length,
               () -> {
                 String name = new String(key, ISO_8859_1);
                 invalidate(shard, name, writer);
@@ -166,7 +168,7 @@ final class Tracking {
       for (Session client : prefixes.sessionsOf(prefix)) {
         if (client != writer || !requireNonNull(client.tracker).noLoop) {
           if (broadcasts.isEmpty()) {
-            shard.view().defer(() -> sendBroadcasts(shard));
+            shard.view().defer(0, () -> sendBroadcasts(shard));
           }
           broadcasts
               .computeIfAbsent(new Pending(client, prefix), _ -> new LinkedHashSet<>())
@@ -187,10 +189,11 @@ final class Tracking {
       shard
           .view()
           .defer(
+              0,
               () -> {
                 if (!flushing) {
                   flushing = true;
-                  shard.view().defer(() -> invalidateAll(shard));
+                  shard.view().defer(0, () -> invalidateAll(shard));
                 }
               });
     }

@@ -9,6 +9,7 @@ import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.PendingView;
 import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -176,10 +177,12 @@ final class Transactions {
     Service service = exec.service;
     List<Reply> replies = new ArrayList<>(calls.size());
     long bytes = ReplyEncoder.size(Reply.NULL_ARRAY);
+    PendingView.Compound compound = exec.shard().view().beginCompound();
     try {
       for (Call call : calls) {
         call.route = exec.route;
         replies.add(service.dispatcher.run(call, now));
+        compound.endCommand();
         bytes += ReplyEncoder.size(replies.getLast());
         if (!exec.session.canReply(bytes)) {
           throw new LimitException("its replies exceed max-client-buffer or max-total-buffer");

@@ -7,10 +7,13 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Limits;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ public final class PendingView implements View {
   /// Every read checks each pending range deletion, so they count as large to keep them few.
   private static final int RANGE_DELETION_BYTES = 4096;
 
+  /// Heap bytes of a deferred action besides the data that it holds.
+  private static final int ACTION_OVERHEAD = 96;
+
   /// A step of the undo log.
   private sealed interface Undo {}
 
@@ -36,14 +42,24 @@ public final class PendingView implements View {
 
   private record UndoAction(Runnable action) implements Undo {}
 
+  private record Deferred(Runnable action, long bytes) {}
+
+  private record Written(Overlay overlay, ByteBuffer key) {}
+
   private final Store store;
   private final ReadCache cache;
   private final long bytesMax;
   private final Map<Integer, PendingTable> tables = new HashMap<>();
   private final List<PendingTable> written = new ArrayList<>();
   private final List<Undo> undoLog = new ArrayList<>();
-  private final List<Runnable> deferred = new ArrayList<>();
-  private final Undo dropDeferred = new UndoAction(deferred::removeLast);
+  private final List<Deferred> deferred = new ArrayList<>();
+  private long deferredBytes;
+  private final Undo dropDeferred =
+      new UndoAction(() -> deferredBytes -= deferred.removeLast().bytes);
+
+  /// The bytes of all pending values that were ever overwritten.
+  private long overwrittenBytes;
+
   private long bytes;
   private long epoch;
   private long discards;
@@ -145,8 +161,11 @@ public final class PendingView implements View {
 
   /// Runs `action` when the current command, transaction or script ends, unless it is undone to an
   /// earlier savepoint. The action must not write, but may defer another.
-  public void defer(Runnable action) {
-    deferred.add(action);
+  ///
+  /// @param heldBytes the size of the keys and messages that the action holds
+  public void defer(long heldBytes, Runnable action) {
+    deferred.add(new Deferred(action, ACTION_OVERHEAD + heldBytes));
+    deferredBytes += ACTION_OVERHEAD + heldBytes;
     undoLog.add(dropDeferred);
   }
 
@@ -154,11 +173,65 @@ public final class PendingView implements View {
   public void releaseSavepoints() {
     try {
       for (int i = 0; i < deferred.size(); i++) {
-        deferred.get(i).run();
+        deferred.get(i).action.run();
       }
     } finally {
       deferred.clear();
+      deferredBytes = 0;
       undoLog.clear();
+    }
+  }
+
+  /// Starts a transaction or script.
+  public Compound beginCompound() {
+    return new Compound();
+  }
+
+  /// Bounds the memory of a transaction or script, whose finished commands can only be undone
+  /// together.
+  public final class Compound {
+    private static final long SLACK_BYTES = 1 << 20;
+
+    private final int start = savepoint();
+    private long overwrittenBefore = overwrittenBytes;
+    private long messageBytes;
+
+    private Compound() {}
+
+    /// Counts a message that waits outside this view.
+    public void addMessage(long size) {
+      messageBytes += size;
+    }
+
+    /// Ends a command, and invalidates the savepoints taken since the compound began.
+    ///
+    /// @throws LimitException if too many messages wait for the compound's end
+    public void endCommand() {
+      if (deferredBytes + messageBytes > bytesMax) {
+        throw exceeded("the messages and invalidations");
+      }
+      // The log's length is part of the threshold, so that the scans take linear time in total.
+      long length = undoLog.size() - (long) start;
+      if (overwrittenBytes - overwrittenBefore > SLACK_BYTES + length * WRITE_OVERHEAD / 2) {
+        overwrittenBefore = overwrittenBytes;
+        keepFirstWrites();
+      }
+    }
+
+    /// Undoing the first write of a key restores it, whatever followed.
+    private void keepFirstWrites() {
+      Set<Written> seen = new HashSet<>();
+      List<Undo> steps = undoLog.subList(start, undoLog.size());
+      List<Undo> kept = new ArrayList<>();
+      for (Undo step : steps) {
+        if (!(step instanceof UndoWrite write)
+            || write.key == null
+            || seen.add(new Written(write.overlay, ByteBuffer.wrap(write.key)))) {
+          kept.add(step);
+        }
+      }
+      steps.clear();
+      undoLog.addAll(kept);
     }
   }
 
@@ -181,6 +254,7 @@ public final class PendingView implements View {
     } else {
       puts++;
     }
+    overwrittenBytes += size(key, previous);
     grow(size(key, value) - size(key, previous));
   }
 
@@ -197,11 +271,16 @@ public final class PendingView implements View {
   private void grow(long delta) {
     bytes += delta;
     if (bytes > bytesMax) {
-      throw new LimitException(
-          "the writes of one command or transaction are limited to "
-              + ByteSize.ofBytes(bytesMax).rounded()
-              + "; split it or raise max-client-buffer");
+      throw exceeded("the writes");
     }
+  }
+
+  private LimitException exceeded(String subject) {
+    return new LimitException(
+        subject
+            + " of one command or transaction are limited to "
+            + ByteSize.ofBytes(bytesMax).rounded()
+            + "; split it or raise max-client-buffer");
   }
 
   /// Returns the heap bytes of the open batch; 0 if it has no writes.
@@ -243,6 +322,7 @@ public final class PendingView implements View {
     written.clear();
     undoLog.clear();
     deferred.clear();
+    deferredBytes = 0;
     bytes = 0;
     usedPlainKeyspace = false;
     puts = 0;
