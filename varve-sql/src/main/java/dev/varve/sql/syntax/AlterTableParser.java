@@ -94,6 +94,9 @@ final class AlterTableParser {
       options.replaceAll((name, _) -> name.equals("engine") ? "btree" : "none");
       return new Ddl.SetOptions(options);
     }
+    if (in.at("of") || in.accept("not", "of")) {
+      throw in.unsupported("a typed table");
+    }
     if (in.at("enable") || in.at("disable") || in.at("force")) {
       throw in.unsupported("switching triggers, rules or row security");
     }

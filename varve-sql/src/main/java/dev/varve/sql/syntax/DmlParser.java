@@ -43,7 +43,16 @@ record DmlParser(Tokens in, QueryParser queries) {
     in.expect("into");
     Name table = in.tableName();
     Query.Named target = new Query.Named(table, in.accept("as") ? in.name() : table, List.of());
-    List<Name> columns = queries.atSubquery() ? List.of() : in.optionalNames();
+    List<List<Expr>> paths = new ArrayList<>();
+    List<Name> columns =
+        queries.atSubquery() || !in.at("(")
+            ? List.of()
+            : in.parenthesized(
+                () -> {
+                  Name column = in.name();
+                  paths.add(queries.exprs.composites.steps());
+                  return column;
+                });
     Statement.Overriding overriding = overriding();
     Query source =
         in.accept("default", "values")
@@ -53,6 +62,7 @@ record DmlParser(Tokens in, QueryParser queries) {
         with,
         target,
         columns,
+        paths.stream().allMatch(List::isEmpty) ? List.of() : paths,
         overriding,
         source,
         in.accept("on") ? onConflict() : null,
@@ -142,6 +152,7 @@ record DmlParser(Tokens in, QueryParser queries) {
           List.of(),
           target,
           columns,
+          List.of(),
           overriding,
           new Query(new Query.ValueRows(List.of(row), at)),
           null,

@@ -36,10 +36,13 @@ public sealed interface Statement
   }
 
   /// `INSERT`. `DEFAULT VALUES` is a source of one empty row.
+  ///
+  /// @param paths the subscripts and fields after each column; empty if no column has any
   record Insert(
       List<Query.CommonTable> with,
       Query.Named target,
       List<Name> columns,
+      List<List<Expr>> paths,
       Overriding overriding,
       Query source,
       @Nullable OnConflict onConflict,

@@ -131,3 +131,13 @@ SELECT indnatts, indnkeyatts, indkey, indoption, indisprimary, indimmediate, ind
 SELECT pg_get_indexdef('i'::regclass) => CREATE UNIQUE INDEX i ON public.t USING btree (abs(a), b NULLS FIRST) INCLUDE (id) NULLS NOT DISTINCT WHERE (a > 1)
 ALTER SEQUENCE s OWNED BY t.a => ok
 SELECT objid::regclass::text, refobjsubid, deptype FROM pg_depend d JOIN pg_sequence s ON s.seqrelid = d.objid WHERE refobjid = 't'::regclass AND classid = 'pg_class'::regclass ORDER BY 1 => s|2|a; t_id_seq|1|i
+## inserting parts of columns
+CREATE TYPE pair AS (n int, words text[]) => ok
+CREATE TABLE t (id int DEFAULT 7, a int[] DEFAULT '{9}', p pair, ps pair[]) => ok
+INSERT INTO t (id, a[1], a[3]) VALUES (DEFAULT, 1, '3'), (2, NULL, 4) RETURNING * => 7|{1,NULL,3}|NULL|NULL; 2|{NULL,NULL,4}|NULL|NULL
+INSERT INTO t (p.words[2], p.n, ps[1].n) SELECT 'w' || g, g, -g FROM generate_series(1, 2) g RETURNING * => 7|{9}|(1,[2:2]={w1})|{"(-1,)"}; 7|{9}|(2,[2:2]={w2})|{"(-2,)"}
+INSERT INTO t (a[1]) VALUES (DEFAULT) => error 0A000
+INSERT INTO t (a, a[1]) VALUES ('{1}', 2) => error 42701
+INSERT INTO t (a[1], a[2]) VALUES (1) => error 42601
+INSERT INTO t (p.nothing) VALUES (1) => error 42703
+INSERT INTO t (id[1]) VALUES (1) => error 42804

@@ -25,6 +25,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -277,6 +278,9 @@ final class DmlBinder {
   private Command insert(Statement.Insert insert) {
     Query query = insert.source();
     Command.Upsert upsert = insert.onConflict() == null ? null : upsert(insert.onConflict());
+    if (!insert.paths().isEmpty()) {
+      return insertParts(insert, upsert);
+    }
     if (query.body() instanceof Query.ValueRows listed && query.equals(new Query(listed))) {
       List<Integer> ordinals = insertColumns(insert, listed.rows().getFirst().size());
       SetReturning sets = new SetReturning();
@@ -301,6 +305,78 @@ final class DmlBinder {
       }
     }
     return command(rows.plan(), new Command.Insert(target, taken, values, upsert));
+  }
+
+  /// Binds an insert whose column list has subscripts or fields. Such a column starts as null.
+  private Command insertParts(Statement.Insert insert, Command.@Nullable Upsert upsert) {
+    named.require(Privilege.INSERT);
+    List<Integer> listed = insert.columns().stream().map(named::ordinal).toList();
+    Set<Integer> inParts = new HashSet<>();
+    List<Integer> ordinals =
+        ordinals(
+            IntStream.range(0, listed.size())
+                .filter(i -> insert.paths().get(i).isEmpty() || inParts.add(listed.get(i)))
+                .mapToObj(insert.columns()::get)
+                .toList());
+    List<Var> columns = ordinals.stream().map(_ -> new Var("value", SqlType.NULL)).toList();
+    Query query = insert.source();
+    Rel source;
+    if (query.body() instanceof Query.ValueRows values && query.equals(new Query(values))) {
+      List<List<Scalar>> rows = new ArrayList<>();
+      for (List<Expr> row : values.rows()) {
+        checkWidth(row.size(), listed, values.position());
+        rows.add(
+            assemble(
+                insert,
+                ordinals,
+                i ->
+                    row.get(i) instanceof Expr.Default
+                        ? DEFAULT
+                        : new ExprBinder(binder, outer).bind(row.get(i))));
+      }
+      source = new Rel.Rows(columns, rows);
+    } else {
+      Relation rows = binder.queries().bind(query, outer);
+      checkWidth(rows.columns().size(), listed, insert.target().name().position());
+      source =
+          new Rel.LoopJoin(
+              JoinType.INNER,
+              rows.plan(),
+              new Rel.Rows(columns, List.of(assemble(insert, ordinals, rows.columns()::get))));
+    }
+    return command(source, new Command.Insert(target, ordinals, columns, upsert));
+  }
+
+  /// Returns the values of the columns at `ordinals`, from a value for each listed column or part.
+  private List<Scalar> assemble(
+      Statement.Insert insert, List<Integer> ordinals, IntFunction<Scalar> given) {
+    List<Scalar> row = new ArrayList<>(Collections.nCopies(ordinals.size(), DEFAULT));
+    for (int i = 0; i < insert.columns().size(); i++) {
+      Name name = insert.columns().get(i);
+      int ordinal = named.ordinal(name);
+      int at = ordinals.indexOf(ordinal);
+      Column column = target.table().columns().get(ordinal);
+      List<Expr> path = insert.paths().get(i);
+      Scalar value = given.apply(i);
+      if (value.equals(DEFAULT) && !path.isEmpty()) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED, "cannot set a part of a column to DEFAULT")
+            .at(name.position());
+      }
+      if (value.equals(DEFAULT)
+          || !GeneratedColumns.takesInserted(column, insert.overriding(), name.position())) {
+        continue;
+      }
+      if (path.isEmpty()) {
+        checkAssignable(value, ordinal, name.position());
+        row.set(at, value);
+      } else {
+        Scalar container =
+            row.get(at).equals(DEFAULT) ? new Scalar.Constant(null, column.type()) : row.get(at);
+        row.set(at, new Paths(binder, outer).assign(container, path, value));
+      }
+    }
+    return row;
   }
 
   /// Repeats a single row of `VALUES` for the results of its set-returning functions.
