@@ -1,16 +1,13 @@
 package dev.varve.sql.storage;
 
 import static dev.varve.sql.session.Scripts.check;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.Varve;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.ReleasedRecords;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +23,9 @@ class UpgradeGateTest {
   /// TIMESTAMP, tz TIMESTAMPTZ, tm TIME, span INTERVAL)`.
   @Test
   void only_what_the_old_nodes_can_read_is_written_until_the_upgrade_ends() throws IOException {
-    try (Store store = Varve.inMemory();
-        InputStream records = getClass().getResourceAsStream("released-times.hex")) {
+    try (Store store = ReleasedRecords.store("released-times.hex")) {
       Mixed storage = new Mixed(store, new AtomicBoolean());
       Keyspace catalog = storage.keyspace("catalog");
-      for (String line : new String(records.readAllBytes(), UTF_8).lines().toList()) {
-        String[] parts = line.split(" ", -1);
-        catalog.put(HexFormat.of().parseHex(parts[0]), HexFormat.of().parseHex(parts[1]));
-      }
       try (Database database = Database.through(storage)) {
         check(
             database,

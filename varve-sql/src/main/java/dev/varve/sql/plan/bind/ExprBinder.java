@@ -225,7 +225,8 @@ final class ExprBinder {
     }
     return operator.equals("-") && TextOperands.isJson(operands.getFirst())
         ? function("jsonb_delete", operands)
-        : types.arithmetic(Op.of(operator), operands.getFirst(), operands.get(1));
+        : RoundedIntegers.apply(
+            operands, o -> types.arithmetic(Op.of(operator), o.getFirst(), o.get(1)));
   }
 
   private Scalar like(Op op, List<Scalar> operands) {
@@ -389,6 +390,10 @@ final class ExprBinder {
           SqlState.UNDEFINED_FUNCTION,
           "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
     }
+    return RoundedIntegers.apply(args, operands -> resolved(name, operands));
+  }
+
+  private Scalar resolved(String name, List<Scalar> args) {
     BoundFunction function = binder.functions.resolve(name, types.argumentTypes(args));
     for (int i = 0; i < args.size(); i++) {
       args.set(i, types.adopt(args.get(i), function.parameterTypes().get(i)));

@@ -12,11 +12,14 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -121,6 +124,7 @@ record RelationBinder(Binder binder) {
             SqlState.UNDEFINED_COLUMN,
             "a column of view " + Names.quote(view.name()) + " no longer exists");
       }
+      rows = withTypesOf(view, rows);
       Rel plan = guarded(entry, view, enclosing, rows.plan());
       binder.expanded.add(Map.entry(view.id(), plan));
       return new Relation(plan, rows.columns().subList(0, names.size()), names);
@@ -130,6 +134,29 @@ record RelationBinder(Binder binder) {
     } finally {
       binder.view = enclosing;
     }
+  }
+
+  /// Keeps the column types of a view that an earlier release created, in which some expressions
+  /// had another type.
+  private static Relation withTypesOf(View view, Relation rows) {
+    List<Var> columns = new ArrayList<>(rows.columns());
+    List<Var> converted = new ArrayList<>();
+    List<Scalar> values = new ArrayList<>();
+    for (int i = 0; i < view.columns().size(); i++) {
+      SqlType stored = view.columns().get(i).type();
+      Var column = columns.get(i);
+      if (stored.kind() != SqlType.Kind.OTHER
+          && column.type().kind() != SqlType.Kind.NULL
+          && column.type().kind() != stored.kind()
+          && Casts.canCast(column.type(), stored)) {
+        values.add(Scalars.cast(column, stored));
+        converted.add(new Var(column.toString(), stored));
+        columns.set(i, converted.getLast());
+      }
+    }
+    return values.isEmpty()
+        ? rows
+        : new Relation(new Rel.Compute(rows.plan(), converted, values), columns, rows.names());
   }
 
   private Relation query(StoredQuery stored) {
