@@ -83,7 +83,7 @@ record QueryTables(DdlContext ddl) {
     Table empty = new TableDraft(ddl, table).saveEmpty(table.space().engine());
     ddl.put(ddl.schema().entry(entry.id()).with(Entry.Flag.UNPOPULATED, !refresh.withData()));
     if (refresh.withData()) {
-      fill(empty, query);
+      ddl.editor().runAs(entry.grants().owner(), () -> fill(empty, query));
     }
   }
 

@@ -53,10 +53,29 @@ final class TableLocking {
   private void lock(Name name) {
     Caller caller = session.interrupts.caller();
     String user = caller.isAdministrator() ? null : caller.user();
-    while (!lock(session.schema().relation(name), user)) {
+    while (!lock(reachable(name, user), user)) {
       session.interrupts.check();
       views.clear();
     }
+  }
+
+  private Entry reachable(Name name, @Nullable String user) {
+    Entry entry = session.schema().relation(name);
+    if (user != null && entry.id() != 0 && !session.schema().isTemporary(entry)) {
+      Entry schema = session.schema().entry(entry.namespace());
+      if (!currentGrants(schema).allows(user, Privilege.USAGE)) {
+        throw new SqlException(
+            SqlState.INSUFFICIENT_PRIVILEGE,
+            "permission denied: user %s lacks USAGE on %s"
+                .formatted(Names.quote(user), Names.quote(schema.name())));
+      }
+    }
+    return entry;
+  }
+
+  private Grants currentGrants(Entry entry) {
+    Entry latest = session.store.schema().catalog().find(entry.id());
+    return (latest != null ? latest : entry).grants();
   }
 
   /// Returns false if a table has been replaced. A null user is an administrator.
@@ -65,8 +84,7 @@ final class TableLocking {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " cannot be locked");
     }
-    Entry latest = session.store.schema().catalog().find(entry.id());
-    Grants grants = (latest != null ? latest : entry).grants();
+    Grants grants = currentGrants(entry);
     if (user != null && sufficient().stream().noneMatch(each -> grants.allows(user, each))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,

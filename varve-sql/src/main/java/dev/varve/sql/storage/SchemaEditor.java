@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.ForeignKey;
@@ -65,6 +66,25 @@ public final class SchemaEditor {
       names.first(null);
     }
     context.schema(schema());
+  }
+
+  /// Runs an action with a user's privileges and name, or with the caller's if `user` is null.
+  public void runAs(@Nullable String user, Runnable action) {
+    Interrupts session = transaction.interrupts;
+    Caller caller = session.caller();
+    try {
+      session.caller(user == null || user.equals(caller.user()) ? caller : new Owner(user));
+      action.run();
+    } finally {
+      session.caller(caller);
+    }
+  }
+
+  private record Owner(String user) implements Caller {
+    @Override
+    public boolean isAdministrator() {
+      return false;
+    }
   }
 
   /// Keeps others from changing the database's settings, whose entry may not exist yet.

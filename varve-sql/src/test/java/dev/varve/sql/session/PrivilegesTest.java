@@ -3,9 +3,12 @@ package dev.varve.sql.session;
 import static dev.varve.sql.session.Scripts.outcome;
 import static dev.varve.sql.session.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,57 @@ class PrivilegesTest {
           "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann",
           "GRANT CREATE ON SCHEMA public TO bob");
       assertEquals("2", run(ann, "SELECT count(*) FROM pg_tables"));
+    }
+  }
+
+  @Test
+  void cursors_prepared_statements_locks_and_settings_need_privileges() {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE t (id INT PRIMARY KEY, s TEXT DEFAULT 'secret' UNIQUE, n INT CHECK (n < 9))
+          INSERT INTO t (id) VALUES (1)
+          CREATE SCHEMA closed
+          CREATE TABLE closed.t (id INT)
+          GRANT ALL ON closed.t TO ann
+          GRANT INSERT, UPDATE ON t TO ann
+          """);
+      Session ann = as(database, "ann");
+      run(ann, "PREPARE p AS SELECT * FROM t");
+      run(ann, "PREPARE q (text) AS SELECT $1");
+      denied(
+          ann,
+          "EXECUTE p",
+          "EXECUTE q ((SELECT s FROM t))",
+          "DECLARE c CURSOR WITH HOLD FOR SELECT * FROM t",
+          "CREATE TEMP TABLE own (LIKE t)",
+          "UPDATE t SET n = 1 RETURNING old",
+          "ALTER DATABASE varve SET timezone = 'Asia/Tokyo'");
+      for (String sql : List.of("UPDATE t SET n = 9", "INSERT INTO t (id) VALUES (2)")) {
+        SqlException e = assertThrows(SqlException.class, () -> run(ann, sql));
+        assertFalse((e.getMessage() + e.detail()).contains("secret"), sql);
+      }
+      run(ann, "BEGIN");
+      denied(ann, "LOCK TABLE closed.t");
+    }
+  }
+
+  @Test
+  void an_administrators_refresh_lends_no_privileges_to_the_views_owner() {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(database, "CREATE SEQUENCE s\nGRANT CREATE ON SCHEMA public TO ann");
+      Session ann = as(database, "ann");
+      run(ann, "CREATE MATERIALIZED VIEW m AS SELECT setval('s', 99), current_user WITH NO DATA");
+      Scripts.check(
+          database,
+          """
+          REFRESH MATERIALIZED VIEW m => !42501
+          SELECT nextval('s') => 1
+          GRANT UPDATE ON SEQUENCE s TO ann
+          REFRESH MATERIALIZED VIEW m
+          SELECT *, current_user FROM m => 99,ann,default
+          """);
     }
   }
 
