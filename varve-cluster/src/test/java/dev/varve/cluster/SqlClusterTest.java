@@ -93,6 +93,7 @@ final class SqlClusterTest {
           "7", nodes.onLeader("SELECT extra FROM docs WHERE MATCH (body) AGAINST ('later')"));
       nodes.onLeader("INSERT INTO docs (n) VALUES (602) ON CONFLICT (n) DO NOTHING");
       assertEquals("603", nodes.onLeader("SELECT count(DISTINCT id) FROM docs"));
+      catalogObjectsFollowTheLeader(nodes, first);
       Nodes.call(nodes.redisPort(first), "ACL", "SETUSER", "ann");
       nodes.onLeader("GRANT SELECT ON docs TO ann");
       Nodes.call(nodes.redisPort(first), "ACL", "DELUSER", "ann");
@@ -114,6 +115,50 @@ final class SqlClusterTest {
     } finally {
       running.parallelStream().forEach(ClusterNode::close);
     }
+  }
+
+  /// Leadership moves away from `first`, and returns to it.
+  private static void catalogObjectsFollowTheLeader(SqlNodes nodes, int first) throws SQLException {
+    nodes.onLeader(
+        """
+        DROP SCHEMA IF EXISTS shop CASCADE;
+        CREATE SCHEMA shop;
+        CREATE TYPE shop.size AS ENUM ('small', 'large');
+        CREATE DOMAIN shop.amount AS INT CHECK (VALUE > 0);
+        CREATE SEQUENCE shop.tickets;
+        CREATE TABLE shop.stock (size shop.size, tags TEXT[], doc JSONB, host INET, code CHAR(3),
+          n shop.amount UNIQUE DEFERRABLE INITIALLY DEFERRED, PRIMARY KEY (size, tags, doc, host, code));
+        INSERT INTO shop.stock VALUES ('large', '{a}', '[1]', '::1', 'x', 1), ('small', '{}', '2', '::2', 'y', 2);
+        CREATE MATERIALIZED VIEW shop.total AS SELECT sum(n) FROM shop.stock;
+        ALTER DATABASE varve SET search_path = public, shop
+        """);
+    long ticket = Long.parseLong(nodes.onLeader("SELECT nextval('tickets')"));
+    try (Connection old = nodes.connect(first)) {
+      try {
+        SqlNodes.run(old, "CREATE TEMP TABLE scratch AS SELECT 1 AS n");
+        SqlNodes.run(old, "DECLARE held CURSOR WITH HOLD FOR TABLE scratch");
+      } catch (SQLException e) {
+        assertTrue(e.getSQLState().matches("57P01|40003|25006"), e::toString);
+      }
+      lead(nodes, (first + 1) % ALL.size());
+      assertThrows(SQLException.class, () -> SqlNodes.run(old, "TABLE scratch"));
+      assertEquals("", nodes.onLeader("SELECT oid FROM pg_class WHERE relname = 'scratch'"));
+    }
+    long later = Long.parseLong(nodes.onLeader("SELECT nextval('tickets')"));
+    assertTrue(later > ticket);
+    nodes.onLeader(
+        """
+        MERGE INTO stock s USING (VALUES ('large'::size, 2), ('small', 3)) v(size, n)
+          ON s.size = v.size WHEN MATCHED THEN UPDATE SET n = v.n;
+        REFRESH MATERIALIZED VIEW total
+        """);
+    lead(nodes, first);
+    assertTrue(Long.parseLong(nodes.onLeader("SELECT nextval('tickets')")) > later);
+    assertEquals("5", nodes.onLeader("TABLE total"));
+    assertEquals(
+        "(small,{},2,::2,\"y  \",3),(large,{a},[1],::1,\"x  \",2)",
+        nodes.onLeader("SELECT s FROM stock s ORDER BY size"));
+    assertEquals("amount", nodes.onLeader("SELECT pg_typeof(1::amount)"));
   }
 
   private static void lead(SqlNodes nodes, int node) {

@@ -93,6 +93,22 @@ class CrashTest {
           "ALTER TABLE k ADD COLUMN IF NOT EXISTS extra serial, ADD CHECK (n < 99) NOT VALID",
           "TRUNCATE k RESTART IDENTITY");
 
+  private static final List<String> TYPES =
+      List.of(
+          "MERGE INTO d USING (VALUES ('l0'::e, ARRAY[#], '{\"k\": #}'::jsonb, '10.0.0.#'::inet))"
+              + " v(e, a, j, h) ON d.a = v.a WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT"
+              + " VALUES (v.e, v.a, v.j, v.h, '#', 1#)",
+          "INSERT INTO d VALUES (enum_first(NULL::e), ARRAY[#, NULL], '[#]', '::#', 'x', 1#)",
+          "WITH old AS (DELETE FROM d WHERE n < 1# RETURNING *) INSERT INTO d SELECT e, a || #, j,"
+              + " h, c, n + 1 FROM old",
+          "ALTER TYPE e ADD VALUE IF NOT EXISTS 'l#' BEFORE 'l0'",
+          "ALTER DOMAIN amount SET DEFAULT 1#",
+          "ALTER DATABASE varve SET lock_timeout = 1#000",
+          "CREATE INDEX IF NOT EXISTS typed ON d (j DESC, h, c)",
+          "DROP INDEX IF EXISTS typed",
+          "CREATE SCHEMA IF NOT EXISTS other",
+          "DROP SCHEMA IF EXISTS other CASCADE");
+
   private record Image(
       MemoryFileSystem files, int earliest, int latest, long handedOut, String label) {}
 
@@ -102,6 +118,13 @@ class CrashTest {
   private volatile long handedOut;
   private boolean series;
   private boolean keys;
+  private boolean types;
+
+  @Test
+  void power_cuts_keep_keys_of_arrays_enums_and_documents_whole() {
+    types = true;
+    crash(4, 40, Samples.size(5, 2));
+  }
 
   @Test
   void power_cuts_repeat_no_sequence_value_and_keep_computed_indexes_whole() {
@@ -127,6 +150,7 @@ class CrashTest {
       CrashTest test = new CrashTest();
       test.series = seed % 4 == 1;
       test.keys = seed % 4 == 2;
+      test.types = seed % 8 == 3;
       test.crash(seed, test.series ? 40 : 120, 1);
     }
   }
@@ -180,11 +204,21 @@ class CrashTest {
                     + " tag BIGINT UNIQUE DEFERRABLE, up INT REFERENCES k ON DELETE SET NULL"
                     + " INITIALLY DEFERRED)");
           });
+    } else if (step == 0 && types) {
+      session.atomically(
+          () -> {
+            run(session, "CREATE TYPE e AS ENUM ('l0')");
+            run(session, "CREATE DOMAIN amount AS INT CHECK (VALUE > 0)");
+            run(
+                session,
+                "CREATE TABLE d (e e, a INT[], j JSONB, h INET, c CHAR(3), n amount, PRIMARY KEY"
+                    + " (e, a, j))");
+          });
     } else if (step == 0 && series) {
       run(session, "CREATE TABLE s (ts TIMESTAMP, n INT, at POINT) TIMESERIES(ts)");
     } else if (step == 0) {
       run(session, "CREATE TABLE p (id SERIAL PRIMARY KEY, a INT, s TEXT)");
-    } else if (step == 1 && !series && !keys) {
+    } else if (step == 1 && !series && !keys && !types) {
       run(
           session,
           "CREATE TABLE c (p INT REFERENCES p ON DELETE CASCADE, n INT) WITH (engine = lsm)");
@@ -196,7 +230,8 @@ class CrashTest {
   }
 
   private void statement(Session session, Random random) {
-    List<String> pool = keys ? KEYS : series ? SERIES : random.nextInt(3) == 0 ? DDL : DML;
+    List<String> pool =
+        types ? TYPES : keys ? KEYS : series ? SERIES : random.nextInt(3) == 0 ? DDL : DML;
     String result =
         outcome(
             session,
