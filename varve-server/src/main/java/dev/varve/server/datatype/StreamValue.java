@@ -148,7 +148,7 @@ public final class StreamValue {
   }
 
   /// Returns the number of entries ever added up to and including `id`, or [#UNKNOWN].
-  long addedThrough(StreamId id) {
+  public long addedThrough(StreamId id) {
     if (added == 0 || id.equals(lastId) || (size() == 0 && id.isBefore(lastId))) {
       return added;
     }

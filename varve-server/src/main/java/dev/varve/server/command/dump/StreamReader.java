@@ -149,7 +149,7 @@ final class StreamReader {
           StreamValue stream = new StreamValue(entry);
           check(stream.group(name) == null);
           ConsumerGroup group = stream.newGroup(name);
-          group.seek(delivered, read);
+          group.seek(delivered, code == Codes.STREAM_5_0 ? stream.addedThrough(delivered) : read);
           group.save();
           stream.save();
         });
