@@ -44,6 +44,8 @@ final class ScriptingTest {
             + " end|are limited to",
         "max-client-buffer=32MiB|local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end"
             + " return t|reply exceeds",
+        "max-client-buffer=32MiB|local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end"
+            + " redis.pcall('del', unpack(t))|a command of the script exceeds",
       })
   void a_script_that_exceeds_a_limit_leaves_no_trace(String setting, String body, String error) {
     try (TestServer server =

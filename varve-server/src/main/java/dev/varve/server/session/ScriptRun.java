@@ -17,6 +17,7 @@ import dev.varve.server.script.Program;
 import dev.varve.server.script.ScriptFlag;
 import dev.varve.server.shard.PendingView;
 import dev.varve.server.wire.ReplyEncoder;
+import dev.varve.server.wire.RequestParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -149,6 +150,7 @@ final class ScriptRun implements Caller {
 
   @Override
   public Reply permits(Args args) {
+    checkSize(args);
     CommandTable.Entry entry = service.commands.find(args);
     if (entry == null) {
       return Reply.error("ERR Invalid command passed to redis.acl_check_cmd()");
@@ -161,12 +163,21 @@ final class ScriptRun implements Caller {
 
   @Override
   public Reply call(Args args, boolean wantsResp3) {
+    checkSize(args);
     Reply reply = dispatch(args, wantsResp3);
     if (reply instanceof Reply.Failure(String text)) {
       countError();
       uncounted = text;
     }
     return reply;
+  }
+
+  /// A script can repeat one string many times without using memory, but a command copies each.
+  private void checkSize(Args args) {
+    if (RequestParser.size(args) > service.config().number(Setting.MAX_CLIENT_BUFFER)) {
+      throw new CommandException(
+          "OOM a command of the script exceeds max-client-buffer; nothing was changed");
+    }
   }
 
   private void countError() {
