@@ -30,6 +30,11 @@ public interface Context {
   /// Returns whether this is a repeated run of a blocked command.
   boolean isRetry();
 
+  /// Returns whether the command comes from the server that this one follows.
+  default boolean isFromSource() {
+    return false;
+  }
+
   /// Returns whether a script called the command.
   default boolean inScript() {
     return false;

@@ -102,7 +102,7 @@ final class Call implements Context {
       throw Partition.patternsUnsupported();
     }
     User user = service.users.find(session.user);
-    return user != null && user.readsAllKeys(entry.command(), args);
+    return isFromSource() || (user != null && user.readsAllKeys(entry.command(), args));
   }
 
   @Override
@@ -110,6 +110,11 @@ final class Call implements Context {
     if (!inTransaction) {
       blockOn = new Blocking.Request(keys, timeoutMillis, again);
     }
+  }
+
+  @Override
+  public boolean isFromSource() {
+    return service.following.runsIn(session);
   }
 
   @Override

@@ -129,6 +129,10 @@ final class Following implements SourceLink.Destination {
     start();
   }
 
+  boolean runsIn(Session other) {
+    return other == session;
+  }
+
   boolean isActive() {
     return link != null;
   }
@@ -145,7 +149,7 @@ final class Following implements SourceLink.Destination {
 
   /// Rejects a client's use of the Redis data that following does not allow.
   void check(Call call) {
-    if (link == null || call.session == session) {
+    if (link == null || call.isFromSource()) {
       return;
     }
     boolean data =

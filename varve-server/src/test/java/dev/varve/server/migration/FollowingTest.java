@@ -116,6 +116,27 @@ final class FollowingTest {
   }
 
   @Test
+  void commands_of_the_source_need_no_permission_and_may_keep_a_trim_limit() throws IOException {
+    try (TestServer server = new TestServer("http-port=off")) {
+      TestClient client = follow(server);
+      client.call("ACL SETUSER admin on >secret ~* +@all", "AUTH admin secret");
+      client.expect("ACL SETUSER default reset", "OK");
+      accept();
+      snapshot("00 0161 0131");
+      stream(
+          "XADD s MAXLEN = 5 LIMIT 1 1-1 f v",
+          "XADD s 1-2 f v",
+          "XADD s 1-3 f v",
+          "XTRIM s MAXLEN = 1 LIMIT 1",
+          "RPUSH l a",
+          "SORT l BY nosort GET * STORE sorted");
+      awaitApplied(client);
+      client.expect("XLEN s", "1");
+      client.expect("LRANGE sorted 0 -1", "[1]");
+    }
+  }
+
+  @Test
   void follows_across_a_restart_until_the_cut_over(@TempDir Path directory) throws IOException {
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(64));
     try (TestServer server = new TestServer(Varve.open(directory, options), "http-port=off")) {

@@ -121,7 +121,7 @@ final class StreamCommands {
             ? new StreamId(context.db().now(), 0)
             : StreamIds.parse(
                 text.endsWith("-*") ? text.substring(0, text.length() - 1) + "0" : text, 0);
-    trim.check(false);
+    trim.check(context, false);
     int fields = args.size() - idAt - 1;
     if (fields < 2 || fields % 2 != 0) {
       throw CommandException.arity("xadd");
@@ -161,7 +161,7 @@ final class StreamCommands {
     if (trim.parse(args, 2) < args.size()) {
       throw syntax();
     }
-    trim.check(true);
+    trim.check(context, true);
     StreamValue stream = open(context, args, 1);
     return saveRemoval(stream, trim.apply(stream, context.streamTrimUnit()), "xtrim");
   }

@@ -3,6 +3,7 @@ package dev.varve.server.command.data;
 import static dev.varve.server.reply.CommandException.error;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
 import dev.varve.server.datatype.StreamId;
 import dev.varve.server.datatype.StreamValue;
 import org.jspecify.annotations.Nullable;
@@ -58,14 +59,16 @@ final class StreamTrim {
     return maxLength >= 0 || minId != null;
   }
 
-  void check(boolean required) {
+  void check(Context context, boolean required) {
     if (limit > 0 && !hasThreshold()) {
       throw error("syntax error, LIMIT cannot be used without specifying a trimming strategy");
     }
     if (required && !hasThreshold()) {
       throw error("syntax error, XTRIM must be called with a trimming strategy");
     }
-    if (limit >= 0 && !approximate) {
+    // For its replicas, Redis makes the threshold exact and leaves the limit, which no longer
+    // counts.
+    if (limit >= 0 && !approximate && !context.isFromSource()) {
       throw error("syntax error, LIMIT cannot be used without the special ~ option");
     }
   }
