@@ -362,7 +362,7 @@ final class ExprParser {
     if (in.accept("array")) {
       return composites.array(at);
     }
-    Expr time = TimeParser.expression(in, this, this::primary);
+    Expr time = TimeParser.expression(in, this::primary);
     if (time != null) {
       return time;
     }

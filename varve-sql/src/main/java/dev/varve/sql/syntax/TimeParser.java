@@ -4,7 +4,6 @@ import dev.varve.sql.syntax.Token.Kind;
 import dev.varve.sql.type.IntervalFields;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,13 +21,11 @@ final class TimeParser {
           "localtimestamp", "timestamp",
           "current_time", "timetz",
           "localtime", "time");
-  private static final List<String> INTERVAL_PARAMETERS =
-      List.of("years", "months", "weeks", "days", "hours", "mins", "secs");
 
   private TimeParser() {}
 
   /// Parses an expression that starts with one of the keywords of this class, or returns null.
-  static @Nullable Expr expression(Tokens in, ExprParser exprs, Supplier<Expr> primary) {
+  static @Nullable Expr expression(Tokens in, Supplier<Expr> primary) {
     String word = in.peek().text();
     int at = in.position();
     Kind following = in.peek(1).kind();
@@ -37,9 +34,6 @@ final class TimeParser {
       in.next();
       return new Expr.Cast(
           new Expr.Call(word, List.of(), at), new TypeName(CLOCKS.get(word), places(in), at), at);
-    }
-    if (word.equals("make_interval") && in.accept(word, "(")) {
-      return makeInterval(in, exprs, at);
     }
     if (!word.equals("interval")) {
       return null;
@@ -90,33 +84,6 @@ final class TimeParser {
     }
     boolean precise = fields.last().equals("second") && in.peek().is("(");
     return List.of(precise ? places(in).getFirst() : -1, fields.mask());
-  }
-
-  /// Puts named arguments, such as `days => 3`, in their positions.
-  private static Expr makeInterval(Tokens in, ExprParser exprs, int at) {
-    Expr zero = new Expr.Literal(0L, at);
-    List<Expr> arguments = new ArrayList<>(Collections.nCopies(INTERVAL_PARAMETERS.size(), zero));
-    boolean[] given = new boolean[arguments.size()];
-    boolean named = false;
-    for (int count = 0; count == 0 ? !in.at(")") : in.accept(","); count++) {
-      int index = named ? -1 : count;
-      if (in.peek(1).is("=>") || in.peek(1).is(":=")) {
-        named = true;
-        index = INTERVAL_PARAMETERS.indexOf(in.label().text());
-        in.next();
-      }
-      if (index < 0 || index >= given.length || given[index]) {
-        throw in.error(
-            index < 0 || index >= given.length
-                ? SqlState.UNDEFINED_FUNCTION
-                : SqlState.SYNTAX_ERROR,
-            "make_interval takes each of these once: " + String.join(", ", INTERVAL_PARAMETERS));
-      }
-      given[index] = true;
-      arguments.set(index, exprs.expression());
-    }
-    in.expect(")");
-    return new Expr.Call("make_interval", arguments, at);
   }
 
   /// Builds `(start, end) OVERLAPS (start, end)`.
