@@ -7,11 +7,16 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Renames an enum's label, also where views and stored expressions have it as a string.
 ///
@@ -76,15 +81,36 @@ record LabelRename(DdlContext ddl, Entry type, String from, String to) {
     Map<Integer, String> labels = new HashMap<>();
     String prefix =
         "invalid input value for enum " + ((Enumeration) type.definition()).labels() + ":";
-    for (int position : Identifiers.strings(sql, from)) {
+    for (Map.Entry<Integer, String> string : Identifiers.strings(sql).entrySet()) {
+      String changed = relabelled(string.getValue());
+      if (changed == null) {
+        continue;
+      }
       try {
-        bindBefore.accept(Identifiers.replace(sql, Map.of(position, to)));
+        bindBefore.accept(Identifiers.replace(sql, Map.of(string.getKey(), changed)));
       } catch (SqlException e) {
         if (e.reason().contains(prefix)) {
-          labels.put(position, to);
+          labels.put(string.getKey(), changed);
         }
       }
     }
     return Identifiers.replace(sql, labels);
+  }
+
+  /// Renames a string that is the label or an array with it, and returns null for any other.
+  private @Nullable String relabelled(String text) {
+    if (text.equals(from)) {
+      return to;
+    }
+    try {
+      ArrayValue array = (ArrayValue) Casts.convert(text, SqlType.TEXT.array());
+      @Nullable Object[] labels =
+          array.elements().stream().map(e -> from.equals(e) ? to : e).toArray();
+      return array.elements().contains(from)
+          ? Values.toText(array.with(array.type(), labels))
+          : null;
+    } catch (SqlException _) {
+      return null;
+    }
   }
 }

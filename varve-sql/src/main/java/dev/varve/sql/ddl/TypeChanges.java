@@ -18,6 +18,7 @@ import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -171,7 +172,7 @@ record TypeChanges(DdlContext ddl) {
       Entry fresh = EntryCodec.decode(EntryCodec.encode(old), ddl.schema()::findType);
       if (old.definition() instanceof Table table) {
         ddl.editor().lock(table);
-        fresh = fresh.with(withMissingValuesOf(table, (Table) fresh.definition(), typeId));
+        fresh = fresh.with(withMissingValuesOf(table, (Table) fresh.definition()));
       }
       requireStorable(fresh);
       ddl.editor().set(ddl.schema().with(fresh));
@@ -183,13 +184,14 @@ record TypeChanges(DdlContext ddl) {
   }
 
   /// The value for rows that are older than their column is kept as text, which may now differ.
-  private Table withMissingValuesOf(Table old, Table table, int typeId) {
+  private Table withMissingValuesOf(Table old, Table table) {
     TableDraft draft = new TableDraft(ddl, table);
     for (int i = 0; i < draft.columns.size(); i++) {
       Column before = old.columns().get(i);
       Column column = draft.columns.get(i);
-      if (before.missing() != null && UserTypes.contains(before.type(), typeId)) {
-        Object value = Casts.convert(Casts.convert(before.missing(), before.type()), column.type());
+      if (before.missing() != null && UserTypes.id(before.type()) != 0) {
+        byte[] stored = ValueCodec.toBytes(Casts.convert(before.missing(), before.type()));
+        Object value = ValueCodec.fromBytes(column.type(), stored, 0, stored.length);
         draft.columns.set(i, column.withMissing(Values.toText(value)));
       }
     }

@@ -199,16 +199,16 @@ public final class Identifiers {
     return result.append(sql, copied, sql.length()).toString();
   }
 
-  /// Returns the offsets of the string literals with this value.
-  public static List<Integer> strings(String sql, String value) {
-    List<Integer> offsets = new ArrayList<>();
+  /// Returns the values of the string literals by their offsets.
+  public static Map<Integer, String> strings(String sql) {
+    Map<Integer, String> values = new TreeMap<>();
     Lexer lexer = new Lexer(sql);
     for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      if (token.kind() == Token.Kind.STRING && token.text().equals(value)) {
-        offsets.add(token.start());
+      if (token.kind() == Token.Kind.STRING) {
+        values.put(token.start(), token.text());
       }
     }
-    return offsets;
+    return values;
   }
 
   /// Replaces the contents of the string literals that start at the given offsets.

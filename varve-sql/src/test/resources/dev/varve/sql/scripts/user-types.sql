@@ -51,7 +51,8 @@ SELECT * FROM x => it's amber
 SELECT * FROM w => it's amber; it's amber
 INSERT INTO lamp (c) VALUES ('red') => error 23514
 CREATE VIEW listed AS SELECT '{red}'::light[] AS cs => ok
-ALTER TYPE light RENAME VALUE 'red' TO 'blue' => @varve error 2BP01
+ALTER TYPE light RENAME VALUE 'red' TO 'blue' => ok
+SELECT * FROM listed => {blue}
 
 ## composite types
 CREATE TYPE unit AS ENUM ('g') => ok
