@@ -51,6 +51,10 @@ final class ColumnTypes {
       }
     }
     draft.checks.forEach(check -> draft.condition(check.sql(), "CHECK"));
+    // A literal may now be a `timestamptz`, in the zone in which the rows are converted.
+    List<Column> retyped = List.copyOf(draft.columns);
+    draft.replaceExpressions(
+        sql -> StoredExpressions.pin(ddl, ddl.schema().forStoredText(), sql, retyped));
     draft.indexes.replaceAll(new IndexDefinitions(draft)::validate);
     // An expression can have another value for the same operand of a wider type.
     rewrite |=

@@ -117,9 +117,15 @@ final class StoredExpressions {
 
   /// Returns the stored text of an expression whose names follow the session's search path.
   static String qualify(DdlContext ddl, String sql, List<Column> columns) {
+    String pinned = pin(ddl, ddl.schema(), sql, columns);
+    return rewritten(ddl.schema(), bind(ddl, ddl.schema(), pinned, columns));
+  }
+
+  /// Rewrites an expression's literals so that every session reads them as this one does.
+  static String pin(DdlContext ddl, Schema schema, String sql, List<Column> columns) {
     SessionLiterals literals = new SessionLiterals(ddl.statement());
-    Binder.forExpressions(ddl.schema(), ddl.functions()).reading(literals).resolve(sql, columns);
-    return rewritten(ddl.schema(), bind(ddl, ddl.schema(), literals.rewrite(sql), columns));
+    Binder.forExpressions(schema, ddl.functions()).reading(literals).resolve(sql, columns);
+    return literals.rewrite(sql);
   }
 
   private static StoredQuery bind(DdlContext ddl, Schema schema, String sql, List<Column> columns) {
