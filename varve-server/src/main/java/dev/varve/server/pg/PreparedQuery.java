@@ -71,10 +71,23 @@ record PreparedQuery(
   }
 
   /// Describes `FETCH` and `EXECUTE` again, since their name may now stand for another query.
+  /// Parameters of user-defined types follow `ALTER TYPE`.
   PreparedQuery refreshed(SqlClient client) {
-    return command != null && command.refersByName()
-        ? new PreparedQuery(sql, command, declared, parameters, client.describe(command, declared))
-        : this;
+    if (command == null) {
+      return this;
+    }
+    if (command.refersByName()) {
+      return new PreparedQuery(
+          sql, command, declared, parameters, client.describe(command, declared));
+    }
+    List<PgType> current = null;
+    for (int i = 0; i < declared.size(); i++) {
+      if (parameters.get(i).oid() >= FIRST_USER_OID) {
+        current = current == null ? new ArrayList<>(parameters) : current;
+        current.set(i, PgType.of(client.describe(command, declared).parameters().get(i)));
+      }
+    }
+    return current == null ? this : new PreparedQuery(sql, command, declared, current, description);
   }
 
   /// Estimates the memory of the text and the description. The SQL session accounts for the plan.

@@ -388,6 +388,21 @@ final class PgJdbcTest {
   }
 
   @Test
+  void a_prepared_statement_takes_a_label_that_was_added_later() throws SQLException {
+    try (Connection connection = connect(server, "prepareThreshold=1", "stringtype=unspecified");
+        PreparedStatement insert = connection.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
+      run(connection, "CREATE TYPE mood AS ENUM (); CREATE TABLE t (m mood, ms mood[])");
+      for (String label : new String[] {"a", "b", "c"}) {
+        run(connection, "ALTER TYPE mood ADD VALUE '" + label + "'");
+        insert.setString(1, label);
+        insert.setString(2, "{" + label + "}");
+        insert.executeUpdate();
+      }
+      assertEquals("a,{a};b,{b};c,{c}", run(connection, "SELECT * FROM t ORDER BY m"));
+    }
+  }
+
+  @Test
   void metadata_describes_the_schema() throws SQLException {
     try (Connection connection = connect(server)) {
       run(

@@ -71,6 +71,16 @@ public final class UserTypes {
     return Math.max(0, Oids.id(oid));
   }
 
+  /// Returns the version of a type that a schema has, or the type itself if it has none.
+  public static SqlType current(Schema schema, SqlType type) {
+    Entry entry = id(type) == 0 ? null : schema.catalog().find(id(type));
+    if (entry == null) {
+      return type;
+    }
+    SqlType current = of(entry.definition());
+    return type.domain() == null && type.isArray() ? current.array() : current;
+  }
+
   /// Returns whether a type is the one that an entry defines, or is built from it.
   public static boolean contains(SqlType type, int id) {
     return anyPart(type, part -> id(part) == id);

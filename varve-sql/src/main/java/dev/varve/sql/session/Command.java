@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ResultColumn;
@@ -50,6 +51,8 @@ public final class Command {
 
   /// The parameter types of `PREPARE`, which may be more than the statement uses.
   private @Nullable List<SqlType> fixedTypes;
+
+  private @Nullable Schema fixedSchema;
 
   private record Described(Schema schema, List<SqlType> declared, Description description) {}
 
@@ -155,6 +158,15 @@ public final class Command {
     return requireNonNull(fixedTypes);
   }
 
+  /// Returns the parameter types of `PREPARE`, with what `ALTER TYPE` has changed since.
+  List<SqlType> fixedTypes(Schema schema) {
+    if (schema != fixedSchema) {
+      fixTypes(fixedTypes().stream().map(type -> UserTypes.current(schema, type)).toList());
+      fixedSchema = schema;
+    }
+    return fixedTypes();
+  }
+
   boolean isPlanned() {
     return planned;
   }
@@ -185,7 +197,7 @@ public final class Command {
       }
     }
     if (fixedTypes != null) {
-      Arrays.setAll(plannedTypes, fixedTypes::get);
+      Arrays.setAll(plannedTypes, fixedTypes(context.schema())::get);
     }
     plan = null;
     plan = Prepared.prepare(statement(), context, functions, List.of(plannedTypes));
@@ -201,7 +213,8 @@ public final class Command {
 
   Description describe(
       StatementContext context, FunctionRegistry functions, List<SqlType> declared) {
-    List<SqlType> given = fixedTypes == null ? declared : fixedTypes.subList(0, declared.size());
+    List<SqlType> given =
+        fixedTypes == null ? declared : fixedTypes(context.schema()).subList(0, declared.size());
     Prepared typed = Prepared.prepare(statement(), context, functions, given);
     List<SqlType> types =
         typed.parameterTypes().stream()

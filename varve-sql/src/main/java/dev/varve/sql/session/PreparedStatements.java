@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.SqlMemory;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Casts;
@@ -9,7 +10,6 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,12 +126,15 @@ final class PreparedStatements {
 
   /// Converts arguments to the parameter types of a prepared command.
   static @Nullable Object[] convert(
-      @Nullable Object[] row, List<ResultColumn> columns, Command target, TypeContext context) {
+      @Nullable Object[] row,
+      List<ResultColumn> columns,
+      Command target,
+      StatementContext context) {
     @Nullable Object[] values = new Object[target.parameterCount()];
     for (int i = 0; i < values.length; i++) {
       Object value = row[i];
       SqlType from = columns.get(i).type();
-      SqlType to = target.fixedTypes().get(i);
+      SqlType to = target.fixedTypes(context.schema()).get(i);
       values[i] = value == null ? null : Casts.convert(value, from, to, false, context);
     }
     return values;
