@@ -74,9 +74,10 @@ class EncodingTest {
       SqlStore tables =
           new SqlStore(
               () -> store,
-              _ -> {
-                throw new AssertionError();
-              });
+              _ ->
+                  (_, _) -> {
+                    throw new AssertionError();
+                  });
       Table table = tables.schema().table("t");
       SqlType type = table.columns().getFirst().type();
       List<Object> values =
