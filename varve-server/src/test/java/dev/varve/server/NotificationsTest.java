@@ -89,6 +89,14 @@ final class NotificationsTest {
   }
 
   @Test
+  void restoring_a_stream_reports_no_consumers() {
+    client.call("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
+    subscribe();
+    client.expect("EVAL \"return redis.call('restore', 't', 0, redis.call('dump', 's'))\" 0", "OK");
+    expectEvent("restore", "t");
+  }
+
+  @Test
   void blocked_command_reports_its_pop() {
     subscribe();
     client.send("BLPOP q 0");

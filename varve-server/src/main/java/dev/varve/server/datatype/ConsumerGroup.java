@@ -142,11 +142,18 @@ public final class ConsumerGroup {
 
   /// Returns a consumer, creating it if necessary, and records that it was seen.
   public Reader touchConsumer(byte[] consumer, long now) {
+    if (consumer(consumer) == null) {
+      stream.announce("xgroup-createconsumer");
+    }
+    return restoreConsumer(consumer, now);
+  }
+
+  /// Like [#touchConsumer], without a keyspace event.
+  public Reader restoreConsumer(byte[] consumer, long now) {
     Reader reader = consumer(consumer);
     if (reader == null) {
       reader = new Reader(entry.parts(), consumer, Bytes.prefixed(Packed.EMPTY.bytes(), now, -1));
       loaded.put(consumer, reader);
-      stream.announce("xgroup-createconsumer");
     }
     reader.seenAt = now;
     return reader;

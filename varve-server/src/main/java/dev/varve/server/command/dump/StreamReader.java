@@ -168,7 +168,7 @@ final class StreamReader {
   }
 
   private void deposit(ConsumerGroup group, List<Pending> all) {
-    ConsumerGroup.Reader holder = group.touchConsumer(custodian, 0);
+    ConsumerGroup.Reader holder = group.restoreConsumer(custodian, 0);
     all.forEach(each -> group.assign(each.id(), holder, each.deliveredAt(), each.deliveries()));
   }
 
@@ -190,7 +190,7 @@ final class StreamReader {
             change(
                 entry,
                 groupName,
-                group -> group.touchConsumer(name, seenAt).setActiveAt(activeAt)));
+                group -> group.restoreConsumer(name, seenAt).setActiveAt(activeAt)));
     readOwned(groupName, name, seenAt);
   }
 
@@ -202,7 +202,7 @@ final class StreamReader {
                 change(
                     entry,
                     groupName,
-                    group -> claim(group, group.touchConsumer(name, seenAt), ids)));
+                    group -> claim(group, group.restoreConsumer(name, seenAt), ids)));
     in.repeat(() -> owned.add(in.rawId(), PENDING_BYTES + (long) name.length));
     owned.flush();
   }
