@@ -272,17 +272,21 @@ class CatalogTest {
       List<Entry> entries;
       try (Database database = Database.on(store);
           var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-        IntStream.range(0, 4)
-            .mapToObj(
-                seed -> CompletableFuture.runAsync(() -> change(database, pool, seed), threads))
-            .toList()
-            .forEach(CompletableFuture::join);
+        int applied =
+            IntStream.range(0, 4)
+                .mapToObj(
+                    seed ->
+                        CompletableFuture.supplyAsync(() -> change(database, pool, seed), threads))
+                .toList()
+                .stream()
+                .mapToInt(CompletableFuture::join)
+                .sum();
+        assertTrue(applied > 30, "the workload changes too little");
         entries = database.session().schema().entries();
       }
       try (Database database = Database.on(store)) {
         Session session = database.session();
         assertEquals(entries, session.schema().entries());
-        assertTrue(entries.size() > 3);
         for (Entry entry : entries) {
           entry.dependencies().stream().map(Dependency::on).forEach(session.schema()::entry);
           entry.names().forEach(name -> assertEquals(entry, session.schema().catalog().find(name)));
@@ -295,7 +299,9 @@ class CatalogTest {
     }
   }
 
-  private static void change(Database database, List<String> pool, int seed) {
+  /// Returns the number of statements that succeeded.
+  private static int change(Database database, List<String> pool, int seed) {
+    int applied = 0;
     Random random = new Random(seed);
     try (Session session = database.session()) {
       for (int i = 0; i < Integer.getInteger("varve.rounds", 120); i++) {
@@ -307,10 +313,12 @@ class CatalogTest {
                   session,
                   Pattern.compile("#").matcher(sql).replaceAll(_ -> "" + random.nextInt(3)));
           assertTrue(result.matches("(?s)|!(2BP01|25P02|3F000|40|42|55P03).*"), result);
+          applied += result.isEmpty() ? 1 : 0;
         }
         outcome(session, random.nextInt(5) == 0 ? "ROLLBACK" : "COMMIT");
       }
     }
+    return applied;
   }
 
   @Test
