@@ -1,7 +1,9 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TimeArithmetic;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -23,12 +25,18 @@ public final class Immutability {
               && !isTemporal(call.type())
               && !call.type().isArray()
               && !call.type().equals(SqlType.BOOLEAN);
+      // Text and JSON that are made from a value show its labels and the names of its fields.
+      boolean writesText =
+          (isText(call.type()) || call.type().isJson())
+              && !call.name().equals("element")
+              && !call.name().startsWith("field ");
       return !call.function().deterministic()
           || IntStream.range(0, call.args().size())
               .anyMatch(
                   i ->
                       converts(call.arg(i).type(), parameters.get(i))
-                          || (mayFormat && isTemporal(call.arg(i).type())));
+                          || (mayFormat && isTemporal(call.arg(i).type()))
+                          || (writesText && hasVaryingText(call.arg(i).type())));
     }
     if (!(node instanceof Scalar.Apply apply)) {
       return node instanceof Subquery;
@@ -47,6 +55,9 @@ public final class Immutability {
     if (from.isArray() && to.isArray()) {
       return converts(from.element(), to.element());
     }
+    if (TimeArithmetic.isTime(to) && !from.isSame(to) && !isText(from)) {
+      return isInstant(from) || to.kind() != SqlType.Kind.TIME;
+    }
     if (isTemporal(from) && isTemporal(to)) {
       return isInstant(from) != isInstant(to);
     }
@@ -54,9 +65,12 @@ public final class Immutability {
   }
 
   private static boolean hasVaryingText(SqlType type) {
-    return isTemporal(type)
-        || UserTypes.id(type.base()) != 0
-        || (type.isArray() && hasVaryingText(type.element()));
+    return UserTypes.anyPart(
+        type,
+        part ->
+            isTemporal(part)
+                || ObjectIdType.isIn(part)
+                || (!part.isArray() && UserTypes.id(part.base()) != 0));
   }
 
   private static boolean isInstant(SqlType type) {
