@@ -49,10 +49,12 @@ final class StoredExpressions {
       check(ddl, ddl.schema());
     }
 
-    /// Throws if the text does not compile, or is a literal that its column cannot take.
+    /// Throws if the text does not compile, or is a constant that its column cannot take.
     void check(DdlContext ddl, Schema schema) {
       RowExpression value = RowExpression.compile(schema, sql, columns, ddl.functions());
-      if (target != null && target.kind() == SqlType.Kind.OTHER && value.isConstant()) {
+      if (target != null
+          && target.kind() == SqlType.Kind.OTHER
+          && (value.isConstant() || value.isImmutable())) {
         Casts.assign(
             value.evaluate(ddl.statement(), new Object[0]), target.base(), ddl.statement());
       }

@@ -81,6 +81,9 @@ record TypeChanges(DdlContext ddl) {
     if (!affected.isEmpty() && !fields(before.entry(id)).equals(fields(ddl.schema().entry(id)))) {
       readers(affected).forEach(each -> verify(before, each, id));
     }
+    if (!slots(before.entry(id)).equals(slots(ddl.schema().entry(id)))) {
+      tablesUsing(id).forEach(table -> rebuildIndexes(table, id));
+    }
   }
 
   /// Updates the users of a type, and returns their ids.
@@ -95,7 +98,7 @@ record TypeChanges(DdlContext ddl) {
     return affected;
   }
 
-  /// Stored values survive new and dropped fields, but keys do not.
+  /// Stored values survive new and dropped fields, but not another type of a field.
   private void requireSameEncoding(
       Entry type, Table table, List<RowType.Field> before, List<RowType.Field> after) {
     boolean retyped =
@@ -104,20 +107,32 @@ record TypeChanges(DdlContext ddl) {
                 a ->
                     after.stream()
                         .anyMatch(b -> a.slot() == b.slot() && !a.type().equals(b.type())));
-    boolean reshaped =
-        !before.stream()
-            .map(RowType.Field::slot)
-            .toList()
-            .equals(after.stream().map(RowType.Field::slot).toList());
-    if (retyped
-        || (reshaped && table.indexes().stream().anyMatch(i -> hasKey(table, i, type.id())))) {
+    if (retyped) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "cannot alter %s, because %s %s its values"
-              .formatted(
-                  ddl.describe(type),
-                  ddl.describe(ddl.schema().entry(table.id())),
-                  retyped ? "stores" : "has an index on"));
+          "cannot alter %s, because %s stores its values"
+              .formatted(ddl.describe(type), ddl.describe(ddl.schema().entry(table.id()))));
+    }
+  }
+
+  private static List<Integer> slots(Entry entry) {
+    return fields(entry).stream().map(RowType.Field::slot).toList();
+  }
+
+  /// New and dropped fields change a row's key, and can change an expression or a predicate.
+  private void rebuildIndexes(Table table, int typeId) {
+    TableDraft draft = new TableDraft(ddl, ddl.schema().table(table.id()));
+    List<Integer> columns =
+        IntStream.range(0, draft.columns.size())
+            .filter(i -> UserTypes.contains(draft.columns.get(i).type(), typeId))
+            .boxed()
+            .toList();
+    if (draft.indexes.stream()
+        .anyMatch(
+            index ->
+                hasKey(table, index, typeId)
+                    || columns.stream().anyMatch(i -> draft.uses(index, i)))) {
+      draft.rewrite(draft.space.engine());
     }
   }
 

@@ -47,3 +47,45 @@ SET TIME ZONE 'Asia/Tokyo' => ok
 INSERT INTO t VALUES (1, '2024-01-01 09:30+00') => @varve ok 1
 INSERT INTO t VALUES (1, '2024-01-01 10:30+00') => @varve error 23505
 SELECT count(*) FROM t WHERE id = 1 AND at > '2024-01-01 05:00' => @varve 3
+
+## indexes follow new and dropped attributes
+CREATE TYPE pair AS (a int, b text) => ok
+CREATE TABLE t (id int, p pair PRIMARY KEY, q pair) => ok
+CREATE TABLE child (p pair REFERENCES t) => ok
+CREATE UNIQUE INDEX complete ON t (id) WHERE q IS NOT NULL => ok
+INSERT INTO t VALUES (1, (2, 'x'), (1, 'x')), (2, (1, 'y'), NULL) => ok 2
+INSERT INTO child VALUES ((2, 'x')) => ok 1
+ALTER TYPE pair ADD ATTRIBUTE c int => ok
+SELECT id FROM t WHERE p = (2, 'x', NULL)::pair => 1
+INSERT INTO t VALUES (3, (1, 'y', NULL), NULL) => error 23505
+INSERT INTO t VALUES (1, (3, 'z', 0), (1, 'x', 0)) => @varve ok 1
+DELETE FROM t WHERE (p).a = 3 => @varve ok 1
+BEGIN => ok
+ALTER TYPE pair DROP ATTRIBUTE a => ok
+SELECT id FROM t WHERE p > ('x', NULL)::pair => @varve 2
+ROLLBACK => ok
+DELETE FROM t WHERE id = 1 => error 23503
+SELECT p FROM t ORDER BY p => (1,y,); (2,x,)
+
+## an index cannot depend on labels or the time zone
+CREATE TYPE mood AS ENUM ('ok') => ok
+CREATE TYPE day AS (mood mood, note text) => ok
+CREATE DOMAIN word AS text => ok
+CREATE TABLE t (m mood, ms mood[], d day, at timestamptz, ats timestamptz[], local timestamp, t time, r regclass, ws word[]) => ok
+CREATE INDEX ON t ((m || 'x')) => error 42P17
+CREATE INDEX ON t (to_jsonb(d)) => error 42P17
+CREATE INDEX ON t (array_to_string(ms, ',')) => error 42P17
+CREATE INDEX ON t ((ROW(m)::text)) => error 42P17
+CREATE INDEX ON t (array_to_json(ats)) => error 42P17
+CREATE INDEX ON t ((at::time)) => error 42P17
+CREATE INDEX ON t ((t::timetz)) => error 42P17
+CREATE INDEX ON t ((r::text)) => error 42P17
+CREATE INDEX ON t (((d).note), (ms[1]), (local::time), lower(ws[1])) => ok
+
+## a default with a row constructor keeps working
+CREATE TYPE mood AS ENUM ('ok') => ok
+CREATE TYPE day AS (n int, mood mood) => ok
+CREATE TABLE t (d day DEFAULT (1, 'ok')) => ok
+ALTER TYPE mood RENAME VALUE 'ok' TO 'fine' => ok
+ALTER TYPE day ADD ATTRIBUTE note text => @varve error 2BP01
+INSERT INTO t DEFAULT VALUES RETURNING (d).mood => fine

@@ -77,7 +77,7 @@ DROP TYPE unit CASCADE => ok
 SELECT * FROM stock ORDER BY 1 => (1.3)|{(2.0)}; (3.0)|NULL
 SELECT attname FROM pg_attribute WHERE attrelid = 'amount'::regclass AND NOT attisdropped => size
 CREATE INDEX ON stock (a) => ok
-ALTER TYPE amount ADD ATTRIBUTE more int => @varve error 0A000
+ALTER TYPE amount ADD ATTRIBUTE more int => ok
 
 ## row types
 CREATE TABLE point2 (x int, y int) => ok
