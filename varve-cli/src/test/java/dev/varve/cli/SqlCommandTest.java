@@ -41,7 +41,7 @@ class SqlCommandTest {
   @Test
   void text_stays_text_in_every_format() {
     String sql = "SELECT -1 AS a, '=1,2' AS a, NULL AS n, chr(27) AS e";
-    assertEquals("{'a':-1,'a_2':'=1,2','n':null,'e':'\\u001B'}", json(sql));
+    assertEquals("{'a':-1,'a_2':'=1,2','n':null,'e':'\\u001b'}", json(sql));
     expect(0, "-1,\"'=1,2\",,", run(sql, "sql", "--csv"));
     expect(0, "-1,\"=1,2\",,", run(sql, "sql", "--csv", "--raw"));
     expect(0, "=1,2  NULL  \\x1", run(sql, "sql"));

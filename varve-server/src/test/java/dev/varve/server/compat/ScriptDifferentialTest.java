@@ -80,9 +80,7 @@ class ScriptDifferentialTest {
       case 2 -> pick("true", "false", "{}", "cjson.null");
       case 3 ->
           "{%s = %s}"
-              .formatted(
-                  pick("k", "[3]", "[40]", "[0.5]", "ok", "double"),
-                  value(depth - 1));
+              .formatted(pick("k", "[3]", "[40]", "[0.5]", "ok", "double"), value(depth - 1));
       default -> "{" + several(random.nextInt(9) == 0 ? 18 : 3, ", ", () -> value(depth - 1)) + "}";
     };
   }

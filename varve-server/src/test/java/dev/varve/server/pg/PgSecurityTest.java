@@ -103,7 +103,7 @@ final class PgSecurityTest {
         other.expect("auth ann hidden1", "OK");
         other.expect("sql run 'SELECT * FROM t'", "[[[s, TEXT]], [[hidden2]], 0, 0, 0]");
         other.expectPart("sql run 'DROP TABLE t'", "-SQLERR 42501");
-        redis.expectPart("client list", "user=ann resp=2 lib-name=postgresql");
+        redis.expectPart("client list", "user=ann redir=-1 resp=2 lib-name=postgresql");
         redis.expect("acl deluser ann", "1");
         assertTrue(fails(() -> run(ann, "SELECT * FROM t")));
       }
