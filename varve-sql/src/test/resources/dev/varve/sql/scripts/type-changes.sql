@@ -89,3 +89,19 @@ CREATE TABLE t (d day DEFAULT (1, 'ok')) => ok
 ALTER TYPE mood RENAME VALUE 'ok' TO 'fine' => ok
 ALTER TYPE day ADD ATTRIBUTE note text => @varve error 2BP01
 INSERT INTO t DEFAULT VALUES RETURNING (d).mood => fine
+
+## literals in set operations and rows keep their meaning
+CREATE TYPE mood AS ENUM ('ok') => ok
+CREATE DOMAIN small AS int CHECK (VALUE < 5) => ok
+CREATE TYPE event AS (at timestamptz, n small) => ok
+CREATE TABLE t (m mood, at timestamptz) => ok
+SET TIME ZONE 'Asia/Tokyo' => ok
+CREATE VIEW v AS SELECT m, at FROM t UNION ALL SELECT 'ok', '2024-01-01 09:00' => ok
+CREATE VIEW w AS SELECT ROW('2024-01-01 09:00', '1')::event => ok
+CREATE TABLE log (a event DEFAULT '("2024-01-01 09:00",1)', b event DEFAULT ROW('2024-01-01 09:00', 1)) => ok
+SET TIME ZONE 'UTC' => ok
+ALTER TYPE mood RENAME VALUE 'ok' TO 'fine' => ok
+SELECT * FROM v => fine|2024-01-01 00:00:00+00
+SELECT * FROM w => ("2024-01-01 00:00:00+00",1)
+INSERT INTO log DEFAULT VALUES RETURNING * => ("2024-01-01 00:00:00+00",1)|("2024-01-01 00:00:00+00",1)
+SELECT ROW(NULL, '7')::event => error 23514

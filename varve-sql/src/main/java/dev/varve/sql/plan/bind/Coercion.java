@@ -8,6 +8,7 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -61,7 +62,28 @@ final class Coercion {
     }
     // A literal is read at once as the base type of a domain.
     boolean literal = value instanceof Scalar.Constant && isUntyped(value) && type.domain() != null;
-    return Scalars.cast(literal ? cast(value, type.base()) : value, type);
+    return Scalars.cast(literal ? cast(value, type.base()) : withTypedFields(value, type), type);
+  }
+
+  /// Reads the literals of a row constructor as the fields of a type, so that a view can pin them.
+  private Scalar withTypedFields(Scalar value, SqlType type) {
+    if (!(value instanceof Scalar.Call call
+        && call.name().equals("ROW")
+        && type.definition() instanceof RowType row
+        && !row.isAnonymous()
+        && !value.type().isSame(type)
+        && row.fields().size() == call.args().size())) {
+      return value;
+    }
+    List<Scalar> fields = new ArrayList<>();
+    for (RowType.Field field : row.fields()) {
+      Scalar given = call.arg(fields.size());
+      fields.add(
+          given instanceof Scalar.Constant && !field.type().isString()
+              ? adopt(given, field.type().base())
+              : withTypedFields(given, field.type()));
+    }
+    return Composites.row(row.fields().stream().map(RowType.Field::name).toList(), fields);
   }
 
   /// Domains and object names are applied when the statement runs, with its catalog.

@@ -189,8 +189,8 @@ final class QueryBinder {
     Relation second = body(operation.right(), List.of(), scope);
     List<SqlType> types = commonTypes(first, second, operation);
     List<Var> columns = fresh(first.names(), types);
-    Rel.Branch left = first.cast(types).branch();
-    Rel.Branch right = second.cast(types).branch();
+    Rel.Branch left = converted(first, types);
+    Rel.Branch right = converted(second, types);
     if (operation.kind() != Query.SetKind.UNION) {
       return new Relation(countSides(operation, left, right, columns), columns, first.names());
     }
@@ -213,6 +213,21 @@ final class QueryBinder {
                 : new Rel.Aggregate(plan, columns, List.of()),
         columns,
         first.names());
+  }
+
+  /// Converts a side of a set operation. Its literals are read now, so that a view can pin them.
+  private Rel.Branch converted(Relation side, List<SqlType> types) {
+    Projection projection = new Projection(side.plan());
+    List<Var> columns = new ArrayList<>();
+    for (int i = 0; i < types.size(); i++) {
+      SqlType type = types.get(i);
+      Scalar value =
+          side.definition(i) instanceof Scalar.Constant literal && !type.isString()
+              ? binder.types.adopt(literal, type)
+              : side.columns().get(i);
+      columns.add(projection.add(Scalars.cast(value, type)));
+    }
+    return new Rel.Branch(projection.over(side.plan()), columns);
   }
 
   /// Plans `INTERSECT` and `EXCEPT` by counting how often each row occurs on each side.

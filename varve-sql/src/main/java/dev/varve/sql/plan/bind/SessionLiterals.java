@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.syntax.Expr;
@@ -9,6 +10,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.IntervalStyle;
+import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.TypeContext;
@@ -107,16 +109,28 @@ public final class SessionLiterals {
         : Values.toText(value);
   }
 
-  /// Rewrites an expression if it is only a literal, which is going to be read as a type.
+  /// Rewrites an expression that is going to be read as a type, if it is only a literal or a row
+  /// constructor with literals.
   public static String rewrite(String sql, SqlType type, TypeContext session) {
     SessionLiterals literals = new SessionLiterals(session);
-    if (Parser.parseExpression(sql) instanceof Expr.Literal(String text, int position)
-        && TimeArithmetic.isTemporal(type.isArray() ? type.element() : type)) {
-      Scalar.Constant literal = new Scalar.Constant(text, SqlType.TEXT);
-      literals.at(position, literal);
-      literals.convert(literal, type.isArray() ? type.element().base().array() : type.base());
-    }
+    literals.read(Parser.parseExpression(sql), type);
     return literals.rewrite(sql);
+  }
+
+  private void read(Expr expr, SqlType type) {
+    if (expr instanceof Expr.Literal(String text, int position)
+        && UserTypes.anyPart(type, TimeArithmetic::isTemporal)) {
+      Scalar.Constant literal = new Scalar.Constant(text, SqlType.TEXT);
+      at(position, literal);
+      convert(literal, type.isArray() ? type.element().base().array() : type.base());
+    } else if (expr instanceof Expr.Operation row
+        && row.operator().equals("row")
+        && type.definition() instanceof RowType target
+        && target.fields().size() == row.operands().size()) {
+      for (int i = 0; i < row.operands().size(); i++) {
+        read(row.operands().get(i), target.fields().get(i).type());
+      }
+    }
   }
 
   /// Returns the text that was bound, with literals that every session reads alike.
