@@ -189,8 +189,8 @@ final class QueryBinder {
     Relation second = body(operation.right(), List.of(), scope);
     List<SqlType> types = commonTypes(first, second, operation);
     List<Var> columns = fresh(first.names(), types);
-    Rel.Branch left = converted(first, types);
-    Rel.Branch right = converted(second, types);
+    Rel.Branch left = converted(first, types).branch();
+    Rel.Branch right = converted(second, types).branch();
     if (operation.kind() != Query.SetKind.UNION) {
       return new Relation(countSides(operation, left, right, columns), columns, first.names());
     }
@@ -216,7 +216,7 @@ final class QueryBinder {
   }
 
   /// Converts a side of a set operation. Its literals are read now, so that a view can pin them.
-  private Rel.Branch converted(Relation side, List<SqlType> types) {
+  Relation converted(Relation side, List<SqlType> types) {
     Projection projection = new Projection(side.plan());
     List<Var> columns = new ArrayList<>();
     for (int i = 0; i < types.size(); i++) {
@@ -227,7 +227,7 @@ final class QueryBinder {
               : side.columns().get(i);
       columns.add(projection.add(Scalars.cast(value, type)));
     }
-    return new Rel.Branch(projection.over(side.plan()), columns);
+    return new Relation(projection.over(side.plan()), columns, side.names());
   }
 
   /// Plans `INTERSECT` and `EXCEPT` by counting how often each row occurs on each side.

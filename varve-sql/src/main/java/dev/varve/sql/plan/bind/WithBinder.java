@@ -176,8 +176,8 @@ final class WithBinder {
       check(query, union, step.plan(), iteration);
       List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
       if (wider.equals(types)) {
-        Relation first = traversal.extend(seed.cast(types), false);
-        Relation next = traversal.extend(step.cast(types), true);
+        Relation first = traversal.extend(queries.converted(seed, types), false);
+        Relation next = traversal.extend(queries.converted(step, types), true);
         List<Var> columns =
             QueryBinder.fresh(first.names(), first.columns().stream().map(Var::type).toList());
         return new Relation(
