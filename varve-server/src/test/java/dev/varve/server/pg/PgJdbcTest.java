@@ -390,10 +390,11 @@ final class PgJdbcTest {
   @Test
   void a_prepared_statement_takes_a_label_that_was_added_later() throws SQLException {
     try (Connection connection = connect(server, "prepareThreshold=1", "stringtype=unspecified");
+        Connection other = connect(server);
         PreparedStatement insert = connection.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
       run(connection, "CREATE TYPE mood AS ENUM (); CREATE TABLE t (m mood, ms mood[])");
       for (String label : new String[] {"a", "b", "c"}) {
-        run(connection, "ALTER TYPE mood ADD VALUE '" + label + "'");
+        run(other, "ALTER TYPE mood ADD VALUE '" + label + "'");
         insert.setString(1, label);
         insert.setString(2, "{" + label + "}");
         insert.executeUpdate();
