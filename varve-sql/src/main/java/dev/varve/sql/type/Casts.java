@@ -76,6 +76,8 @@ public final class Casts {
     Object result = value;
     if (value instanceof Long number && to.isInteger() && from.kind() != Kind.OTHER) {
       checkRange(number, to);
+    } else if (value instanceof String text && isPlainText(text, from, to)) {
+      return text;
     } else if (to.kind() != Kind.NULL && !(value instanceof Double && to.kind() == Kind.DOUBLE)) {
       SqlType source = Values.typeOf(value, from);
       if (!source.isSame(to)) {
@@ -92,6 +94,14 @@ public final class Casts {
       context.checkDomain(to.domain(), result);
     }
     return result;
+  }
+
+  /// Returns whether text goes into a text column unchanged, as it does in most inserts.
+  private static boolean isPlainText(String text, SqlType from, SqlType to) {
+    return from.kind() == Kind.NULL
+        && to.definition() == SqlType.TEXT.definition()
+        && to.domain() == null
+        && (to.precision() == 0 || text.length() <= to.precision());
   }
 
   /// Reads text as a value of a type, without applying its modifiers.

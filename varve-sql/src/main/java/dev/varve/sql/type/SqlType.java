@@ -305,7 +305,8 @@ public record SqlType(
 
   /// Returns how values are held unboxed.
   public Layout layout() {
-    return definition.layout(this);
+    // Rows are encoded and decoded by this, so the common types skip the virtual call.
+    return isInteger() ? Layout.LONG : kind == Kind.TEXT ? Layout.OBJECT : definition.layout(this);
   }
 
   /// Unboxes a value of a type with [Layout#LONG]. The result preserves order.
@@ -315,7 +316,7 @@ public record SqlType(
 
   /// Reverses [#toLong].
   public Object fromLong(long value) {
-    return definition.fromLong(value, this);
+    return isInteger() ? (Object) value : definition.fromLong(value, this);
   }
 
   /// Returns the name without modifiers.

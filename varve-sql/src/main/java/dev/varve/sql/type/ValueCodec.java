@@ -96,7 +96,9 @@ public final class ValueCodec {
 
   /// Reverses [#toBytes].
   public static Object fromBytes(SqlType type, byte[] bytes, int offset, int length) {
-    return type.definition().fromBytes(bytes, offset, length);
+    return type.definition() == SqlType.TEXT.definition()
+        ? new String(bytes, offset, length, UTF_8)
+        : type.definition().fromBytes(bytes, offset, length);
   }
 
   /// Reads the rest of a buffer as UTF-8.

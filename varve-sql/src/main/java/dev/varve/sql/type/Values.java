@@ -214,8 +214,10 @@ public final class Values {
 
   /// Returns the heap that the contents of a value of unbounded size occupy, and 0 for others.
   public static long size(@Nullable Object value) {
-    return value instanceof String
-            || value instanceof byte[]
+    if (value instanceof String) {
+      return SqlType.TEXT.definition().size(value);
+    }
+    return value instanceof byte[]
             || value instanceof BigDecimal
             || value instanceof Json
             || value instanceof Datum
