@@ -68,11 +68,6 @@ record ColumnDefinitions(TableDraft draft) {
     draft.change(
         name, c -> c.withDefault(sql).withSequence(id, c.autoIncrement() && id == c.sequenceId()));
     at(source.position(), () -> checkDefault(draft.column(name)));
-    String pinned =
-        at(
-            source.position(),
-            () -> new PinnedLiterals(draft.ddl, List.of()).pinDefault(sql, old.type()));
-    draft.change(name, c -> c.withDefault(pinned));
   }
 
   /// Checks the type of a default. Only a literal is evaluated.

@@ -176,10 +176,8 @@ final class TableDraft {
   /// Returns the text under which an expression over the columns is stored, once it is known to
   /// compile.
   String expression(Ddl.Source source) {
-    String sql =
-        ddl.stored(
-            new Ddl.Source(Identifiers.unqualify(source.text(), name), source.position()), columns);
-    return DdlContext.at(source.position(), () -> new PinnedLiterals(ddl, columns).pin(sql));
+    return ddl.stored(
+        new Ddl.Source(Identifiers.unqualify(source.text(), name), source.position()), columns);
   }
 
   RowExpression compile(String sql) {

@@ -9,7 +9,6 @@ import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Immutability;
-import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -18,7 +17,6 @@ import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -84,22 +82,6 @@ public final class RowExpression {
   /// Like [#isImmutable], for the value converted to a type.
   public boolean isImmutableAs(SqlType type) {
     return Immutability.holds(Scalars.cast(value, type));
-  }
-
-  /// Returns the conversions of those literals whose meaning depends on the session, such as a time
-  /// without a zone.
-  public List<Scalar> sessionLiterals() {
-    List<Scalar> found = new ArrayList<>();
-    Scalars.visit(
-        value,
-        part -> {
-          if (part.is(Op.CAST)
-              && part.arg(0) instanceof Scalar.Constant(String _, _)
-              && !Immutability.holds(part)) {
-            found.add(part);
-          }
-        });
-    return found;
   }
 
   /// Returns the positions of the columns that the expression reads.

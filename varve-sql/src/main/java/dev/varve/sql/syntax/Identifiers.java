@@ -110,26 +110,12 @@ public final class Identifiers {
   /// Replaces each occurrence of a name for which `isReference` accepts the text with only that
   /// occurrence replaced. Strings and comments stay as they are.
   public static String rename(String sql, String from, String to, Predicate<String> isReference) {
-    return replace(
-        sql, Set.of(Token.Kind.WORD, Token.Kind.QUOTED_NAME), from, Parser.quote(to), isReference);
-  }
-
-  /// Like [#rename], for the value of a string.
-  public static String replaceString(String sql, String from, String to, Predicate<String> wanted) {
-    return replace(sql, Set.of(Token.Kind.STRING), from, "'" + to.replace("'", "''") + "'", wanted);
-  }
-
-  private static String replace(
-      String sql,
-      Set<Token.Kind> kinds,
-      String from,
-      String quoted,
-      Predicate<String> isReference) {
+    String quoted = Parser.quote(to);
     StringBuilder result = new StringBuilder();
     Lexer lexer = new Lexer(sql);
     int copied = 0;
     for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      if (kinds.contains(token.kind())
+      if ((token.kind() == Token.Kind.WORD || token.kind() == Token.Kind.QUOTED_NAME)
           && token.text().equals(from)
           && isReference.test(
               sql.substring(0, token.start()) + quoted + sql.substring(token.end()))) {
