@@ -15,10 +15,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
-      <artifactId>varve-lua</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
     </dependency>
     <dependency>

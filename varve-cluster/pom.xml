@@ -32,10 +32,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
-      <artifactId>varve-lua</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.varve</groupId>
       <artifactId>varve-server</artifactId>
     </dependency>
     <!-- Varve supplies the storage and transport, and newer versions of the last two. -->

@@ -22,10 +22,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
-      <artifactId>varve-lua</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
     </dependency>
     <dependency>

@@ -25,10 +25,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
-      <artifactId>varve-lua</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.varve</groupId>
       <artifactId>varve-cli</artifactId>
       <scope>test</scope>
     </dependency>
