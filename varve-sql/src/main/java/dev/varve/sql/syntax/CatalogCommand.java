@@ -52,7 +52,7 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {
     @Override
     public String tag() {
-      return kind == ObjectKind.TABLE ? "CREATE TABLE AS" : "CREATE MATERIALIZED VIEW";
+      return kind == ObjectKind.TABLE ? "CREATE TABLE" : "CREATE MATERIALIZED VIEW";
     }
   }
 
