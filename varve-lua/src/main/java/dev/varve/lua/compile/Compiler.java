@@ -31,7 +31,7 @@ public final class Compiler {
   /// Compiles source text.
   ///
   /// @param chunk the name that error messages start with
-  /// @throws LuaError if the text is not valid
+  /// @throws dev.varve.lua.value.LuaError if the text is not valid
   public static Prototype compile(Meter meter, String chunk, byte[] source) {
     return new Compiler(chunk, 0).function(new Parser(new Lexer(meter, chunk, source)).chunk());
   }
