@@ -333,7 +333,7 @@ public final class Partition {
         shard);
   }
 
-  /// See [Sharding#isUpgraded].
+  /// See [dev.varve.server.cluster.Sharding#isUpgraded].
   public boolean isUpgraded() {
     return host.sharding().isUpgraded();
   }
