@@ -214,6 +214,10 @@ public final class Flusher {
       return;
     }
     publish(moment, states, visible, each);
+    if (!last) {
+      // A flush skips a catalog that is up to date, so a dropped keyspace's files must go now.
+      ObsoleteFiles.remove(store, moment.keyspaces, moment.nextId, states);
+    }
     namedAt = accepted;
     pipeline.lockLanes();
     try {
