@@ -91,6 +91,9 @@ final class SqlCommand implements Callable<Integer> {
       if (script == null) {
         new SqlPrompt(runner, console).run();
       } else {
+        if (file != null) {
+          runner.scriptFile(Path.of(file));
+        }
         failure = runner.run(script);
       }
       if (runner.inTransaction()) {

@@ -4,6 +4,7 @@ import dev.varve.cli.text.Escapes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jline.utils.WCWidth;
 
 /// Rows in aligned columns.
 public final class Table {
@@ -54,7 +55,11 @@ public final class Table {
     return lines;
   }
 
-  private static int width(String cell) {
-    return cell.codePointCount(0, cell.length());
+  /// Returns the number of terminal columns that text takes: two for most CJK characters and emoji,
+  /// and none for combining marks.
+  public static int width(String text) {
+    return text.chars().allMatch(c -> c < 0x7f)
+        ? text.length()
+        : text.codePoints().map(c -> Math.max(0, WCWidth.wcwidth(c))).sum();
   }
 }

@@ -3,13 +3,13 @@ package dev.varve.cli.sql;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.input.FormulaGuard;
-import dev.varve.cli.text.Amounts;
 import dev.varve.cli.text.Escapes;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +35,7 @@ public final class ResultPrinter {
   private final SqlResult result;
   private final List<ResultColumn> columns;
   private final TypeContext formats;
+  private long count;
 
   ResultPrinter(Console console, SqlResult result, TypeContext formats) {
     this.formats = formats;
@@ -43,16 +44,26 @@ public final class ResultPrinter {
     columns = result.columns();
   }
 
-  void print(Format format) {
-    switch (format) {
-      case TABLE -> table();
-      case JSON -> json();
-      case CSV, RAW_CSV -> csv(format == Format.CSV);
+  /// Returns the number of rows, or -1 if the reader left before the end.
+  ///
+  /// @param widthMax a table that is wider gets a line for each value instead
+  long print(Format format, int widthMax) {
+    try {
+      switch (format) {
+        case TABLE -> table(widthMax);
+        case JSON -> json();
+        case CSV, RAW_CSV -> csv(format == Format.CSV);
+      }
+    } finally {
+      console.flush();
     }
+    return console.isOutputGone() ? -1 : count;
   }
 
   private @Nullable Object @Nullable [] next() {
-    return console.isOutputGone() ? null : result.next();
+    @Nullable Object[] row = console.isOutputGone() ? null : result.next();
+    count += row == null ? 0 : 1;
+    return row;
   }
 
   private String text(Object[] row, int column) {
@@ -65,32 +76,60 @@ public final class ResultPrinter {
     return cells;
   }
 
-  private void table() {
-    String alignment = String.join("", cells(i -> columns.get(i).type().isNumeric() ? "r" : "l"));
-    long count = 0;
+  private void table(int widthMax) {
+    long printed = 0;
+    boolean expanded = false;
     Object[] row = next();
     do {
-      Table page = new Table("", alignment).row(cells(i -> columns.get(i).name()));
-      page.row(cells(i -> "-".repeat(columns.get(i).name().length())));
-      for (long size = 0; row != null && size < PAGE_SIZE; row = next(), count++) {
-        size += addRow(page, row);
+      List<String[]> page = new ArrayList<>();
+      for (long size = 0; row != null && size < PAGE_SIZE; row = next()) {
+        page.add(shown(row));
+        size += Arrays.stream(page.getLast()).mapToLong(cell -> cell.length() + 16).sum();
       }
-      console.table(page);
+      List<String> lines = aligned(page).lines();
+      expanded |= lines.stream().anyMatch(line -> Table.width(line) > widthMax);
+      if (expanded) {
+        for (String[] cells : page) {
+          console.line("-[ row " + ++printed + " ]-");
+          console.table(record(cells));
+        }
+      } else {
+        console.lines(lines);
+        printed += page.size();
+      }
     } while (row != null);
-    console.flush();
-    console.note("(" + Amounts.count(count, "row") + ")");
   }
 
-  private long addRow(Table page, Object[] row) {
-    String[] cells = cells(i -> row[i] == null ? "NULL" : text(row, i));
-    if (cells.length == 1) {
-      for (String line : cells[0].split("\n", -1)) {
-        page.row(line);
+  private String[] shown(Object[] row) {
+    return cells(i -> row[i] == null ? "NULL" : text(row, i));
+  }
+
+  private Table aligned(List<String[]> page) {
+    String alignment = String.join("", cells(i -> columns.get(i).type().isNumeric() ? "r" : "l"));
+    Table table = new Table("", alignment).row(cells(i -> columns.get(i).name()));
+    table.row(cells(i -> "-".repeat(Table.width(columns.get(i).name()))));
+    for (String[] cells : page) {
+      if (cells.length == 1) {
+        for (String line : cells[0].split("\n", -1)) {
+          table.row(line);
+        }
+      } else {
+        table.row(cells);
       }
-    } else {
-      page.row(cells);
     }
-    return Arrays.stream(cells).mapToLong(cell -> cell.length() + 16).sum();
+    return table;
+  }
+
+  private Table record(String[] cells) {
+    Table table = new Table("", "ll");
+    for (int i = 0; i < cells.length; i++) {
+      String name = columns.get(i).name();
+      for (String line : cells[i].split("\n", -1)) {
+        table.row(name, line);
+        name = "";
+      }
+    }
+    return table;
   }
 
   private void json() {

@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,6 +24,8 @@ public final class ScriptRunner implements AutoCloseable {
   private static final int EXCERPT = 60;
 
   final SqlTarget session;
+  final Display display;
+  final ShellCommands commands;
   private final Console console;
   private final ResultPrinter.Format format;
   private final ScheduledExecutorService watcher =
@@ -33,6 +36,8 @@ public final class ScriptRunner implements AutoCloseable {
     this.session = session;
     this.console = console;
     this.format = format;
+    display = new Display(console, format);
+    commands = new ShellCommands(this, console, display);
     var _ = watcher.scheduleWithFixedDelay(this::cancelIfAsked, 50, 50, TimeUnit.MILLISECONDS);
   }
 
@@ -48,7 +53,17 @@ public final class ScriptRunner implements AutoCloseable {
     long firstLine = 1;
     long lines = 0;
     for (String line = readLine(script); !line.isEmpty(); line = readLine(script)) {
-      pending.append(lines++ == 0 && line.charAt(0) == 0xFEFF ? line.substring(1) : line);
+      String text = lines++ == 0 && line.charAt(0) == 0xFEFF ? line.substring(1) : line;
+      if (text.stripLeading().startsWith("\\") && isBlank(pending.toString())) {
+        SqlState failure = commands.run(text, lines);
+        if (failure != null || commands.quit) {
+          return failure;
+        }
+        pending.setLength(0);
+        firstLine = lines + 1;
+        continue;
+      }
+      pending.append(text);
       if (pending.length() > Parser.MAX_LENGTH) {
         throw new UsageException(
             "the statement at line "
@@ -67,6 +82,20 @@ public final class ScriptRunner implements AutoCloseable {
       }
     }
     return run(pending.toString(), firstLine);
+  }
+
+  /// Returns whether the text has only white space and complete comments.
+  private static boolean isBlank(String text) {
+    try {
+      return Parser.split(text).isEmpty();
+    } catch (SqlException _) {
+      return false;
+    }
+  }
+
+  /// Names the file of the script that is about to run, for `\ir`.
+  public void scriptFile(Path file) {
+    commands.files.push(file);
   }
 
   @Nullable SqlState run(String text, long firstLine) {
@@ -97,11 +126,12 @@ public final class ScriptRunner implements AutoCloseable {
     if (console.interruption().isAsked()) {
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
     }
+    display.startClock();
     Command command = Command.parse(sql);
     try (SqlResult result = session.execute(command)) {
       // Only the result shows what an EXECUTE returns.
       if (command.returnsRows() || !result.columns().isEmpty()) {
-        new ResultPrinter(console, result, session.formats()).print(format);
+        display.print(result, session.formats());
       } else if (format == ResultPrinter.Format.TABLE) {
         boolean counts = command.statement() instanceof Statement.Dml || result.updateCount() > 0;
         console.note(counts ? Amounts.count(result.updateCount(), "row") + " changed" : "OK");
@@ -112,6 +142,7 @@ public final class ScriptRunner implements AutoCloseable {
       }
       console.flush();
     }
+    display.showClock();
   }
 
   private void report(SqlException failure, String text, int start, long firstLine) {

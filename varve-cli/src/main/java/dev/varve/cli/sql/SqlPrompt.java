@@ -1,16 +1,19 @@
 package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Console;
-import dev.varve.cli.text.Amounts;
+import dev.varve.cli.console.Pager;
+import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jline.reader.Candidate;
 import org.jline.reader.EOFError;
@@ -20,23 +23,26 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
+import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /// The interactive SQL shell, with multi-line editing, history, completion and timing.
 public record SqlPrompt(ScriptRunner runner, Console console) {
-  private static final Pattern SHORTCUT = Pattern.compile("(?i)\\s*(\\\\.*|exit|quit|help)[\\s;]*");
+  private static final Pattern WORD = Pattern.compile("(?i)\\s*(exit|quit|(?<help>help))[\\s;]*");
+  private static final Pattern COMMAND_LINE = Pattern.compile("(?m)^[ \\t]*\\\\.*$");
   private static final String HELP =
-      "End statements with a semicolon. Tab completes, \\d lists tables, \\d NAME describes one,"
-          + " \\q quits.";
+      "End statements with a semicolon. Tab completes, \\d lists tables, \\? lists commands, \\q"
+          + " quits.";
 
   /// Continues the input until its last statement ends.
   private static final class Lines extends DefaultParser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {
       if (context == ParseContext.ACCEPT_LINE
-          && !SHORTCUT.matcher(line).matches()
-          && !Parser.isComplete(line)) {
+          && !WORD.matcher(line).matches()
+          && !Parser.isComplete(line)
+          && !Parser.isComplete(COMMAND_LINE.matcher(line).replaceAll(";"))) {
         throw new EOFError(-1, -1, "unfinished statement");
       }
       return super.parse(line, cursor, context);
@@ -53,6 +59,8 @@ public record SqlPrompt(ScriptRunner runner, Console console) {
     try (Terminal terminal = TerminalBuilder.builder().name("varve").system(true).build()) {
       terminal.handle(Terminal.Signal.INT, _ -> console.interruption().ask());
       LineReader reader = reader(terminal);
+      runner.display.timing = true;
+      runner.display.screen = () -> screen(terminal);
       console.note(HELP);
       for (boolean more = true; more; ) {
         try {
@@ -62,6 +70,14 @@ public record SqlPrompt(ScriptRunner runner, Console console) {
         }
       }
     }
+  }
+
+  /// A terminal of unknown size has no rows.
+  private Pager.Screen screen(Terminal terminal) {
+    Size size = terminal.getSize();
+    return size.getColumns() > 0
+        ? new Pager.Screen(size.getRows(), size.getColumns())
+        : new Pager.Screen(0, console.width());
   }
 
   private LineReader reader(Terminal terminal) {
@@ -97,28 +113,17 @@ public record SqlPrompt(ScriptRunner runner, Console console) {
     return words;
   }
 
-  private boolean handle(String line) {
-    if (!SHORTCUT.matcher(line).matches()) {
-      timed(line);
-      return true;
+  /// Returns false if the user quits. Pasted input may mix statements and backslash commands.
+  private boolean handle(String input) throws IOException {
+    Matcher word = WORD.matcher(input);
+    String script = !word.matches() ? input : word.group("help") != null ? "\\?" : "\\q";
+    try {
+      var _ = runner.run(new BufferedReader(new StringReader(script)));
+    } catch (UsageException e) {
+      console.error(String.valueOf(e.getMessage()));
     }
-    String[] words = line.replace(";", "").strip().split("\\s+", 2);
-    switch (words[0].toLowerCase(Locale.ROOT)) {
-      case "\\q", "exit", "quit" -> {
-        return false;
-      }
-      case "\\d", "\\dt" -> timed(words.length == 1 ? "SHOW TABLES" : "DESCRIBE " + words[1]);
-      case "\\di" -> timed("SHOW INDEXES");
-      default -> console.note(HELP);
-    }
-    return true;
-  }
-
-  private void timed(String sql) {
-    long start = System.nanoTime();
-    if (!sql.isEmpty() && runner.run(sql, 1) == null) {
-      console.note("Time: " + Amounts.nanos(System.nanoTime() - start));
-    }
+    console.flush();
     console.interruption().clear();
+    return !runner.commands.quit;
   }
 }

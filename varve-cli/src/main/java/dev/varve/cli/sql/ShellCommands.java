@@ -1,0 +1,176 @@
+package dev.varve.cli.sql;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.Table;
+import dev.varve.cli.sql.Display.Expanded;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the backslash commands of the shell and of scripts. Each takes the rest of its line.
+final class ShellCommands {
+  private static final int INCLUDE_DEPTH_MAX = 16;
+
+  private final ScriptRunner runner;
+  private final Console console;
+  private final Display display;
+
+  /// The scripts that are being read, innermost first.
+  final Deque<Path> files = new ArrayDeque<>();
+
+  /// Whether `\q` has ended the script or the shell.
+  boolean quit;
+
+  ShellCommands(ScriptRunner runner, Console console, Display display) {
+    this.runner = runner;
+    this.console = console;
+    this.display = display;
+  }
+
+  /// Runs a line that starts with a backslash. Prints and returns its error.
+  @Nullable SqlState run(String line, long number) {
+    String[] words = line.strip().replaceFirst("[\\s;]+$", "").split("\\s+", 2);
+    String argument = words.length == 1 ? "" : words[1];
+    try {
+      return dispatch(words[0].toLowerCase(Locale.ROOT), argument, number);
+    } catch (SqlException e) {
+      return fail(e.state(), words[0] + ": " + e.reasonAndDetail(), number);
+    } catch (IOException | InvalidPathException e) {
+      return fail(SqlState.INVALID_PARAMETER_VALUE, words[0] + ": " + describe(e), number);
+    }
+  }
+
+  private @Nullable SqlState dispatch(String name, String argument, long number)
+      throws IOException {
+    switch (name) {
+      case "\\d", "\\dt" -> {
+        return runner.run(argument.isEmpty() ? "SHOW TABLES" : "DESCRIBE " + argument, number);
+      }
+      case "\\di" -> {
+        return runner.run("SHOW INDEXES", number);
+      }
+      case "\\i", "\\include" -> {
+        return include(path(argument));
+      }
+      case "\\ir", "\\include_relative" -> {
+        return include(
+            files.isEmpty() ? path(argument) : files.getFirst().resolveSibling(path(argument)));
+      }
+      case "\\x" -> expand(argument);
+      case "\\timing" -> display.timing = toggle("Timing", argument, display.timing);
+      case "\\pset" -> set(argument.split("\\s+", 2));
+      case "\\echo" -> console.line(unquote(argument));
+      case "\\q", "\\quit" -> quit = true;
+      case "\\?", "\\h", "\\help" -> help();
+      default -> throw new SqlException(SqlState.SYNTAX_ERROR, "unknown command; \\? lists them");
+    }
+    return null;
+  }
+
+  private SqlState fail(SqlState state, String message, long number) {
+    console.error(message + " (line " + number + ", SQLSTATE " + state.code() + ")");
+    return state;
+  }
+
+  private static String describe(Exception failure) {
+    return switch (failure) {
+      case NoSuchFileException e -> "there is no file " + e.getFile();
+      case AccessDeniedException e -> "access denied: " + e.getFile();
+      case CharacterCodingException _ -> "the file is not valid UTF-8; convert it";
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+
+  private @Nullable SqlState include(Path file) throws IOException {
+    if (files.size() >= INCLUDE_DEPTH_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "scripts are nested more than " + INCLUDE_DEPTH_MAX + " deep");
+    }
+    files.push(file);
+    try (BufferedReader script = Files.newBufferedReader(file)) {
+      SqlState failure = runner.run(script);
+      if (failure != null) {
+        console.note("in " + file);
+      }
+      return failure;
+    } finally {
+      files.pop();
+      // As in psql, \q ends only the included script.
+      quit = false;
+    }
+  }
+
+  /// Reads a file name, which may be in single quotes or start with `~/`.
+  static Path path(String argument) {
+    String name = unquote(argument);
+    if (name.isEmpty()) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "give a file name");
+    }
+    return name.startsWith("~/")
+        ? Path.of(System.getProperty("user.home", "."), name.substring(2))
+        : Path.of(name);
+  }
+
+  private static String unquote(String text) {
+    return text.length() > 1 && text.startsWith("'") && text.endsWith("'")
+        ? text.substring(1, text.length() - 1).replace("''", "'")
+        : text;
+  }
+
+  private void set(String[] words) {
+    String value = words.length == 1 ? "" : words[1];
+    switch (words[0]) {
+      case "pager" -> display.paging = toggle("The pager", value, display.paging);
+      case "expanded", "x" -> expand(value);
+      default -> throw new SqlException(SqlState.SYNTAX_ERROR, "give pager or expanded");
+    }
+  }
+
+  private void expand(String argument) {
+    if (argument.equalsIgnoreCase("auto")) {
+      display.expanded = Expanded.AUTO;
+      console.note("Expanded display is used for wide results.");
+    } else {
+      boolean on = toggle("Expanded display", argument, display.expanded != Expanded.OFF);
+      display.expanded = on ? Expanded.ON : Expanded.OFF;
+    }
+  }
+
+  private boolean toggle(String subject, String argument, boolean current) {
+    boolean value =
+        switch (argument.toLowerCase(Locale.ROOT)) {
+          case "" -> !current;
+          case "on", "true", "yes", "1" -> true;
+          case "off", "false", "no", "0" -> false;
+          default ->
+              throw new SqlException(
+                  SqlState.INVALID_PARAMETER_VALUE, "give on or off, not '" + argument + "'");
+        };
+    console.note(subject + (value ? " is on." : " is off."));
+    return value;
+  }
+
+  private void help() {
+    console.table(
+        new Table("", "ll")
+            .row("\\d [NAME], \\di", "list the tables, describe one, or list the indexes")
+            .row("\\x [on|off|auto]", "show each column on its own line")
+            .row("\\timing [on|off]", "show the time of each statement")
+            .row("\\pset pager [on|off]", "page results that exceed the screen")
+            .row("\\i FILE, \\ir FILE", "run a script; \\ir looks beside the current one")
+            .row("\\echo TEXT", "print text")
+            .row("\\q", "quit"));
+  }
+}
