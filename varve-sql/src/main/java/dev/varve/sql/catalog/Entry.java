@@ -103,6 +103,9 @@ public record Entry(
     if (kind().isRelation() || kind() == EntryKind.SCHEMA) {
       names.add(new Catalog.Key(namespace, false, name()));
     }
+    if (kind() == EntryKind.EXTENSION) {
+      names.add(InstalledExtension.key(name()));
+    }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));
     }

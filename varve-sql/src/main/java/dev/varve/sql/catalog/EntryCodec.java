@@ -90,6 +90,7 @@ public final class EntryCodec {
       case Table table -> TableCodec.write(out, table);
       case DatabaseSettings settings -> settings.write(out);
       case Sequence sequence -> sequence.write(out);
+      case InstalledExtension extension -> out.number(1, extension.id()).text(2, extension.name());
       case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
       case View view ->
           out.number(1, view.id())
@@ -131,6 +132,7 @@ public final class EntryCodec {
       case TABLE -> TableCodec.read(in);
       case DATABASE -> DatabaseSettings.read(in);
       case SEQUENCE -> Sequence.read(in);
+      case EXTENSION -> new InstalledExtension(in.integer(1), in.text(2));
       case SCHEMA -> new Namespace(in.integer(1), in.text(2));
       case VIEW ->
           new View(

@@ -12,16 +12,17 @@ public enum EntryKind {
   ENUM,
   COMPOSITE,
   DOMAIN,
+  EXTENSION,
   DATABASE;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {
-    return this != SCHEMA && this != ENUM && this != DOMAIN && this != DATABASE;
+    return this == SEQUENCE || (isType() && this != ENUM && this != DOMAIN);
   }
 
   /// Returns whether the name is among those of types. A table's name is that of its row type.
   public boolean isType() {
-    return this != SCHEMA && this != SEQUENCE && this != DATABASE;
+    return this == TABLE || this == VIEW || this == MATERIALIZED_VIEW || isDeclaredType();
   }
 
   /// Returns whether the entry is a type and nothing else.

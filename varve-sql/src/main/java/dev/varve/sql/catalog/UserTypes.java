@@ -128,11 +128,12 @@ public final class UserTypes {
   }
 
   /// Returns the entry that a type's name means, or null if it is built in or unknown. PostgreSQL's
-  /// types come first. Varve's further aliases, such as `string`, yield to a user's type but not to
-  /// a table.
+  /// types come first. Varve's further aliases, such as `string`, and the types of extensions yield
+  /// to a user's type but not to a table.
   public static @Nullable Entry findEntry(Schema schema, TypeName name) {
     SqlType builtIn = name.schema() == null ? Types.find(name.name()) : null;
     if (builtIn != null
+        && ExtensionKind.of(builtIn) == null
         && (KEYWORDS.contains(name.name())
             || builtIn.definition().identity().name().equals(name.name()))) {
       return null;
@@ -144,8 +145,9 @@ public final class UserTypes {
   /// Resolves a type's name, given the entry that it means, if any.
   public static SqlType resolve(Schema schema, TypeName name, @Nullable Entry entry) {
     if (entry == null && name.schema() != null) {
-      // Extensions put their types, such as `vector`, into `public`.
-      if (name.schema().equals(Namespace.PUBLIC.name()) && name.name().equals("vector")) {
+      SqlType builtIn = Types.find(name.name());
+      ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);
+      if (extension != null && extension.home(schema).name().equals(name.schema())) {
         return new TypeName(null, name.name(), name.arguments(), name.array(), name.position())
             .builtIn();
       }

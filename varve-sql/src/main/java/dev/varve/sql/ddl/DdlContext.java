@@ -222,7 +222,9 @@ record DdlContext(
   /// Returns an entry's kind and name for a message.
   String describe(Entry entry) {
     String name =
-        schema().isOnPath(entry) ? Names.quote(entry.name()) : schema().qualifiedName(entry);
+        entry.kind() == EntryKind.EXTENSION || schema().isOnPath(entry)
+            ? Names.quote(entry.name())
+            : schema().qualifiedName(entry);
     return entry.kind().noun() + " " + name;
   }
 

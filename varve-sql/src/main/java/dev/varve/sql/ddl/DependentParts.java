@@ -27,7 +27,7 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   /// Returns whether an entry loses only some of its parts with another.
   static boolean canOutlive(Entry dependent, Entry target) {
     return dependent.definition() instanceof Domain domain
-        ? UserTypes.id(domain.base()) != target.id()
+        ? UserTypes.id(domain.base()) != target.id() && target.kind() != EntryKind.EXTENSION
         : dependent.kind() == EntryKind.TABLE || dependent.kind() == EntryKind.COMPOSITE;
   }
 
@@ -40,7 +40,9 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   }
 
   private boolean goes(Column column) {
-    return doomed.contains(UserTypes.id(column.type())) || names(column.generatedSql());
+    return doomed.contains(UserTypes.id(column.type()))
+        || doomed.contains(Extensions.providing(ddl.schema(), column.type()))
+        || names(column.generatedSql());
   }
 
   private boolean losesDefault(Column column) {

@@ -60,7 +60,10 @@ final class Drops {
     Set<Integer> survivors = new TreeSet<>();
     for (int i = 0; i < doomed.size(); i++) {
       Entry target = doomed.get(i);
-      for (int id : dependents(target).keySet()) {
+      for (int id :
+          target.kind() == EntryKind.EXTENSION
+              ? Extensions.users(ddl.schema(), target)
+              : dependents(target).keySet()) {
         Entry dependent = ddl.schema().entry(id);
         if (target.kind() != EntryKind.SCHEMA && DependentParts.canOutlive(dependent, target)) {
           survivors.add(id);

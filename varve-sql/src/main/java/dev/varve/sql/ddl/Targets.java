@@ -25,6 +25,9 @@ record Targets(DdlContext ddl) {
 
   /// Returns null only if the entry does not exist and `ifExists` is set.
   @Nullable Entry owned(Ddl.ObjectKind kind, Name name, boolean ifExists) {
+    if (kind == Ddl.ObjectKind.EXTENSION) {
+      return new Extensions(ddl).owned(name);
+    }
     String noun = kind.sql().toLowerCase(Locale.ROOT);
     boolean type = kind == Ddl.ObjectKind.TYPE || kind == Ddl.ObjectKind.DOMAIN;
     Schema schema = ddl.schema();

@@ -41,6 +41,9 @@ final class Builtins {
     Aggregates.addTo(this);
     ArrayFunctions.addTo(this);
     ValueFunctions.addTo(this);
+    UuidFunctions.addTo(this);
+    CryptoFunctions.addTo(this);
+    CitextFunctions.addTo(this);
     SeriesFunctions.addTo(this);
     Sampling.addTo(this);
     BitFunctions.addTo(this);

@@ -130,7 +130,7 @@ final class BytesFunctions {
     return HexFormat.of().formatHex(digest("MD5", bytes));
   }
 
-  private static byte[] digest(String algorithm, byte[] bytes) {
+  static byte[] digest(String algorithm, byte[] bytes) {
     try {
       return MessageDigest.getInstance(algorithm).digest(bytes);
     } catch (NoSuchAlgorithmException e) {

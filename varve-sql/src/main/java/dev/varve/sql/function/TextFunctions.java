@@ -95,7 +95,7 @@ final class TextFunctions {
     return a.text(index).codePoints();
   }
 
-  private static String translate(Arguments a) {
+  static String translate(Arguments a) {
     int[] from = codePoints(a, 1).toArray();
     int[] to = codePoints(a, 2).toArray();
     Map<Integer, Integer> replacements = new HashMap<>();
@@ -191,7 +191,7 @@ final class TextFunctions {
         : slice(repeat(a, fill, Math.ceilDiv(missing, length(fill))), 0, missing);
   }
 
-  private static String splitPart(Arguments a) {
+  static String splitPart(Arguments a) {
     if (a.integer(2) == 0) {
       throw Builtins.invalid("the field position must not be zero");
     }

@@ -68,6 +68,39 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// `CREATE EXTENSION`.
+  record CreateExtension(
+      Name name, boolean ifNotExists, @Nullable Name schema, @Nullable String version)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "CREATE EXTENSION";
+    }
+  }
+
+  /// `ALTER EXTENSION ... SET SCHEMA`, or `UPDATE` if the schema is null.
+  record AlterExtension(Name name, @Nullable Name schema, @Nullable String version)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "ALTER EXTENSION";
+    }
+  }
+
+  /// `DROP EXTENSION`.
+  record DropExtension(List<Name> names, boolean ifExists, boolean cascade)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "DROP EXTENSION";
+    }
+
+    @Override
+    public Name name() {
+      return names.getFirst();
+    }
+  }
+
   /// `REFRESH MATERIALIZED VIEW`.
   record Refresh(Name name, boolean concurrently, boolean withData) implements CatalogCommand {
     @Override

@@ -19,13 +19,17 @@ record CatalogParser(Tokens in, QueryParser queries) {
   private static final Set<String> ABSENT =
       Tokens.words(
           """
-          aggregate cast collation conversion database extension foreign function language operator
+          aggregate cast collation conversion database foreign function language operator
           policy procedure publication role routine rule server statistics subscription tablespace
           trigger user\
           """);
 
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Ddl statement() {
+    CatalogCommand extension = new ExtensionParser(in).statement();
+    if (extension != null) {
+      return new Ddl.OfCatalog(extension);
+    }
     if (in.at("create")) {
       return create();
     }

@@ -166,6 +166,7 @@ public sealed interface Ddl extends Statement {
     SCHEMA,
     MATERIALIZED_VIEW,
     SEQUENCE,
+    EXTENSION,
     TYPE,
     DOMAIN;
 

@@ -280,7 +280,10 @@ public record SqlType(
 
   /// Returns whether this is `text`, `varchar`, `char` or `name`.
   public boolean isString() {
-    return kind == Kind.TEXT || definition instanceof CharType || definition instanceof NameType;
+    return kind == Kind.TEXT
+        || definition instanceof CharType
+        || definition instanceof NameType
+        || definition instanceof CitextType;
   }
 
   /// Returns whether this is `json` or `jsonb`.

@@ -19,6 +19,7 @@ public final class Types {
           BitType.BIT,
           BitType.VARBIT,
           InetType.CIDR,
+          CitextType.CITEXT,
           InetType.INET,
           MacAddressType.MACADDR,
           MoneyType.MONEY,

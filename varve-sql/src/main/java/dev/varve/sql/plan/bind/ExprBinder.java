@@ -240,7 +240,7 @@ final class ExprBinder {
               SqlType.TEXT,
               "an operand of LIKE");
     }
-    return Scalars.test(op, texts);
+    return Scalars.test(TextOperands.ignoresCase(operands.getFirst()) ? Op.ILIKE : op, texts);
   }
 
   private Scalar signed(String sign, Scalar operand) {
@@ -378,6 +378,9 @@ final class ExprBinder {
     }
     if (args.size() == 1 && CAST_FUNCTIONS.contains(name) && (builtIn || name.equals("date"))) {
       return cast(args.getFirst(), new TypeName(name, List.of(), call.position()));
+    }
+    if (builtIn) {
+      TextOperands.addCaseFlag(name, args, this);
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
     return function(name, compares ? types.comparable(args, name) : args);

@@ -7,6 +7,7 @@ import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.CitextType;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
@@ -51,6 +52,27 @@ final class TextOperands {
             && (target.isNumeric() || target.kind() == SqlType.Kind.BOOLEAN)
         ? call("not_json_null", value, JSONB, a -> a.get(0).equals(Jsonb.NULL) ? null : a.get(0))
         : value;
+  }
+
+  /// Returns whether patterns match a value regardless of case.
+  static boolean ignoresCase(Scalar value) {
+    return value.type().isSame(CitextType.CITEXT);
+  }
+
+  /// Starts the flags of a regular expression function on `citext` with `i`.
+  static void addCaseFlag(String function, List<Scalar> args, ExprBinder exprs) {
+    if (args.isEmpty()
+        || !ignoresCase(args.getFirst())
+        || !function.matches("regexp_(match|matches|replace|split_to_.*)")) {
+      return;
+    }
+    int flags = function.equals("regexp_replace") ? 3 : 2;
+    Scalar flag = new Scalar.Constant("i", SqlType.TEXT);
+    if (args.size() == flags) {
+      args.add(flag);
+    } else if (args.size() == flags + 1 && args.getLast().type().isString()) {
+      args.add(exprs.operator("||", flag, args.removeLast()));
+    }
   }
 
   /// Returns the text that `LIKE` sees: `char(n)` with its padding, and a character for each byte.

@@ -1,0 +1,94 @@
+package dev.varve.sql.catalog;
+
+import dev.varve.sql.type.SqlType;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The PostgreSQL extensions that Varve has. Their types and functions are built in, so they can
+/// also be used without `CREATE EXTENSION`.
+public enum ExtensionKind {
+  CITEXT("citext", "1.8", "data type for case-insensitive character strings", "citext"),
+  PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
+  PGCRYPTO("pgcrypto", "1.4", "cryptographic functions"),
+  /// Always installed. It has an entry only to hold a comment.
+  PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
+  UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"),
+  VECTOR(
+      "vector",
+      "0.8.1",
+      "vector data type and ivfflat and hnsw access methods",
+      "vector",
+      "halfvec",
+      "sparsevec");
+
+  private final String sqlName;
+  private final String version;
+  private final String description;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The set is immutable.
+  private final Set<String> types;
+
+  ExtensionKind(String sqlName, String version, String description, String... types) {
+    this.sqlName = sqlName;
+    this.version = version;
+    this.description = description;
+    this.types = Set.of(types);
+  }
+
+  /// Returns the extension with this name, or null.
+  public static @Nullable ExtensionKind named(String name) {
+    return Stream.of(values()).filter(kind -> kind.sqlName.equals(name)).findAny().orElse(null);
+  }
+
+  /// Returns the extension that has a type or its elements, or null.
+  public static @Nullable ExtensionKind of(SqlType type) {
+    if (type.domain() != null) {
+      return null;
+    }
+    SqlType named = type.isArray() ? type.element() : type;
+    String name = named.definition().identity().name();
+    for (ExtensionKind kind : values()) {
+      if (kind.types.contains(name) && UserTypes.id(named) == 0) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the name in SQL.
+  public String sqlName() {
+    return sqlName;
+  }
+
+  /// Returns the version whose behaviour Varve has.
+  public String version() {
+    return version;
+  }
+
+  /// Returns the comment that a new installation has.
+  public String description() {
+    return description;
+  }
+
+  /// Returns the entry that records the installation, or null.
+  public @Nullable Entry find(Catalog catalog) {
+    return catalog.find(InstalledExtension.key(sqlName));
+  }
+
+  /// Returns the schema of the extension's objects, which is `public` unless it is installed in
+  /// another one.
+  public Namespace home(Schema schema) {
+    Entry entry = find(schema.catalog());
+    if (entry != null) {
+      return schema.namespace(entry);
+    }
+    Namespace usual = this == PLPGSQL ? null : schema.findNamespace(Namespace.PUBLIC.name());
+    return usual == null ? Namespace.PG_CATALOG : usual;
+  }
+
+  /// Returns whether a schema can qualify the names of extensions' functions and operator classes.
+  public static boolean isAnyIn(Schema schema, String name) {
+    return Stream.of(values()).anyMatch(kind -> kind.home(schema).name().equals(name));
+  }
+}

@@ -1,0 +1,156 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.error;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.InstalledExtension;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.syntax.CatalogCommand;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Executes the statements about extensions.
+record Extensions(DdlContext ddl) {
+  void create(CatalogCommand.CreateExtension create) {
+    Name name = create.name();
+    ExtensionKind kind = ExtensionKind.named(name.text());
+    if (kind == null) {
+      throw error(SqlState.FEATURE_NOT_SUPPORTED, "extension", name, "is not available")
+          .withHint(
+              Stream.of(ExtensionKind.values())
+                  .map(ExtensionKind::sqlName)
+                  .collect(Collectors.joining(", ", "Varve has ", ".")));
+    }
+    if (kind == ExtensionKind.PLPGSQL || kind.find(ddl.schema().catalog()) != null) {
+      if (!create.ifNotExists()) {
+        throw error(SqlState.DUPLICATE_OBJECT, "extension", name, "already exists");
+      }
+      ddl.skipExisting(SqlState.DUPLICATE_OBJECT, "extension", name);
+      return;
+    }
+    requireVersion(kind, create.version());
+    install(kind, home(name, create.schema()));
+  }
+
+  private Entry install(ExtensionKind kind, int namespace) {
+    Entry entry =
+        ddl.add(namespace, new InstalledExtension(ddl.editor().newId(), kind.sqlName()))
+            .withComment(Entry.SELF, kind.description());
+    ddl.put(entry);
+    return entry;
+  }
+
+  private int home(Name extension, @Nullable Name schema) {
+    if (schema != null && schema.text().equals(Namespace.PG_CATALOG.name())) {
+      Privileges.requireAdministrator(ddl.statement(), "put an extension into pg_catalog");
+      return Namespace.PG_CATALOG.id();
+    }
+    if (schema != null && schema.text().startsWith(Namespace.TEMPORARY)) {
+      throw error(SqlState.FEATURE_NOT_SUPPORTED, "extension", extension, "cannot be temporary");
+    }
+    return ddl.home(
+        new Name(schema == null ? null : schema.text(), extension.text(), extension.position()));
+  }
+
+  /// A version includes all that the earlier ones had, so those are accepted too.
+  private static void requireVersion(ExtensionKind kind, @Nullable String version) {
+    if (version != null
+        && (!version.matches("\\d{1,4}(\\.\\d{1,4}){0,3}")
+            || Arrays.compare(numbers(version), numbers(kind.version())) > 0)) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "extension %s has no version %s; the latest is %s"
+              .formatted(Names.quote(kind.sqlName()), Names.quote(version), kind.version()));
+    }
+  }
+
+  private static int[] numbers(String version) {
+    return Stream.of(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
+  }
+
+  void alter(CatalogCommand.AlterExtension alter) {
+    Entry entry = owned(alter.name());
+    ExtensionKind kind = requireNonNull(ExtensionKind.named(entry.name()));
+    if (alter.schema() == null) {
+      requireVersion(kind, alter.version());
+      ddl.statement()
+          .notice(
+              Notice.of(
+                  "version %s of extension %s is already installed"
+                      .formatted(Names.quote(kind.version()), Names.quote(entry.name()))));
+    } else if (kind == ExtensionKind.PLPGSQL) {
+      throw error(SqlState.FEATURE_NOT_SUPPORTED, "extension", alter.name(), "cannot be moved");
+    } else {
+      ddl.put(entry.withNamespace(home(alter.name(), alter.schema())));
+    }
+  }
+
+  void drop(CatalogCommand.DropExtension drop) {
+    List<Entry> targets = new ArrayList<>();
+    for (Name name : drop.names()) {
+      if (ExtensionKind.named(name.text()) == ExtensionKind.PLPGSQL) {
+        throw error(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, "extension", name, "is built in");
+      }
+      if (drop.ifExists() && find(name) == null) {
+        ddl.skipMissing("extension", name);
+      } else {
+        targets.add(owned(name));
+      }
+    }
+    new Drops(ddl, drop.cascade()).drop(targets);
+  }
+
+  private @Nullable Entry find(Name name) {
+    ExtensionKind kind = name.schema() == null ? ExtensionKind.named(name.text()) : null;
+    return kind == null ? null : kind.find(ddl.schema().catalog());
+  }
+
+  /// Returns an installed extension that the caller owns.
+  Entry owned(Name name) {
+    Entry entry = find(name);
+    if (entry == null && ExtensionKind.named(name.qualified()) == ExtensionKind.PLPGSQL) {
+      Privileges.requireAdministrator(ddl.statement(), "change a built-in extension");
+      return install(ExtensionKind.PLPGSQL, Namespace.PG_CATALOG.id());
+    }
+    if (entry == null) {
+      throw error(SqlState.UNDEFINED_OBJECT, "extension", name, "does not exist");
+    }
+    Privileges.requireOwner(ddl.statement(), entry);
+    return entry;
+  }
+
+  /// Returns the id of the installed extension that has a type, or 0.
+  static int providing(Schema schema, SqlType type) {
+    ExtensionKind kind = ExtensionKind.of(type);
+    Entry entry = kind == null ? null : kind.find(schema.catalog());
+    return entry == null ? 0 : entry.id();
+  }
+
+  /// Returns the ids of the entries that use an extension's types. They record no dependency,
+  /// because they may be older than the installation.
+  static List<Integer> users(Schema schema, Entry extension) {
+    return schema.catalog().entries().stream()
+        .filter(
+            entry ->
+                entry.definition() instanceof Domain domain
+                    ? providing(schema, domain.base()) == extension.id()
+                    : entry.definition().columns().stream()
+                        .anyMatch(column -> providing(schema, column.type()) == extension.id()))
+        .map(Entry::id)
+        .toList();
+  }
+}
