@@ -70,6 +70,9 @@ public final class Binder {
   /// The id of the innermost view that is being expanded, or 0.
   int view;
 
+  /// Set while a tree is bound in order to be written as text.
+  @Nullable Meanings meanings;
+
   private final Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);

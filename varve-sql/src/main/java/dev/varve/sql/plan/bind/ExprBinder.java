@@ -83,6 +83,14 @@ final class ExprBinder {
   }
 
   Scalar bind(Expr expr) {
+    Scalar value = valueOf(expr);
+    if (binder.meanings != null) {
+      binder.meanings.note(expr, scope, value);
+    }
+    return value;
+  }
+
+  private Scalar valueOf(Expr expr) {
     try {
       binder.countExpression();
       return switch (expr) {

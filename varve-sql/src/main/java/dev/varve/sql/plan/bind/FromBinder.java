@@ -43,6 +43,14 @@ final class FromBinder {
 
   /// Binds an entry; `preceding` holds the columns that a lateral entry may read.
   Source bind(Query.From from, Scope outer, List<Field> preceding) {
+    Source source = entry(from, outer, preceding);
+    if (binder.meanings != null) {
+      binder.meanings.note(from, source.fields);
+    }
+    return source;
+  }
+
+  private Source entry(Query.From from, Scope outer, List<Field> preceding) {
     return switch (from) {
       case Query.Named f -> named(f, outer);
       case Query.Derived f ->

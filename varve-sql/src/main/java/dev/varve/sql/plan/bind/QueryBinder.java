@@ -95,12 +95,17 @@ final class QueryBinder {
   }
 
   Relation body(Query.Body body, List<Query.Order> order, Scope scope) {
-    return switch (body) {
-      case Query.Select b -> new SelectBinder(binder, b, scope).bind(order);
-      case Query.Nested b -> sorted(bind(b.query(), scope), order, scope);
-      case Query.ValueRows b -> sorted(values(b, scope), order, scope);
-      case Query.SetOperation b -> sorted(setOperation(b, scope), order, scope);
-    };
+    Relation rows =
+        switch (body) {
+          case Query.Select b -> new SelectBinder(binder, b, scope).bind(order);
+          case Query.Nested b -> sorted(bind(b.query(), scope), order, scope);
+          case Query.ValueRows b -> sorted(values(b, scope), order, scope);
+          case Query.SetOperation b -> sorted(setOperation(b, scope), order, scope);
+        };
+    if (binder.meanings != null) {
+      binder.meanings.note(body, rows);
+    }
+    return rows;
   }
 
   private Relation sorted(Relation rows, List<Query.Order> order, Scope outer) {

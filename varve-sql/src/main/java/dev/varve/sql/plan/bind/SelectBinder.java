@@ -47,6 +47,9 @@ final class SelectBinder {
     scope.windows = windows;
     scope.sets = sets;
     list = SelectList.bind(select.items(), binder, scope);
+    if (binder.meanings != null) {
+      binder.meanings.note(select, scope);
+    }
   }
 
   Relation bind(List<Query.Order> order) {

@@ -1,0 +1,179 @@
+package dev.varve.sql.plan.deparse;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.plan.deparse.Term.Form;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.NameType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.Values;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Writes constants and casts, including the implicit casts that PostgreSQL shows.
+record Conversions(Schema schema, TypeContext session, Layout layout) {
+  private static final Pattern RELATIVE_TIME = Pattern.compile("(?i)now|today|tomorrow|yesterday");
+
+  static Term untyped(@Nullable String contents) {
+    return new Term(
+        contents == null ? "NULL" : quote(contents), SqlType.NULL, Form.UNTYPED, contents);
+  }
+
+  static String quote(String contents) {
+    if (contents.indexOf(Layout.BREAK) >= 0) {
+      throw new Unwritable();
+    }
+    return "'" + contents.replace("'", "''") + "'";
+  }
+
+  String name(SqlType type) {
+    if (UserTypes.id(type) != 0) {
+      return UserTypes.declaration(schema, type);
+    }
+    String name = PgType.of(type).format(PgType.modifier(type));
+    boolean bare = PgType.modifier(type) < 0;
+    return bare && name.matches("character(\\[])?")
+        ? name.replace("character", "bpchar")
+        : bare && name.matches("bit(\\[])?") ? name.replace("bit", "\"bit\"") : name;
+  }
+
+  Term constant(Object value, SqlType type) {
+    String text = Values.output(value, type, session);
+    boolean unsigned = !text.isEmpty() && Character.isDigit(text.charAt(0));
+    boolean bare =
+        (type.kind() == Kind.INTEGER && unsigned)
+            || (type.kind() == Kind.DECIMAL && unsigned && text.contains("."));
+    return new Term(
+        value instanceof Boolean ? value.toString() : bare ? text : quote(text) + "::" + name(type),
+        type,
+        Form.CONSTANT);
+  }
+
+  /// Gives a literal a type.
+  private Term read(Term term, SqlType type) {
+    String contents = term.literal();
+    if (contents != null && !type.isString() && !RELATIVE_TIME.matcher(contents).find()) {
+      try {
+        return constant(Casts.parse(contents, type, TypeContext.DEFAULT), type);
+      } catch (SqlException _) {
+        // Only a running statement can read this literal, so it keeps its spelling.
+      }
+    }
+    return new Term(term.text() + "::" + name(type), type, Form.CONSTANT);
+  }
+
+  /// Writes `CAST`, unless the value has the type already.
+  Term cast(Term term, SqlType type) {
+    if (term.isUntyped() && type.domain() == null) {
+      Term value = read(term, type.unconstrained());
+      return type.equals(value.type()) ? value : cast(value, type);
+    }
+    if (term.isUntyped()) {
+      return cast(read(term, type.unconstrained()), type);
+    }
+    if (term.type().equals(type)) {
+      return term;
+    }
+    String text = term.text();
+    if (term.form() == Form.CONSTANT
+        && term.type().equals(type.unconstrained())
+        && type.domain() == null) {
+      String label = "::" + name(term.type());
+      text = text.endsWith(label) ? text.substring(0, text.length() - label.length()) : text;
+    } else if (!layout.pretty || !term.isClosed()) {
+      text = "(" + text + ")";
+    }
+    boolean relabels = term.type().isString() || type.isString() || term.type().isArray();
+    return new Term(text + "::" + name(type), type, relabels ? Form.CLOSED : Form.CALL);
+  }
+
+  /// Converts a value to a type, whatever their modifiers.
+  Term implicit(Term term, SqlType type) {
+    if (type.kind() == Kind.NULL) {
+      return term;
+    }
+    return term.type().equals(type) || (term.type().domain() == null && same(term.type(), type))
+        ? term
+        : cast(term, type.domain() == null ? type.unconstrained() : type);
+  }
+
+  /// Gives an untyped value a type, and leaves other values alone.
+  Term adopt(Term term, SqlType type) {
+    return term.isUntyped() && type.kind() != Kind.NULL ? read(term, type.unconstrained()) : term;
+  }
+
+  private static boolean same(SqlType a, SqlType b) {
+    return a.isSame(b) && PgType.of(a).oid() == PgType.of(b).oid();
+  }
+
+  /// Converts an argument to its parameter. Integers keep their width, since Varve's functions take
+  /// `bigint` where PostgreSQL's take `integer`.
+  Term argument(Term term, SqlType parameter) {
+    SqlType own = term.type();
+    if (term.isUntyped()) {
+      return adopt(term, parameter.isInteger() ? SqlType.INTEGER : parameter);
+    }
+    boolean converts =
+        (own.isString() && parameter.kind() == Kind.TEXT)
+            || (own.isNumeric()
+                && parameter.isNumeric()
+                && !parameter.isInteger()
+                && !own.isFloat())
+            || (own.kind() == Kind.DATE && parameter.kind() == Kind.TIMESTAMPTZ);
+    return converts ? implicit(term, parameter.unconstrained()) : based(term);
+  }
+
+  /// Converts a value of a domain to the base type.
+  Term based(Term term) {
+    return term.type().domain() == null ? term : cast(term, term.type().unconstrained());
+  }
+
+  /// Converts an operand of a comparison or of arithmetic to what the operator for both takes.
+  Term operand(Term term, Term other) {
+    SqlType own = term.isUntyped() ? other.type() : term.type();
+    SqlType partner = other.isUntyped() ? own : other.type();
+    if (own.kind() == Kind.NULL) {
+      return adopt(term, SqlType.TEXT);
+    }
+    if (own.isString() && partner.isString()) {
+      boolean padded =
+          (own.isSame(CharType.CHAR) || partner.isSame(CharType.CHAR))
+              && !same(own, SqlType.TEXT)
+              && !same(partner, SqlType.TEXT);
+      return implicit(
+          term,
+          own.definition() instanceof NameType
+              ? own.unconstrained()
+              : padded ? CharType.CHAR : SqlType.TEXT);
+    }
+    if (own.isNumeric() && !own.isFloat() && partner.isFloat()) {
+      return implicit(term, SqlType.DOUBLE);
+    }
+    return own.isInteger() && partner.kind() == Kind.DECIMAL
+        ? implicit(term, SqlType.DECIMAL)
+        : based(adopt(term, own));
+  }
+
+  /// Returns the type that the alternatives of `CASE` or the like share. Among strings the first
+  /// type stays, since each converts to the others.
+  static SqlType common(List<Term> terms, SqlType bound) {
+    if (bound.isString() && bound.domain() == null) {
+      for (Term term : terms) {
+        if (term.type().isString()) {
+          return term.type().unconstrained();
+        }
+      }
+    }
+    return bound.kind() == Kind.NULL ? SqlType.TEXT : bound;
+  }
+
+  List<Term> unify(List<Term> terms, SqlType type) {
+    return terms.stream().map(term -> implicit(term, type)).toList();
+  }
+}

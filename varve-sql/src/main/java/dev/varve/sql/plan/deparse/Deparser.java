@@ -1,0 +1,121 @@
+package dev.varve.sql.plan.deparse;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.QueryText;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.plan.bind.Meanings;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TypeContext;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Writes stored SQL in PostgreSQL's canonical form, with the names that find its objects along the
+/// reader's search path.
+///
+/// The result is bound again as a check. A text that has no canonical form, or whose canonical form
+/// does not bind, is returned as it was written, with only its names qualified.
+///
+/// @param schema the reader's view of the catalog
+/// @param session decides the text of dates and times
+/// @param pretty whether to leave out redundant parentheses
+public record Deparser(
+    Schema schema, FunctionRegistry functions, TypeContext session, boolean pretty) {
+  /// Writes a check, an index predicate or another expression over the given columns.
+  public String expression(String sql, List<Column> columns) {
+    return expression(sql, columns, SqlType.NULL, false);
+  }
+
+  /// Writes a default or a generated value for a column of the given type.
+  public String value(String sql, List<Column> columns, SqlType target) {
+    return expression(sql, columns, target, false);
+  }
+
+  /// Writes a check of a domain.
+  public String check(String sql, Domain domain) {
+    return expression(sql, domain.value(), SqlType.NULL, true);
+  }
+
+  /// Writes an expression in an index's key, where anything but a call needs parentheses.
+  public String key(String sql, List<Column> columns) {
+    String text = expression(sql, columns);
+    return Identifiers.isCall(text) ? text : "(" + text + ")";
+  }
+
+  private String expression(String sql, List<Column> columns, SqlType target, boolean ofDomain) {
+    try {
+      Expr expr = Parser.parseExpression(sql);
+      Binder binder = Binder.forExpressions(schema.forStoredText(), functions);
+      ExprWriter writer = writer(sql, Meanings.of(binder, expr, columns));
+      writer.aliases.ofDomain = ofDomain;
+      String text = Layout.finish(writer.types.adopt(writer.write(expr), target).text());
+      var _ = Binder.forExpressions(schema, functions).resolve(text, columns);
+      return text;
+    } catch (Unwritable | SqlException _) {
+      return asWritten(sql, columns);
+    }
+  }
+
+  private String asWritten(String sql, List<Column> columns) {
+    try {
+      return QueryText.of(
+          schema, Binder.forExpressions(schema.forStoredText(), functions).resolve(sql, columns));
+    } catch (SqlException _) {
+      // It calls a function that the application has not registered.
+      return sql;
+    }
+  }
+
+  /// Writes the query of a view or materialized view, with a semicolon.
+  public String view(Entry view) {
+    StoredQuery stored = requireNonNull(view.query());
+    List<String> names = view.definition().columns().stream().map(Column::name).toList();
+    try {
+      Query query = (Query) Parser.parse(stored.sql()).statement();
+      ExprWriter writer = writer(stored.sql(), Meanings.of(binder(), query, stored));
+      String text = Layout.finish(new QueryWriter(writer, names, true).write(query));
+      var _ = binder().resolve(text);
+      return text + ";";
+    } catch (Unwritable | SqlException _) {
+      return asWritten(stored, names) + ";";
+    }
+  }
+
+  /// The view's columns may have other names than those of the query, so they become aliases.
+  private String asWritten(StoredQuery stored, List<String> names) {
+    String text;
+    try {
+      text = QueryText.of(schema, stored.exact() ? stored : binder().refine(stored));
+      List<ResultColumn> own = binder().bind(Parser.parse(text).statement()).columns();
+      if (own.stream().map(ResultColumn::name).toList().equals(names)) {
+        return " " + text;
+      }
+    } catch (SqlException _) {
+      return " " + QueryText.of(schema, stored);
+    }
+    String columns = names.stream().map(Spelling::name).collect(Collectors.joining(", "));
+    return " SELECT %s\n   FROM (%s) query(%s)".formatted(columns, text, columns);
+  }
+
+  private Binder binder() {
+    return new Binder(schema, functions, List.of());
+  }
+
+  private ExprWriter writer(String sql, Meanings meanings) {
+    return new ExprWriter(
+        sql, meanings, functions, new Conversions(schema, session, new Layout(pretty)));
+  }
+}
