@@ -24,6 +24,7 @@ class ArchitectureTest {
           "catalog",
           "txn",
           "function",
+          "term",
           "storage",
           "table",
           "plan",

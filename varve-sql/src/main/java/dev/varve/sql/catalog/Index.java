@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /// An index. The primary key is the index whose space holds the rows.
 ///
-/// @param kind [#ORDERED] or the name of a registered index kind
+/// @param kind [#ORDERED], [#INVERTED] or the name of a registered index kind
 /// @param columns positions in the table, or [#EXPRESSION]
 /// @param ready false during an online build, when writers maintain the index but queries ignore it
 public record Index(
@@ -27,6 +27,9 @@ public record Index(
     Deferral deferral) {
   /// The kind of the built-in index.
   public static final String ORDERED = "btree";
+
+  /// The kind of the built-in inverted index. No registered kind can have this name.
+  public static final String INVERTED = "<inverted>";
 
   /// Stands in [#columns] for a part of the key that is computed.
   public static final int EXPRESSION = -2;
@@ -122,6 +125,16 @@ public record Index(
   /// Returns whether the index supports range scans in column order.
   public boolean isOrdered() {
     return kind.equals(ORDERED);
+  }
+
+  /// Returns whether this is the built-in inverted index.
+  public boolean isInverted() {
+    return kind.equals(INVERTED);
+  }
+
+  /// Returns the name that follows `USING`.
+  public String method() {
+    return shape.method() == null ? kind : shape.method();
   }
 
   /// Returns a copy with another name.

@@ -9,20 +9,25 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The optional clauses of an ordered index. A *part* is a position in [Index#columns].
+/// The optional clauses of an index. A *part* is a position in [Index#columns].
 ///
 /// @param expressions by part
 /// @param nullsLow the parts in which null sorts below all values instead of above them
 /// @param included the table positions of the `INCLUDE` columns
 /// @param predicate the `WHERE` condition of a partial index
+/// @param method the declared access method, if the index's kind has another name
+/// @param classes the declared operator classes, by part
 public record IndexShape(
     Map<Integer, Expression> expressions,
     Set<Integer> nullsLow,
     boolean nullsNotDistinct,
     List<Integer> included,
-    @Nullable String predicate) {
+    @Nullable String predicate,
+    @Nullable String method,
+    Map<Integer, String> classes) {
   /// No optional clause.
-  public static final IndexShape PLAIN = new IndexShape(Map.of(), Set.of(), false, List.of(), null);
+  public static final IndexShape PLAIN =
+      new IndexShape(Map.of(), Set.of(), false, List.of(), null, null, Map.of());
 
   /// A computed part of the key.
   public record Expression(String sql, SqlType type) {}
@@ -32,6 +37,18 @@ public record IndexShape(
     expressions = Map.copyOf(expressions);
     nullsLow = Set.copyOf(nullsLow);
     included = List.copyOf(included);
+    classes = Map.copyOf(classes);
+  }
+
+  /// Returns whether there is no clause besides the access method and operator classes.
+  public boolean isPlain() {
+    return equals(PLAIN.using(method, classes));
+  }
+
+  /// Returns a copy with another access method and operator classes.
+  public IndexShape using(@Nullable String newMethod, Map<Integer, String> newClasses) {
+    return new IndexShape(
+        expressions, nullsLow, nullsNotDistinct, included, predicate, newMethod, newClasses);
   }
 
   /// Returns the text of the key's expressions and of the predicate.
@@ -43,7 +60,8 @@ public record IndexShape(
 
   /// Returns a copy with other included columns.
   public IndexShape withIncluded(List<Integer> value) {
-    return new IndexShape(expressions, nullsLow, nullsNotDistinct, value, predicate);
+    return new IndexShape(
+        expressions, nullsLow, nullsNotDistinct, value, predicate, method, classes);
   }
 
   /// Returns a copy with other expressions and another predicate.
@@ -55,6 +73,8 @@ public record IndexShape(
         nullsLow,
         nullsNotDistinct,
         included,
-        predicate == null ? null : change.apply(new Expression(predicate, SqlType.BOOLEAN)).sql());
+        predicate == null ? null : change.apply(new Expression(predicate, SqlType.BOOLEAN)).sql(),
+        method,
+        classes);
   }
 }

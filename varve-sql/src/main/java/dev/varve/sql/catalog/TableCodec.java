@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// The stored form of a table, described in `docs/format/sql.md`.
 public final class TableCodec {
   private record Part(
-      int column, boolean descending, boolean nullsLow, IndexShape.@Nullable Expression computed) {}
+      int column,
+      boolean descending,
+      boolean nullsLow,
+      IndexShape.@Nullable Expression computed,
+      @Nullable String operatorClass) {}
 
   private TableCodec() {}
 
@@ -120,7 +124,8 @@ public final class TableCodec {
                     .record(
                         4,
                         shape.expressions().get(i),
-                        (o, e) -> o.text(1, e.sql()).type(2, e.type())))
+                        (o, e) -> o.text(1, e.sql()).type(2, e.type()))
+                    .text(5, shape.classes().get(i)))
         .records(
             7,
             new TreeMap<>(index.options()).entrySet(),
@@ -130,7 +135,8 @@ public final class TableCodec {
         .numbers(10, shape.included())
         .text(11, shape.predicate())
         .choice(12, index.origin(), Index.Origin.UNKNOWN)
-        .choice(13, index.deferral(), Deferral.NOT_DEFERRABLE);
+        .choice(13, index.deferral(), Deferral.NOT_DEFERRABLE)
+        .text(14, shape.method());
   }
 
   private static Index readIndex(Reader in) {
@@ -138,7 +144,11 @@ public final class TableCodec {
     List<Boolean> descending = new ArrayList<>();
     Set<Integer> nullsLow = new HashSet<>();
     Map<Integer, IndexShape.Expression> expressions = new HashMap<>();
+    Map<Integer, String> classes = new HashMap<>();
     for (Part part : in.records(6, TableCodec::readPart)) {
+      if (part.operatorClass() != null) {
+        classes.put(columns.size(), part.operatorClass());
+      }
       if (part.nullsLow()) {
         nullsLow.add(columns.size());
       }
@@ -159,7 +169,14 @@ public final class TableCodec {
         in.records(7, e -> Map.entry(e.text(1), e.text(2))).stream()
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)),
         !in.flag(8),
-        new IndexShape(expressions, nullsLow, in.flag(9), in.integers(10), in.optionalText(11)),
+        new IndexShape(
+            expressions,
+            nullsLow,
+            in.flag(9),
+            in.integers(10),
+            in.optionalText(11),
+            in.optionalText(14),
+            classes),
         in.choice(12, Index.Origin.UNKNOWN),
         in.choice(13, Deferral.NOT_DEFERRABLE));
   }
@@ -169,7 +186,8 @@ public final class TableCodec {
         in.integer(1),
         in.flag(2),
         in.flag(3),
-        in.optionalRecord(4, e -> new IndexShape.Expression(e.text(1), e.type(2))));
+        in.optionalRecord(4, e -> new IndexShape.Expression(e.text(1), e.type(2))),
+        in.optionalText(5));
   }
 
   private static void writeForeignKey(Writer out, ForeignKey key) {

@@ -20,6 +20,7 @@ public final class TableSql {
       String nulls = index.nullsFirst(i) ? " NULLS FIRST" : " NULLS LAST";
       parts.add(
           part(table, index, i)
+              + (index.shape().classes().containsKey(i) ? " " + index.shape().classes().get(i) : "")
               + (index.descending().get(i) ? " DESC" : "")
               + (index.shape().nullsLow().contains(i) ? nulls : ""));
     }
@@ -34,7 +35,7 @@ public final class TableSql {
         + " ON "
         + tableName
         + " USING "
-        + Parser.quote(index.kind())
+        + Parser.quote(index.method())
         + parts
         + included(table, index)
         + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")

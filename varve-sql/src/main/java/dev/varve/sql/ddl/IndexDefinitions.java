@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates and checks the definitions of a draft's indexes, primary key and unique constraints.
 record IndexDefinitions(TableDraft draft) {
-  /// Operator classes of `btree`. Text is ordered by code point, so they all keep its order.
-  private static final String ORDERED_CLASSES =
-      "(text|varchar|bpchar)_pattern_ops|(int[248]|float[48]|numeric|bool|text|varchar|bpchar|name"
-          + "|bytea|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|enum|inet|oid)_ops";
 
   private static final Map<String, String> VECTOR_METRICS =
       Map.of("vector_l2_ops", "l2", "vector_cosine_ops", "cosine", "vector_ip_ops", "dot");
@@ -194,17 +190,31 @@ record IndexDefinitions(TableDraft draft) {
       throw new SqlException(
           SqlState.TOO_MANY_COLUMNS, "an index may have at most " + Table.COLUMNS_MAX + " columns");
     }
-    String kind = kind(create);
     IndexShape shape = shape(create);
-    Map<String, String> options =
-        kind.equals(Index.ORDERED)
-            ? TableOptions.withoutHints(create.options())
-            : new HashMap<>(create.options());
-    parts.forEach(part -> applyOperatorClass(kind, part.operatorClass(), options));
     List<Integer> positions =
         parts.stream()
             .map(part -> part.expression() == null ? draft.position(part.name()) : Index.EXPRESSION)
             .toList();
+    String kind = create.kind();
+    Map<String, String> options = new HashMap<>(create.options());
+    Map<Integer, String> classes = new HashMap<>();
+    for (int i = 0; i < parts.size(); i++) {
+      Name operatorClass = parts.get(i).operatorClass();
+      if (operatorClass != null) {
+        classes.put(i, IndexMethods.className(draft.ddl.schema(), operatorClass));
+      }
+    }
+    if (IndexMethods.has(draft.ddl, kind)) {
+      IndexShape.Expression first = shape.expressions().get(0);
+      SqlType type = first == null ? draft.columns.get(positions.getFirst()).type() : first.type();
+      options = IndexMethods.withoutHints(kind, options);
+      kind = IndexMethods.kind(kind, type, classes.get(0));
+      shape = shape.using(kind.equals(create.kind()) ? null : create.kind(), classes);
+    } else {
+      for (Ddl.IndexColumn part : parts) {
+        applyOperatorClass(kind, part.operatorClass(), options);
+      }
+    }
     String name =
         name(create.name(), parts.stream().map(part -> part.name().text()).toList(), shape, suffix);
     Space space = role == Index.Role.PRIMARY ? draft.space : draft.indexSpace(kind);
@@ -222,13 +232,6 @@ record IndexDefinitions(TableDraft draft) {
             shape,
             origin,
             deferral));
-  }
-
-  /// An ordered index finds everything that PostgreSQL's `hash` finds.
-  private String kind(Ddl.CreateIndex create) {
-    return create.kind().equals("hash") && !draft.ddl.editor().hasIndexKind("hash")
-        ? Index.ORDERED
-        : create.kind();
   }
 
   private IndexShape shape(Ddl.CreateIndex create) {
@@ -249,7 +252,9 @@ record IndexDefinitions(TableDraft draft) {
         nullsLow,
         create.unique() && create.nullsNotDistinct(),
         create.included().stream().map(draft::position).toList(),
-        create.predicate() == null ? null : draft.expression(create.predicate()));
+        create.predicate() == null ? null : draft.expression(create.predicate()),
+        null,
+        Map.of());
   }
 
   private IndexShape.Expression typed(String sql) {
@@ -266,7 +271,7 @@ record IndexDefinitions(TableDraft draft) {
 
   private static void applyOperatorClass(
       String kind, @Nullable Name name, Map<String, String> options) {
-    if (name == null || (kind.equals(Index.ORDERED) && name.text().matches(ORDERED_CLASSES))) {
+    if (name == null) {
       return;
     }
     String metric = kind.equals("vector") ? VECTOR_METRICS.get(name.text()) : null;
@@ -307,11 +312,14 @@ record IndexDefinitions(TableDraft draft) {
     if (IntStream.range(0, draft.columns.size())
         .anyMatch(i -> draft.columns.get(i).isVirtual() && draft.uses(index, i))) {
       problem = "an index cannot use a virtual column; declare it STORED";
+    } else if (index.isInverted()) {
+      problem =
+          index.shape().included().isEmpty()
+              ? null
+              : "a " + index.method() + " index cannot have INCLUDE";
     } else if (!index.isOrdered()) {
-      if (index.unique()
-          || index.descending().contains(true)
-          || !index.shape().equals(IndexShape.PLAIN)) {
-        problem = "only a btree index can be unique, descending or partial, or have expressions";
+      if (index.unique() || index.descending().contains(true) || !index.shape().isPlain()) {
+        problem = "this kind of index cannot be unique, descending or partial, or have expressions";
       } else {
         draft.ddl.statement().indexKind(index).validate(table, index);
       }
@@ -323,6 +331,9 @@ record IndexDefinitions(TableDraft draft) {
     }
     if (problem != null) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);
+    }
+    if (IndexMethods.has(draft.ddl, index.method())) {
+      IndexMethods.validate(table, index);
     }
     return index;
   }

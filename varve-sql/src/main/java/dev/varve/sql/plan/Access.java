@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.IndexSearch;
+import dev.varve.sql.table.InvertedSearch;
 import dev.varve.sql.table.KeyLookup;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.WholeTable;
@@ -147,6 +148,15 @@ public sealed interface Access {
 
   /// An end of a range on the column after the prefix.
   record Bound(Scalar value, boolean inclusive) {}
+
+  /// Asks an inverted index for rows that may satisfy several conditions, each with one operand.
+  record Terms(Index index, List<InvertedSearch.Probe> probes, List<Scalar> operands)
+      implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new InvertedSearch(table, index, probes);
+    }
+  }
 
   /// Asks a plug-in index for rows that may satisfy `function(column, operands...)`.
   record Search(Index index, String function, List<Scalar> operands) implements Access {

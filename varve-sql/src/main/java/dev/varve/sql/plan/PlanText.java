@@ -1,5 +1,6 @@
 package dev.varve.sql.plan;
 
+import dev.varve.sql.table.InvertedSearch;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,6 +127,14 @@ public final class PlanText {
       case Access.Full _ -> "Table Scan" + table;
       case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
       case Access.Combined a -> "Index Search" + table + combined(a);
+      case Access.Terms a ->
+          "Index Search"
+              + table
+              + " using "
+              + a.index().name()
+              + a.probes().stream()
+                  .map(InvertedSearch.Probe::operator)
+                  .collect(Collectors.joining(", ", " for ", ""));
       case Access.Search a ->
           "Index Search" + table + " using " + a.index().name() + " for " + a.function();
       case Access.Range a ->
@@ -142,8 +151,11 @@ public final class PlanText {
     StringJoiner names = new StringJoiner(", ", " using ", "").setEmptyValue("");
     for (Access filter : access.filters()) {
       names.add(
-          (filter instanceof Access.Range range ? range.index() : ((Access.Search) filter).index())
-              .name());
+          switch (filter) {
+            case Access.Range range -> range.index().name();
+            case Access.Terms terms -> terms.index().name();
+            default -> ((Access.Search) filter).index().name();
+          });
     }
     return names
         + (access.ranking() == null ? "" : " ranked by " + access.ranking().index().name());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Values;
@@ -83,6 +84,9 @@ final class IndexKeys {
   /// Returns the keys of a row's entries in a secondary index. The row key is appended unless the
   /// rest is unique at all times.
   Collection<byte[]> entries(StatementContext context, @Nullable Object[] row, byte[] rowKey) {
+    if (index.isInverted()) {
+      return termEntries(source(context, row), rowKey);
+    }
     if (!index.isOrdered()) {
       Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
       @Nullable Object[] values = Keys.pick(row, positions);
@@ -101,6 +105,19 @@ final class IndexKeys {
         mustDiffer(source) && !index.deferral().deferrable() ? key : Keys.concat(key, rowKey));
   }
 
+  private Collection<byte[]> termEntries(@Nullable Object @Nullable [] source, byte[] rowKey) {
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    for (int i = 0; source != null && i < positions.size(); i++) {
+      int part = i;
+      Object value = source[positions.get(part)];
+      if (value != null) {
+        TermClasses.of(table, index, part)
+            .terms(value, term -> keys.add(Keys.concat(TermSearch.key(index, part, term), rowKey)));
+      }
+    }
+    return keys;
+  }
+
   /// Returns whether two versions of a row have different entries.
   boolean differ(StatementContext context, @Nullable Object[] old, @Nullable Object[] row) {
     @Nullable Object[] before = source(context, old);
@@ -110,6 +127,6 @@ final class IndexKeys {
     }
     return TableRows.differ(before, after, positions)
         || (!index.isOrdered()
-            && !Arrays.deepEquals(Keys.pick(old, positions), Keys.pick(row, positions)));
+            && !Arrays.deepEquals(Keys.pick(before, positions), Keys.pick(after, positions)));
   }
 }

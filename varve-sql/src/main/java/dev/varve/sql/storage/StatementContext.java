@@ -354,7 +354,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return row;
   }
 
-  private RowCursor cursor(Table table, Entries entries, int[] columns) {
+  RowCursor cursor(Table table, Entries entries, int[] columns) {
     transaction.observe(table.space());
     RowCursor cursor =
         new RowCursor(

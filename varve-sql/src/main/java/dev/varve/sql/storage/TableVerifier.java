@@ -63,7 +63,9 @@ public final class TableVerifier {
   /// Returns nothing for an index that needs a missing plugin.
   private Stream<IndexKeys> checkable(Table table, Index index) {
     try {
-      if (!index.isOrdered() && context.indexKind(index) instanceof DerivedKind derived) {
+      if (!index.isOrdered()
+          && !index.isInverted()
+          && context.indexKind(index) instanceof DerivedKind derived) {
         derived.requireAvailable(index);
       }
       return Stream.of(

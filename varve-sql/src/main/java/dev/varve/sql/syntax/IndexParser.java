@@ -68,9 +68,11 @@ final class IndexParser {
     tables.collation();
     Name operatorClass = null;
     if (in.atName() && !in.at("nulls")) {
-      in.acceptAny("pg_catalog", "public");
-      in.accept(".");
-      operatorClass = in.name();
+      operatorClass = in.tableName();
+      if (in.at("(")) {
+        // Parameters of operator classes only tune PostgreSQL's own pages.
+        var _ = tables.optionList();
+      }
     }
     boolean descending = !in.accept("asc") && in.accept("desc");
     boolean nullsFirst = in.accept("nulls", "first") || (!in.accept("nulls", "last") && descending);

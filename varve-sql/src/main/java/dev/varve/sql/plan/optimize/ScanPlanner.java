@@ -87,7 +87,7 @@ final class ScanPlanner {
     List<Access> filters = filters(best);
     boolean worthwhile =
         filters.size() > 1
-            && filters.stream().anyMatch(Access.Search.class::isInstance)
+            && !filters.stream().allMatch(Access.Range.class::isInstance)
             && filters.stream().allMatch(filter -> Scalars.columns(filter.operands()).isEmpty());
     return worthwhile
         ? finish(
@@ -122,7 +122,7 @@ final class ScanPlanner {
     for (Index index : scan.table().accessPaths()) {
       Candidate candidate = index.isOrdered() ? range(index) : search(index);
       Access access = candidate == null ? null : access(candidate);
-      if (access instanceof Access.Search) {
+      if (access instanceof Access.Search || access instanceof Access.Terms) {
         filters.add(access);
       } else if (access instanceof Access.Range r
           && r.operands().size() > r.zones().size()
@@ -172,6 +172,9 @@ final class ScanPlanner {
     if (bound == null || !Implication.holds(conditions, bound.predicate())) {
       return null;
     }
+    if (index.isInverted()) {
+      return terms(index, bound.key());
+    }
     List<Var> key = new ArrayList<>();
     for (Scalar part : bound.key()) {
       key.add(part instanceof Var column ? column : estimates.computed.column(part, goal));
@@ -220,7 +223,18 @@ final class ScanPlanner {
         rows);
   }
 
+  private @Nullable Candidate terms(Index index, List<? extends Scalar> key) {
+    Access access = new TermPlanner(scan, index, key).access(conditions);
+    double rows = tableRows * SEARCH_SELECTIVITY;
+    return access == null
+        ? null
+        : finish(access, rows, SEEK_COST + rows * GET_COST, false, conditions);
+  }
+
   private @Nullable Candidate search(Index index) {
+    if (index.isInverted()) {
+      return terms(index, index.columns().stream().map(scan.columns()::get).toList());
+    }
     DerivedKind derived = context.derivedKind(index.kind());
     if (derived != null) {
       return derivedSearch(index, derived);

@@ -1,0 +1,148 @@
+package dev.varve.sql.ddl;
+
+import static dev.varve.sql.ddl.DdlContext.error;
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.term.TermClass;
+import dev.varve.sql.term.TermClasses;
+import dev.varve.sql.type.InetType;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Serves PostgreSQL's access methods and operator classes with Varve's kinds of index.
+final class IndexMethods {
+  private static final Set<String> METHODS =
+      Set.of("btree", "hash", "brin", "gin", "gist", "spgist");
+
+  /// The types after which operator classes are named.
+  private static final String TYPES =
+      "(int[248]|float[48]|numeric|money|bool|text|varchar|bpchar|char|name|citext|bytea|bit|varbit"
+          + "|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|record|enum|range"
+          + "|inet|cidr|macaddr|oid|tsvector|tsquery)";
+
+  /// The operator classes that an ordered index serves, by method. None changes what it finds.
+  private static final Map<String, String> ORDERED_CLASSES =
+      Map.of(
+          "btree", TYPES + "(_pattern)?_ops",
+          "hash", TYPES + "(_pattern)?_ops",
+          "brin", TYPES + "_(minmax|minmax_multi|bloom|inclusion)_ops",
+          "gist", "(inet|range)_ops",
+          "spgist", "(inet|range|text)_ops");
+
+  /// Storage parameters of the methods, which cannot change a result.
+  private static final Set<String> HINTS =
+      Set.of(
+          "fastupdate", "gin_pending_list_limit", "pages_per_range", "autosummarize", "buffering");
+
+  /// An inverted index numbers its parts in a byte.
+  private static final int INVERTED_PARTS_MAX = 32;
+
+  private IndexMethods() {}
+
+  /// Returns whether a name after `USING` is one of these methods. A registered kind comes first.
+  static boolean has(DdlContext ddl, String method) {
+    return METHODS.contains(method) && !ddl.editor().hasIndexKind(method);
+  }
+
+  /// Returns the kind of index that serves a method for the type and class of the first part.
+  static String kind(String method, SqlType type, @Nullable String operatorClass) {
+    if (method.equals("gin") || TermClasses.find(method, operatorClass, type) != null) {
+      return Index.INVERTED;
+    }
+    return method.endsWith("gist") && type.kind() == SqlType.Kind.POINT ? "spatial" : Index.ORDERED;
+  }
+
+  /// Returns the options that have an effect.
+  static Map<String, String> withoutHints(String method, Map<String, String> options) {
+    Map<String, String> rest = TableOptions.withoutHints(options);
+    rest.keySet().removeIf(name -> !method.equals(Index.ORDERED) && HINTS.contains(name));
+    return rest;
+  }
+
+  /// Returns the name of an operator class without its schema.
+  static String className(Schema schema, Name name) {
+    if (name.schema() != null
+        && !schema.namespace(name.schema(), name.position()).equals(Namespace.PG_CATALOG)
+        && !ExtensionKind.isAnyIn(schema, name.schema())) {
+      throw error(SqlState.UNDEFINED_OBJECT, "operator class", name, "does not exist");
+    }
+    return name.text();
+  }
+
+  /// Checks an index of one of these methods against its table.
+  static void validate(Table table, Index index) {
+    String method = index.method();
+    if (!method.equals(Index.ORDERED)
+        && (index.unique()
+            || index.descending().contains(true)
+            || !index.shape().nullsLow().isEmpty())) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a " + method + " index cannot be unique or have an order");
+    }
+    if (index.isInverted() && index.columns().size() > INVERTED_PARTS_MAX) {
+      throw new SqlException(
+          SqlState.TOO_MANY_COLUMNS,
+          "a " + method + " index may have at most " + INVERTED_PARTS_MAX + " columns");
+    }
+    if (index.isInverted() && !index.options().isEmpty()) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "a "
+              + method
+              + " index has no option "
+              + Names.quote(index.options().keySet().iterator().next()));
+    }
+    for (int part = 0; part < index.columns().size(); part++) {
+      validatePart(index, index.type(table, part), index.shape().classes().get(part));
+    }
+  }
+
+  private static void validatePart(Index index, SqlType type, @Nullable String name) {
+    String method = index.method();
+    TermClass terms = TermClasses.find(method, name, type);
+    if (terms != null && !terms.accepts(type)) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH,
+          "operator class "
+              + Names.quote(requireNonNull(terms.name(method)))
+              + " does not accept data type "
+              + type);
+    }
+    boolean served =
+        index.isInverted()
+            ? terms != null
+            : index.isOrdered()
+                ? isOrdered(method, type, name)
+                : name == null || name.matches("(quad_|kd_)?point_ops");
+    if (!served) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT,
+          (name == null
+                  ? "data type " + type + " has no default operator class"
+                  : "operator class " + Names.quote(name) + " does not exist")
+              + " for access method "
+              + Names.quote(method));
+    }
+  }
+
+  private static boolean isOrdered(String method, SqlType type, @Nullable String name) {
+    if (name != null) {
+      return name.matches(ORDERED_CLASSES.getOrDefault(method, ""));
+    }
+    return !method.endsWith("gist")
+        || type.name().endsWith("range")
+        || (method.equals("spgist") && (type.isString() || type.definition() instanceof InetType));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.varve.sql.term;
+
+import dev.varve.kv.KeyWriter;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.DataType;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// `array_ops`: each element that is not null is a term. An empty array has the empty term.
+final class ArrayTerms implements TermClass {
+  private static final Set<String> OPERATORS = Set.of("@>", "<@", "&&", "=");
+  private static final byte[] EMPTY = {};
+
+  @Override
+  public @Nullable String name(String method) {
+    return method.equals("gin") ? "array_ops" : null;
+  }
+
+  @Override
+  public boolean accepts(SqlType type) {
+    return type.isArray() && type.element().kind() != SqlType.Kind.VECTOR;
+  }
+
+  @Override
+  public void terms(Object value, Consumer<byte[]> out) {
+    ArrayValue array = (ArrayValue) value;
+    if (array.size() == 0) {
+      out.accept(EMPTY);
+    }
+    elements(array).forEach(out);
+  }
+
+  private static Stream<byte[]> elements(ArrayValue array) {
+    DataType type = array.type().element().definition();
+    return array.elements().stream()
+        .filter(Objects::nonNull)
+        .map(
+            element -> {
+              KeyWriter key = new KeyWriter();
+              type.writeKey(key, element);
+              return key.toByteArray();
+            });
+  }
+
+  /// Elements of the two types must have the same key encoding.
+  @Override
+  public boolean supports(String operator, SqlType indexed, SqlType operand) {
+    if (!OPERATORS.contains(operator) || !operand.isArray()) {
+      return false;
+    }
+    SqlType a = indexed.element();
+    SqlType b = operand.element();
+    return a.isSame(b)
+        || (a.isInteger() && b.isInteger())
+        || (a.kind() == SqlType.Kind.TEXT && b.kind() == SqlType.Kind.TEXT);
+  }
+
+  @Override
+  public TermQuery query(String operator, Object operand, FunctionContext context) {
+    List<TermQuery> terms = new ArrayList<>();
+    elements((ArrayValue) operand).forEach(term -> terms.add(new TermQuery.Term(term)));
+    if (operator.equals("<@") || (operator.equals("=") && ((ArrayValue) operand).size() == 0)) {
+      terms.add(new TermQuery.Term(EMPTY));
+    }
+    return operator.equals("@>") || operator.equals("=")
+        ? TermQuery.all(terms)
+        : TermQuery.any(terms);
+  }
+}

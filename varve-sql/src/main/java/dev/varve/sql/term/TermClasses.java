@@ -1,0 +1,38 @@
+package dev.varve.sql.term;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operator classes of the inverted index.
+public final class TermClasses {
+  /// All classes.
+  public static final List<TermClass> ALL =
+      List.of(
+          // One on each line.
+          new ArrayTerms(), new JsonbTerms(true), new JsonbTerms(false));
+
+  private TermClasses() {}
+
+  /// Returns the class with a name, or else the default one of a type; null if there is none.
+  public static @Nullable TermClass find(String method, @Nullable String name, SqlType type) {
+    for (TermClass each : ALL) {
+      String own = each.name(method);
+      if (own != null
+          && (name == null ? each.isDefault() && each.accepts(type) : own.equals(name))) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the class of a part of an inverted index.
+  public static TermClass of(Table table, Index index, int part) {
+    return requireNonNull(
+        find(index.method(), index.shape().classes().get(part), index.type(table, part)));
+  }
+}
