@@ -11,9 +11,10 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.type.SqlState;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +43,11 @@ final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "A UTF-8 script; - is standard input.")
+      description = "A UTF-8 script, such as a plain pg_dump file; - is standard input.")
   private @Nullable String file;
+
+  @Option(names = "--continue", description = "Report each error and go on with the script.")
+  private boolean continues;
 
   @Option(
       names = "--csv",
@@ -69,9 +73,14 @@ final class SqlCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console console = root.console();
     Format format = format(console);
-    try (BufferedReader script = script(console)) {
+    try (InputStream script = script(console)) {
       if (parquet != null) {
-        return ParquetOutput.query(root, script, parquet);
+        return ParquetOutput.query(
+            root,
+            script == null
+                ? null
+                : new BufferedReader(new InputStreamReader(script, UTF_8.newDecoder())),
+            parquet);
       }
       if (root.server().isGiven()) {
         return run(new SqlTarget.Remote(root.server().sql(console)), script, format);
@@ -83,7 +92,7 @@ final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private int run(SqlTarget session, @Nullable BufferedReader script, Format format)
+  private int run(SqlTarget session, @Nullable InputStream script, Format format)
       throws IOException {
     Console console = root.console();
     try (ScriptRunner runner = new ScriptRunner(session, console, format)) {
@@ -94,6 +103,7 @@ final class SqlCommand implements Callable<Integer> {
         if (file != null) {
           runner.scriptFile(Path.of(file));
         }
+        runner.continueAfterErrors(continues);
         failure = runner.run(script);
       }
       if (runner.inTransaction()) {
@@ -122,21 +132,19 @@ final class SqlCommand implements Callable<Integer> {
   }
 
   /// Returns null for the shell.
-  private @Nullable BufferedReader script(Console console) throws IOException {
+  private @Nullable InputStream script(Console console) throws IOException {
     if (statements != null && file != null) {
       throw new UsageException("give either STATEMENTS or -f FILE");
     }
     if (statements != null) {
-      return new BufferedReader(new StringReader(statements));
+      return new ByteArrayInputStream(statements.getBytes(UTF_8));
     }
     if (file != null && !file.equals("-")) {
-      return Files.newBufferedReader(Path.of(file));
+      return Files.newInputStream(Path.of(file));
     }
     boolean terminal =
         file == null && console.streams().inIsTerminal() && console.streams().outIsTerminal();
-    return terminal
-        ? null
-        : new BufferedReader(new InputStreamReader(console.streams().in(), UTF_8.newDecoder()));
+    return terminal ? null : console.streams().in();
   }
 
   static int exitCode(SqlState state) {

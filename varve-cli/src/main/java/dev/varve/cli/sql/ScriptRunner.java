@@ -1,17 +1,23 @@
 package dev.varve.cli.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
-import dev.varve.kv.UsageException;
+import dev.varve.sql.function.Encodings;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.io.BufferedReader;
+import dev.varve.sql.type.SqlType;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Executors;
@@ -31,6 +37,11 @@ public final class ScriptRunner implements AutoCloseable {
   private final ScheduledExecutorService watcher =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
 
+  private boolean continues;
+
+  /// Whether the script has turned `standard_conforming_strings` off.
+  private boolean backslashEscapes;
+
   /// Takes ownership of a session.
   public ScriptRunner(SqlTarget session, Console console, ResultPrinter.Format format) {
     this.session = session;
@@ -47,41 +58,49 @@ public final class ScriptRunner implements AutoCloseable {
     }
   }
 
-  /// Runs a script of any length. Prints and returns the first error, which ends the script.
-  public @Nullable SqlState run(BufferedReader script) throws IOException {
+  /// Makes a script go on after an error instead of ending.
+  public void continueAfterErrors(boolean value) {
+    continues = value;
+  }
+
+  /// Runs a script of any length. Prints its errors and returns the first.
+  public @Nullable SqlState run(InputStream input) throws IOException {
+    ScriptLines script = new ScriptLines(input);
     StringBuilder pending = new StringBuilder();
     long firstLine = 1;
-    long lines = 0;
-    for (String line = readLine(script); !line.isEmpty(); line = readLine(script)) {
-      String text = lines++ == 0 && line.charAt(0) == 0xFEFF ? line.substring(1) : line;
-      if (text.stripLeading().startsWith("\\") && isBlank(pending.toString())) {
-        SqlState failure = commands.run(text, lines);
-        if (failure != null || commands.quit) {
-          return failure;
+    SqlState first = null;
+    while (!script.isAtEnd() && !commands.quit && (first == null || goesOn())) {
+      String line = script.next();
+      SqlState failure;
+      if (line.stripLeading().startsWith("\\") && isBlank(pending.toString())) {
+        failure = commands.run(line, script.number());
+      } else {
+        if (pending.append(line).length() > Parser.MAX_LENGTH) {
+          throw ScriptLines.tooLong(firstLine);
         }
-        pending.setLength(0);
-        firstLine = lines + 1;
-        continue;
-      }
-      pending.append(text);
-      if (pending.length() > Parser.MAX_LENGTH) {
-        throw new UsageException(
-            "the statement at line "
-                + firstLine
-                + " exceeds "
-                + Amounts.count(Parser.MAX_LENGTH, "character"));
-      }
-      if ((line.stripTrailing().endsWith(";") || (line.contains(";") && line.contains("--")))
-          && Parser.isComplete(pending.toString())) {
-        SqlState failure = run(pending.toString(), firstLine);
-        if (failure != null) {
-          return failure;
+        if (!script.isAtEnd() && !(mayEnd(line) && Parser.isComplete(standard(pending)))) {
+          continue;
         }
-        pending.setLength(0);
-        firstLine = lines + 1;
+        failure = run(standard(pending), firstLine, script);
       }
+      first = first == null ? failure : first;
+      pending.setLength(0);
+      firstLine = script.number() + 1;
     }
-    return run(pending.toString(), firstLine);
+    return first;
+  }
+
+  private boolean goesOn() {
+    return continues && !console.interruption().isAsked();
+  }
+
+  private static boolean mayEnd(String line) {
+    return line.stripTrailing().endsWith(";")
+        || (line.contains(";") && (line.contains("--") || line.contains("*/")));
+  }
+
+  private String standard(StringBuilder text) {
+    return backslashEscapes ? Spelling.withEscapeStrings(text.toString()) : text.toString();
   }
 
   /// Returns whether the text has only white space and complete comments.
@@ -98,43 +117,57 @@ public final class ScriptRunner implements AutoCloseable {
     commands.files.push(file);
   }
 
-  @Nullable SqlState run(String text, long firstLine) {
-    int start = 0;
-    try {
-      for (String statement : Parser.split(text)) {
-        start = text.indexOf(statement, start);
-        execute(statement);
-        start += statement.length();
+  @Nullable SqlState run(String text, long firstLine) throws IOException {
+    return run(text, firstLine, new ScriptLines(InputStream.nullInputStream()));
+  }
+
+  private @Nullable SqlState run(String text, long firstLine, ScriptLines rest) throws IOException {
+    SqlState first = null;
+    for (Splitter statements = new Splitter(text);
+        statements.hasNext() && (first == null || goesOn()); ) {
+      try {
+        execute(statements.next(), rest);
+      } catch (SqlException e) {
+        report(e, text, statements.offset(), firstLine);
+        first = first == null ? e.state() : first;
       }
-      return null;
-    } catch (SqlException e) {
-      report(e, text, start, firstLine);
-      return e.state();
     }
+    return first;
   }
 
-  /// Keeps the line ending, which may be part of a string.
-  private static String readLine(BufferedReader in) throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int c = 0; c != '\n' && line.length() <= Parser.MAX_LENGTH && (c = in.read()) >= 0; ) {
-      line.append((char) c);
+  /// Applies a setting that says how the script is written. Returns false for any other statement.
+  private boolean setsNotation(Statement statement, ScriptLines script) {
+    if (!(statement instanceof Statement.SetOption set)
+        || set.values() == null
+        || set.values().size() != 1) {
+      return false;
     }
-    return line.toString();
+    String value = set.values().getFirst();
+    switch (set.name().text()) {
+      case "client_encoding" ->
+          script.encoding(value.equalsIgnoreCase("sql_ascii") ? UTF_8 : Encodings.charset(value));
+      case "standard_conforming_strings" ->
+          backslashEscapes = !(Boolean) Casts.convert(value, SqlType.BOOLEAN);
+      default -> {
+        return false;
+      }
+    }
+    return true;
   }
 
-  private void execute(String sql) {
+  private void execute(String sql, ScriptLines script) throws IOException {
     if (console.interruption().isAsked()) {
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
     }
     display.startClock();
     Command command = Command.parse(sql);
-    try (SqlResult result = session.execute(command)) {
-      // Only the result shows what an EXECUTE returns.
-      if (command.returnsRows() || !result.columns().isEmpty()) {
-        display.print(result, session.formats());
-      } else if (format == ResultPrinter.Format.TABLE) {
-        boolean counts = command.statement() instanceof Statement.Dml || result.updateCount() > 0;
-        console.note(counts ? Amounts.count(result.updateCount(), "row") + " changed" : "OK");
+    try {
+      if (command.statement() instanceof Statement.Copy copy && copy.in()) {
+        done(true, new CopyData(session, script, copy).load());
+      } else if (setsNotation(command.statement(), script)) {
+        done(false, 0);
+      } else {
+        show(command);
       }
     } finally {
       for (Notice notice : session.takeNotices()) {
@@ -143,6 +176,23 @@ public final class ScriptRunner implements AutoCloseable {
       console.flush();
     }
     display.showClock();
+  }
+
+  private void show(Command command) {
+    try (SqlResult result = session.execute(command)) {
+      // Only the result shows what an EXECUTE returns.
+      if (command.returnsRows() || !result.columns().isEmpty()) {
+        display.print(result, session.formats());
+      } else {
+        done(command.statement() instanceof Statement.Dml, result.updateCount());
+      }
+    }
+  }
+
+  private void done(boolean changesRows, long count) {
+    if (format == ResultPrinter.Format.TABLE) {
+      console.note(changesRows || count > 0 ? Amounts.count(count, "row") + " changed" : "OK");
+    }
   }
 
   private void report(SqlException failure, String text, int start, long firstLine) {

@@ -3,10 +3,12 @@ package dev.varve.cli.sql;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.sql.Display.Expanded;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.io.BufferedReader;
+import dev.varve.sql.type.SqlType;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -32,6 +34,9 @@ final class ShellCommands {
   /// Whether `\q` has ended the script or the shell.
   boolean quit;
 
+  /// The key of `\restrict`, with which a dump keeps its contents from running commands.
+  private @Nullable String restriction;
+
   ShellCommands(ScriptRunner runner, Console console, Display display) {
     this.runner = runner;
     this.console = console;
@@ -53,6 +58,10 @@ final class ShellCommands {
 
   private @Nullable SqlState dispatch(String name, String argument, long number)
       throws IOException {
+    if (name.equals("\\unrestrict") || restriction != null) {
+      unrestrict(name, argument);
+      return null;
+    }
     switch (name) {
       case "\\d", "\\dt" -> {
         return runner.run(argument.isEmpty() ? "SHOW TABLES" : "DESCRIBE " + argument, number);
@@ -70,12 +79,50 @@ final class ShellCommands {
       case "\\x" -> expand(argument);
       case "\\timing" -> display.timing = toggle("Timing", argument, display.timing);
       case "\\pset" -> set(argument.split("\\s+", 2));
+      case "\\set" -> variable(argument.split("\\s+", 2));
+      case "\\unset" -> variable(new String[] {argument, "off"});
+      case "\\restrict" -> restrict(argument);
+      case "\\c", "\\connect" -> {
+        // Every name means the only database, so all that remains is to start afresh.
+        return runner.run(runner.inTransaction() ? "ROLLBACK; DISCARD ALL" : "DISCARD ALL", number);
+      }
+      case "\\encoding" -> {
+        if (!argument.matches("(?i)'?(utf-?8|sql_ascii)'?")) {
+          throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "use SET client_encoding");
+        }
+      }
       case "\\echo" -> console.line(unquote(argument));
       case "\\q", "\\quit" -> quit = true;
       case "\\?", "\\h", "\\help" -> help();
       default -> throw new SqlException(SqlState.SYNTAX_ERROR, "unknown command; \\? lists them");
     }
     return null;
+  }
+
+  private void restrict(String key) {
+    if (key.isEmpty()) {
+      throw new SqlException(SqlState.SYNTAX_ERROR, "give a key");
+    }
+    restriction = key;
+  }
+
+  private void unrestrict(String name, String key) {
+    if (!name.equals("\\unrestrict") || !key.equals(restriction)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          restriction == null
+              ? "commands are not restricted"
+              : "commands are restricted until \\unrestrict gives the key");
+    }
+    restriction = null;
+  }
+
+  private void variable(String[] words) {
+    if (!words[0].equals("ON_ERROR_STOP")) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "the only variable is ON_ERROR_STOP");
+    }
+    runner.continueAfterErrors(
+        words.length > 1 && !(Boolean) Casts.convert(unquote(words[1]), SqlType.BOOLEAN));
   }
 
   private SqlState fail(SqlState state, String message, long number) {
@@ -99,7 +146,7 @@ final class ShellCommands {
           "scripts are nested more than " + INCLUDE_DEPTH_MAX + " deep");
     }
     files.push(file);
-    try (BufferedReader script = Files.newBufferedReader(file)) {
+    try (InputStream script = Files.newInputStream(file)) {
       SqlState failure = runner.run(script);
       if (failure != null) {
         console.note("in " + file);
@@ -170,6 +217,7 @@ final class ShellCommands {
             .row("\\timing [on|off]", "show the time of each statement")
             .row("\\pset pager [on|off]", "page results that exceed the screen")
             .row("\\i FILE, \\ir FILE", "run a script; \\ir looks beside the current one")
+            .row("\\set ON_ERROR_STOP on|off", "end a script at its first error, or go on")
             .row("\\echo TEXT", "print text")
             .row("\\q", "quit"));
   }

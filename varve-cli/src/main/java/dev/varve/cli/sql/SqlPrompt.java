@@ -1,5 +1,7 @@
 package dev.varve.cli.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Pager;
 import dev.varve.kv.UsageException;
@@ -7,9 +9,8 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlException;
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -118,7 +119,7 @@ public record SqlPrompt(ScriptRunner runner, Console console) {
     Matcher word = WORD.matcher(input);
     String script = !word.matches() ? input : word.group("help") != null ? "\\?" : "\\q";
     try {
-      var _ = runner.run(new BufferedReader(new StringReader(script)));
+      var _ = runner.run(new ByteArrayInputStream(script.getBytes(UTF_8)));
     } catch (UsageException e) {
       console.error(String.valueOf(e.getMessage()));
     }

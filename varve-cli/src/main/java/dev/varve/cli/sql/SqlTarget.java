@@ -22,6 +22,10 @@ public interface SqlTarget extends AutoCloseable {
     return List.of();
   }
 
+  /// Suspends or resumes the checks at the end of each statement of the open transaction, so that
+  /// rows can refer to later ones. A server goes on checking each statement.
+  default void suspendChecks(boolean suspend) {}
+
   /// Cancels the running statement. Any thread may call this.
   void cancel();
 
@@ -47,6 +51,11 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public List<Notice> takeNotices() {
       return session.takeNotices();
+    }
+
+    @Override
+    public void suspendChecks(boolean suspend) {
+      session.suspendChecks(suspend);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.nio.charset.Charset;
 import java.util.Locale;
 
 /// Converts text to and from the character encodings that PostgreSQL names.
-final class Encodings {
+public final class Encodings {
   private Encodings() {}
 
   static byte[] encode(Arguments a, String text, String encoding) {
@@ -40,7 +40,8 @@ final class Encodings {
     }
   }
 
-  private static Charset charset(String encoding) {
+  /// Returns the encoding with this name, or throws.
+  public static Charset charset(String encoding) {
     String name = encoding.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     try {
       return switch (name) {

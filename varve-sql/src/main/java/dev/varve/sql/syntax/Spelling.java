@@ -34,6 +34,29 @@ public final class Spelling {
     return token.kind() == Token.Kind.WORD ? token.text() : "";
   }
 
+  /// Rewrites text for `standard_conforming_strings = off`, in which a backslash starts an escape
+  /// in every string.
+  public static String withEscapeStrings(String sql) {
+    if (sql.indexOf('\\') < 0) {
+      return sql;
+    }
+    StringBuilder text = new StringBuilder();
+    int copied = 0;
+    Lexer lexer = new Lexer(sql);
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      int start = token.start();
+      if (sql.charAt(start) == '\'') {
+        int end = QuotedText.read(Token.Kind.STRING, sql, start, start, true).end();
+        lexer = new Lexer(sql, end);
+        if (sql.indexOf('\\', start, end) >= 0) {
+          text.append(sql, copied, start).append(" E");
+          copied = start;
+        }
+      }
+    }
+    return text.append(sql, copied, sql.length()).toString();
+  }
+
   /// Returns whether the call at an offset has `FROM`, `FOR` or `PLACING` between its arguments.
   public static boolean hasKeywordArguments(String sql, int position) {
     Lexer lexer = new Lexer(sql, position);

@@ -1,0 +1,84 @@
+package dev.varve.cli.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.cli.text.Amounts;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.syntax.Parser;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+
+/// Reads a script line by line, in an encoding that the script can change as it goes.
+final class ScriptLines {
+  /// A character has at most three bytes in UTF-8.
+  private static final int LINE_BYTES_MAX = 3 * Parser.MAX_LENGTH;
+
+  private final InputStream in;
+  private final byte[] buffer = new byte[16 << 10];
+  private int position;
+  private int limit;
+  private Charset encoding = UTF_8;
+  private long number;
+  private boolean atEnd;
+
+  ScriptLines(InputStream in) {
+    this.in = in;
+  }
+
+  /// Returns the next line with its ending, which may be part of a string, or else the empty
+  /// string.
+  String next() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (boolean complete = false; !complete && fill(); ) {
+      int start = position;
+      while (!complete && position < limit) {
+        complete = buffer[position++] == '\n';
+      }
+      line.write(buffer, start, position - start);
+      if (line.size() > LINE_BYTES_MAX) {
+        throw tooLong(number + 1);
+      }
+    }
+    atEnd = line.size() == 0;
+    number += atEnd ? 0 : 1;
+    String text = encoding.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();
+    return number == 1 && text.length() > 1 && text.charAt(0) == 0xFEFF ? text.substring(1) : text;
+  }
+
+  static UsageException tooLong(long line) {
+    return new UsageException(
+        "the statement at line "
+            + line
+            + " exceeds "
+            + Amounts.count(Parser.MAX_LENGTH, "character"));
+  }
+
+  private boolean fill() throws IOException {
+    if (position == limit) {
+      position = 0;
+      limit = Math.max(0, in.read(buffer));
+    }
+    return position < limit;
+  }
+
+  /// Returns the number of the last line, from 1.
+  long number() {
+    return number;
+  }
+
+  /// Returns whether [#next] found no further line.
+  boolean isAtEnd() {
+    return atEnd;
+  }
+
+  Charset encoding() {
+    return encoding;
+  }
+
+  void encoding(Charset value) {
+    encoding = value;
+  }
+}
