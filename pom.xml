@@ -33,6 +33,7 @@
     <module>integrations/varve-parquet</module>
     <module>varve-cluster</module>
     <module>varve-cli</module>
+    <module>integrations/varve-adapters</module>
     <module>integrations/varve-spring</module>
     <module>integrations/varve-langchain4j</module>
     <module>testing/varve-rigs</module>
@@ -64,6 +65,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
+    <flyway.version>12.11.0</flyway.version>
     <googleJavaFormat.version>1.37.0</googleJavaFormat.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
@@ -120,6 +122,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-adapters</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -3,7 +3,9 @@ package dev.varve.sql.jdbc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.sql.Blob;
@@ -15,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class BytesBlob implements Blob {
   private byte @Nullable [] content;
 
+  /// The array has spare capacity after a write.
+  private int size;
+
   BytesBlob(byte[] content) {
     this.content = content.clone();
+    size = content.length;
   }
 
   private byte[] content() throws SQLException {
@@ -43,6 +49,39 @@ final class BytesBlob implements Blob {
     return offset;
   }
 
+  static void requireFits(long length) throws SQLException {
+    if (length > SqlType.VALUE_BYTES_MAX) {
+      throw Errors.of(SqlState.PROGRAM_LIMIT_EXCEEDED, "the value exceeds the limit of 64 MiB");
+    }
+  }
+
+  /// Writes a part of an array at a position, and returns its length.
+  @FunctionalInterface
+  interface Sink {
+    int write(long position, byte[] bytes, int from, int length) throws SQLException;
+  }
+
+  /// Returns a stream that writes at consecutive positions.
+  static OutputStream stream(long start, Sink sink) {
+    return new OutputStream() {
+      private long position = start;
+
+      @Override
+      public void write(int b) throws IOException {
+        write(new byte[] {(byte) b});
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        try {
+          position += sink.write(position, bytes, from, length);
+        } catch (SQLException e) {
+          throw new IOException(e);
+        }
+      }
+    };
+  }
+
   /// Returns the first position of a pattern from `start` on, or -1.
   static long find(String text, String pattern, long start) throws SQLException {
     int index = start > text.length() ? -1 : text.indexOf(pattern, offset(start, text.length()));
@@ -51,31 +90,31 @@ final class BytesBlob implements Blob {
 
   @Override
   public long length() throws SQLException {
-    return content().length;
+    var _ = content();
+    return size;
   }
 
   @Override
   public byte[] getBytes(long position, int length) throws SQLException {
     Errors.requireNotNegative("the length", length);
     byte[] bytes = content();
-    int offset = offset(position, bytes.length);
-    return Arrays.copyOfRange(bytes, offset, offset + Math.min(length, bytes.length - offset));
+    int offset = offset(position, size);
+    return Arrays.copyOfRange(bytes, offset, offset + Math.min(length, size - offset));
   }
 
   @Override
   public InputStream getBinaryStream() throws SQLException {
-    return new ByteArrayInputStream(content());
+    return new ByteArrayInputStream(content(), 0, size);
   }
 
   @Override
   public InputStream getBinaryStream(long position, long length) throws SQLException {
-    return new ByteArrayInputStream(
-        content(), offset(position, length, content().length), (int) length);
+    return new ByteArrayInputStream(content(), offset(position, length, size), (int) length);
   }
 
   @Override
   public long position(byte[] pattern, long start) throws SQLException {
-    return find(new String(content(), ISO_8859_1), new String(pattern, ISO_8859_1), start);
+    return find(new String(content(), 0, size, ISO_8859_1), new String(pattern, ISO_8859_1), start);
   }
 
   @Override
@@ -92,9 +131,11 @@ final class BytesBlob implements Blob {
   @Override
   public int setBytes(long position, byte[] bytes, int from, int length) throws SQLException {
     int source = offset(from + 1L, length, bytes.length);
-    int offset = offset(position, content().length);
-    if (offset + length > content().length) {
-      content = Arrays.copyOf(content(), offset + length);
+    int offset = offset(position, (int) length());
+    requireFits((long) offset + length);
+    size = Math.max(size, offset + length);
+    if (size > content().length) {
+      content = Arrays.copyOf(content(), size + size / 2);
     }
     System.arraycopy(bytes, source, content(), offset, length);
     return length;
@@ -102,13 +143,14 @@ final class BytesBlob implements Blob {
 
   @Override
   public OutputStream setBinaryStream(long position) throws SQLException {
-    throw Errors.unsupported("writing a Blob as a stream");
+    offset(position, (int) length());
+    return stream(position, this::setBytes);
   }
 
   @Override
   public void truncate(long length) throws SQLException {
-    offset(1, length, content().length);
-    content = Arrays.copyOf(content(), (int) length);
+    offset(1, length, (int) length());
+    size = (int) length;
   }
 
   @Override

@@ -1,17 +1,28 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.EscapeFunctions;
 import dev.varve.sql.syntax.Parser;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.RowIdLifetime;
+import java.sql.SQLException;
 
 /// The names, limits and conventions that [DatabaseMetaData] reports. A limit of 0 means none.
 abstract class DialectMetaData extends FeatureMetaData {
+  final JdbcConnection connection;
+
+  DialectMetaData(JdbcConnection connection) {
+    this.connection = connection;
+  }
+
+  private int databaseVersion(int part) {
+    return Integer.parseInt(getDatabaseProductVersion().split("\\D", -1)[part]);
+  }
 
   @Override
   public String getDatabaseProductName() {
-    return "Varve";
+    return connection.product == Product.VARVE ? "Varve" : "PostgreSQL";
   }
 
   @Override
@@ -21,7 +32,9 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public String getDatabaseProductVersion() {
-    return VarveDriver.VERSION;
+    return connection.product == Product.VARVE
+        ? VarveDriver.VERSION
+        : connection.session.settings().show("server_version");
   }
 
   @Override
@@ -36,7 +49,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public int getDatabaseMajorVersion() {
-    return VarveDriver.version(0);
+    return databaseVersion(0);
   }
 
   @Override
@@ -46,7 +59,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public int getDatabaseMinorVersion() {
-    return VarveDriver.version(1);
+    return databaseVersion(1);
   }
 
   @Override
@@ -75,28 +88,30 @@ abstract class DialectMetaData extends FeatureMetaData {
   }
 
   @Override
-  public String getUserName() {
-    return "";
+  public String getUserName() throws SQLException {
+    return connection.product == Product.VARVE
+        ? ""
+        : String.valueOf(connection.query("SELECT session_user").getFirst().getFirst());
   }
 
   @Override
   public String getNumericFunctions() {
-    return "";
+    return EscapeFunctions.NUMERIC;
   }
 
   @Override
   public String getStringFunctions() {
-    return "";
+    return EscapeFunctions.STRING;
   }
 
   @Override
   public String getSystemFunctions() {
-    return "";
+    return EscapeFunctions.SYSTEM;
   }
 
   @Override
   public String getTimeDateFunctions() {
-    return "";
+    return EscapeFunctions.TIME;
   }
 
   @Override
@@ -291,7 +306,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public boolean allProceduresAreCallable() {
-    return false;
+    return true;
   }
 
   @Override

@@ -16,7 +16,7 @@ abstract class FeatureMetaData extends Unwrappable implements DatabaseMetaData {
 
   @Override
   public boolean supportsResultSetType(int type) {
-    return type == ResultSet.TYPE_FORWARD_ONLY;
+    return type == ResultSet.TYPE_FORWARD_ONLY || type == ResultSet.TYPE_SCROLL_INSENSITIVE;
   }
 
   @Override
@@ -261,7 +261,7 @@ abstract class FeatureMetaData extends Unwrappable implements DatabaseMetaData {
 
   @Override
   public boolean supportsSchemasInProcedureCalls() {
-    return false;
+    return true;
   }
 
   @Override
@@ -311,7 +311,7 @@ abstract class FeatureMetaData extends Unwrappable implements DatabaseMetaData {
 
   @Override
   public boolean supportsStoredProcedures() {
-    return false;
+    return true;
   }
 
   @Override
@@ -341,6 +341,6 @@ abstract class FeatureMetaData extends Unwrappable implements DatabaseMetaData {
 
   @Override
   public boolean supportsStoredFunctionsUsingCallSyntax() {
-    return false;
+    return true;
   }
 }

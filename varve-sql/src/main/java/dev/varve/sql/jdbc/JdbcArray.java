@@ -185,7 +185,7 @@ final class JdbcArray implements Array {
         List.of(
             new ResultColumn("INDEX", SqlType.INTEGER, "", false),
             new ResultColumn("VALUE", type, "", true));
-    return new JdbcResultSet(new JdbcStatement(connection), SqlResult.of(columns, rows), 0);
+    return new JdbcResultSet(new JdbcStatement(connection, false), SqlResult.of(columns, rows), 0);
   }
 
   /// Returns an entry of the first dimension, which is itself an array.

@@ -4,8 +4,12 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.VarveException;
 import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Escapes;
+import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.sql.Array;
@@ -23,20 +27,27 @@ import java.sql.SQLXML;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Struct;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// A connection: one session. It unwraps to its [Session], [Database] and [Store].
 final class JdbcConnection extends Unwrappable implements Connection {
+  final Database database;
   final Session session;
   final String url;
+  final Product product;
 
-  private final Database database;
+  /// The open scrollable results. The session does not know of their memory and files.
+  final Set<SqlResult> buffers = ConcurrentHashMap.newKeySet();
+
   private final Runnable onClose;
   private final AtomicBoolean released = new AtomicBoolean();
   private final Properties clientInfo = new Properties();
@@ -61,7 +72,8 @@ final class JdbcConnection extends Unwrappable implements Connection {
     }
   }
 
-  JdbcConnection(Database database, String url, Runnable onClose) {
+  JdbcConnection(Database database, String url, Product product, Runnable onClose) {
+    this.product = product;
     this.database = database;
     this.url = url;
     this.onClose = onClose;
@@ -80,12 +92,6 @@ final class JdbcConnection extends Unwrappable implements Connection {
     return session;
   }
 
-  private static void requireSupported(int type, int concurrency) throws SQLException {
-    if (type != ResultSet.TYPE_FORWARD_ONLY || concurrency != ResultSet.CONCUR_READ_ONLY) {
-      throw Errors.unsupported("scrollable or updatable result sets");
-    }
-  }
-
   private Session transactional() throws SQLException {
     if (open().autoCommit() && !session.inTransaction()) {
       throw Errors.of(
@@ -94,8 +100,44 @@ final class JdbcConnection extends Unwrappable implements Connection {
     return session;
   }
 
-  private PreparedStatement prepare(String sql, @Nullable GeneratedKeys keys) throws SQLException {
-    return new JdbcPreparedStatement(this, Errors.call(() -> session.prepare(sql)), keys);
+  /// Returns whether a result of this type scrolls. None shows later changes.
+  private static boolean scrolls(int type, int concurrency) throws SQLException {
+    if (concurrency != ResultSet.CONCUR_READ_ONLY) {
+      throw Errors.unsupported("updatable result sets");
+    }
+    return switch (type) {
+      case ResultSet.TYPE_FORWARD_ONLY -> false;
+      case ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.TYPE_SCROLL_SENSITIVE -> true;
+      default -> throw Errors.invalid("unknown result set type " + type);
+    };
+  }
+
+  /// Parses the statements of a text with escapes.
+  List<Command> parse(String text) throws SQLException {
+    String sql = nativeSQL(text);
+    List<Command> commands = new ArrayList<>(1);
+    if (!Splitter.isSingle(sql)) {
+      for (Splitter script = new Splitter(sql); script.hasNext(); ) {
+        commands.add(Errors.call(() -> session.prepare(script.next())));
+      }
+    }
+    return commands.size() > 1 ? commands : List.of(Errors.call(() -> session.prepare(sql)));
+  }
+
+  JdbcPreparedStatement prepare(String sql, @Nullable GeneratedKeys keys, boolean scrolls)
+      throws SQLException {
+    return new JdbcPreparedStatement(this, parse(sql), keys, scrolls);
+  }
+
+  /// Runs a query of the driver itself.
+  List<List<@Nullable Object>> query(String sql, @Nullable Object... parameters)
+      throws SQLException {
+    open();
+    try (SqlResult result = session.execute(sql, parameters)) {
+      return result.toList();
+    } catch (RuntimeException e) {
+      throw Errors.of(e);
+    }
   }
 
   private static String key(Savepoint savepoint) throws SQLException {
@@ -108,13 +150,13 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public Statement createStatement() throws SQLException {
     open();
-    return new JdbcStatement(this);
+    return new JdbcStatement(this, false);
   }
 
   @Override
   public Statement createStatement(int type, int concurrency) throws SQLException {
-    requireSupported(type, concurrency);
-    return createStatement();
+    open();
+    return new JdbcStatement(this, scrolls(type, concurrency));
   }
 
   @Override
@@ -125,29 +167,28 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public PreparedStatement prepareStatement(String sql) throws SQLException {
-    return prepare(sql, null);
+    return prepare(sql, null, false);
   }
 
   @Override
   public PreparedStatement prepareStatement(String sql, int keys) throws SQLException {
-    return prepare(sql, GeneratedKeys.of(keys));
+    return prepare(sql, GeneratedKeys.of(keys), false);
   }
 
   @Override
   public PreparedStatement prepareStatement(String sql, int[] keys) throws SQLException {
-    return prepare(sql, GeneratedKeys.of(keys));
+    return prepare(sql, GeneratedKeys.of(keys), false);
   }
 
   @Override
   public PreparedStatement prepareStatement(String sql, String[] keys) throws SQLException {
-    return prepare(sql, GeneratedKeys.of(keys));
+    return prepare(sql, GeneratedKeys.of(keys), false);
   }
 
   @Override
   public PreparedStatement prepareStatement(String sql, int type, int concurrency)
       throws SQLException {
-    requireSupported(type, concurrency);
-    return prepareStatement(sql);
+    return prepare(sql, null, scrolls(type, concurrency));
   }
 
   @Override
@@ -158,8 +199,8 @@ final class JdbcConnection extends Unwrappable implements Connection {
   }
 
   @Override
-  public String nativeSQL(String sql) {
-    return sql;
+  public String nativeSQL(String sql) throws SQLException {
+    return Errors.call(() -> Escapes.translate(sql));
   }
 
   @Override
@@ -214,9 +255,13 @@ final class JdbcConnection extends Unwrappable implements Connection {
     if (released.compareAndSet(false, true)) {
       try {
         session.cancel();
-        Errors.run(session::close);
+        Errors.run(() -> buffers.forEach(SqlResult::close));
       } finally {
-        Errors.run(onClose);
+        try {
+          Errors.run(session::close);
+        } finally {
+          Errors.run(onClose);
+        }
       }
     }
   }
@@ -365,20 +410,21 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public CallableStatement prepareCall(String sql) throws SQLException {
-    throw Errors.unsupported("stored procedures");
+    return JdbcCall.prepare(this, sql, false);
   }
 
   @Override
   public CallableStatement prepareCall(String sql, int resultSetType, int resultSetConcurrency)
       throws SQLException {
-    throw Errors.unsupported("stored procedures");
+    return JdbcCall.prepare(this, sql, scrolls(resultSetType, resultSetConcurrency));
   }
 
   @Override
   public CallableStatement prepareCall(
       String sql, int resultSetType, int resultSetConcurrency, int resultSetHoldability)
       throws SQLException {
-    throw Errors.unsupported("stored procedures");
+    setHoldability(resultSetHoldability);
+    return prepareCall(sql, resultSetType, resultSetConcurrency);
   }
 
   @Override
@@ -388,17 +434,19 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public Clob createClob() throws SQLException {
-    throw Errors.unsupported("createClob");
+    return createNClob();
   }
 
   @Override
   public Blob createBlob() throws SQLException {
-    throw Errors.unsupported("createBlob");
+    open();
+    return new BytesBlob(new byte[0]);
   }
 
   @Override
   public NClob createNClob() throws SQLException {
-    throw Errors.unsupported("createNClob");
+    open();
+    return new TextClob("");
   }
 
   @Override

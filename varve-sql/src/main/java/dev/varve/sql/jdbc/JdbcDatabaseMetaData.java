@@ -44,10 +44,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
     }
   }
 
-  private final JdbcConnection connection;
+  private final Product product;
 
   JdbcDatabaseMetaData(JdbcConnection connection) {
-    this.connection = connection;
+    super(connection);
+    product = connection.product;
   }
 
   /// The empty pattern stands for the schemas that need not be named.
@@ -247,11 +248,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               r.schema(),
               r.name(),
               c.name(),
-              JdbcTypes.code(c.type()),
-              c.type().name(),
-              JdbcTypes.precision(c.type()),
+              product.code(c.type()),
+              product.typeName(c.type(), Product.isAutoIncrement(c)),
+              product.precision(c.type()),
               null,
-              JdbcTypes.scale(c.type()),
+              product.scale(c.type()),
               10,
               c.notNull() ? columnNoNulls : columnNullable,
               r.entry().comments().get(Entry.part(c)),
@@ -265,7 +266,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               null,
               null,
               null,
-              yes(c.autoIncrement() || c.sequenceId() != 0),
+              yes(Product.isAutoIncrement(c)),
               yes(c.generatedSql() != null));
         }
       }
@@ -292,11 +293,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       rows.add(
           bestRowSession,
           p.column().name(),
-          JdbcTypes.code(type),
-          type.name(),
-          JdbcTypes.precision(type),
+          product.code(type),
+          product.typeName(type),
+          product.precision(type),
           null,
-          JdbcTypes.scale(type),
+          product.scale(type),
           bestRowNotPseudo);
     }
     return rows.result(connection);
@@ -370,9 +371,9 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       SqlType.Kind kind = type.kind();
       String quote = type.isNumeric() ? null : "'";
       rows.add(
-          type.name(),
-          JdbcTypes.code(type),
-          JdbcTypes.precision(type),
+          product.typeName(type),
+          product.code(type),
+          product.precision(type),
           quote,
           quote,
           null,
@@ -472,7 +473,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
             null,
             code,
             entry.comments().get(Entry.SELF),
-            domain == null ? null : JdbcTypes.code(domain.base()));
+            domain == null ? null : product.code(domain.base()));
       }
     }
     return rows.result(connection, "DATA_TYPE", "TYPE_SCHEM", "TYPE_NAME");

@@ -8,8 +8,10 @@ import java.util.List;
 /// Describes a statement's parameters, as far as their use reveals their types.
 final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaData {
   private final List<SqlType> types;
+  private final Product product;
 
-  JdbcParameterMetaData(List<SqlType> types) {
+  JdbcParameterMetaData(List<SqlType> types, Product product) {
+    this.product = product;
     this.types = types;
   }
 
@@ -45,17 +47,17 @@ final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaDa
 
   @Override
   public int getParameterType(int index) throws SQLException {
-    return JdbcTypes.code(type(index));
+    return product.code(type(index));
   }
 
   @Override
   public String getParameterTypeName(int index) throws SQLException {
-    return type(index).name();
+    return product.typeName(type(index));
   }
 
   @Override
   public String getParameterClassName(int index) throws SQLException {
-    return JdbcTypes.javaClass(type(index)).getName();
+    return product.javaClass(type(index)).getName();
   }
 
   @Override

@@ -9,9 +9,11 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.Reader;
 import java.math.BigDecimal;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -32,18 +34,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A parsed statement and its parameter values.
+/// Parsed statements, usually one, and their parameter values.
 final class JdbcPreparedStatement extends JdbcStatement implements PreparedStatement {
   private static final Object UNSET = new Object();
 
   /// Larger rows of a batch are charged to the store's budget while they wait.
   private static final int SMALL_ROW_BYTES = 1024;
 
-  private final Command command;
+  final List<Command> commands;
+
   private final @Nullable GeneratedKeys keys;
   private final @Nullable Object[] values;
   private final List<Object[]> rows = new ArrayList<>();
@@ -51,11 +55,19 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   private @Nullable Schema describedSchema;
   private List<SqlType> parameterTypes = List.of();
 
-  JdbcPreparedStatement(JdbcConnection connection, Command command, @Nullable GeneratedKeys keys) {
-    super(connection);
-    this.command = command;
+  JdbcPreparedStatement(
+      JdbcConnection connection,
+      List<Command> commands,
+      @Nullable GeneratedKeys keys,
+      boolean scrolls) {
+    super(connection, scrolls);
+    this.commands = commands;
+    int count = 0;
+    for (Command command : commands) {
+      count += command.parameterCount();
+    }
     this.keys = keys;
-    values = new Object[command.parameterCount()];
+    values = new Object[count];
     Arrays.fill(values, UNSET);
     setPoolable(true);
   }
@@ -73,7 +85,14 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   private List<SqlType> parameterTypes() throws SQLException {
     Schema schema = connection.open().schema();
     if (schema != describedSchema) {
-      parameterTypes = describe().map(Prepared::parameterTypes).orElse(List.of());
+      List<SqlType> types = new ArrayList<>();
+      for (Command command : commands) {
+        types.addAll(
+            describe(command)
+                .map(Prepared::parameterTypes)
+                .orElse(Collections.nCopies(command.parameterCount(), SqlType.NULL)));
+      }
+      parameterTypes = types;
       describedSchema = schema;
     }
     return parameterTypes;
@@ -82,6 +101,12 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   /// The meaning of a `java.util.Date`, and the digits of a `Float`, depend on the expected type.
   private @Nullable Object convert(int index, @Nullable Object value, @Nullable Calendar zone)
       throws SQLException {
+    if (value instanceof Blob || value instanceof Clob) {
+      return lob(index, JdbcValues.in(value, zone, this::admit));
+    }
+    if (value instanceof Calendar calendar) {
+      return convert(index, calendar.getTime(), calendar);
+    }
     if (!(value instanceof java.util.Date || value instanceof Float)) {
       return JdbcValues.in(value, zone, this::admit);
     }
@@ -92,6 +117,14 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     return expected.kind() == SqlType.Kind.DECIMAL || expected.kind() == SqlType.Kind.TEXT
         ? Double.parseDouble(value.toString())
         : ((Float) value).doubleValue();
+  }
+
+  /// Returns the content of a `Blob` or `Clob`, or its id where the statement expects one.
+  private @Nullable Object lob(int index, @Nullable Object content) throws SQLException {
+    SqlType expected = expectedType(Errors.index("parameter", index, values.length));
+    return content != null && LargeObjects.isReference(expected)
+        ? LargeObjects.create(connection, content)
+        : content;
   }
 
   private SqlType expectedType(int position) {
@@ -108,30 +141,42 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     session.hold(-bytes);
   }
 
+  int parameterCount() {
+    return values.length;
+  }
+
+  boolean isSet(int index) {
+    return values[index - 1] != UNSET;
+  }
+
+  @Nullable Object value(int index) throws SQLException {
+    if (!isSet(index)) {
+      throw Errors.invalid("parameter " + index + " has no value");
+    }
+    return values[index - 1];
+  }
+
   private Object[] bound() throws SQLException {
     Object[] copy = new Object[values.length];
     for (int i = 0; i < copy.length; i++) {
-      copy[i] = values[i];
-      if (copy[i] == UNSET) {
-        throw Errors.invalid("parameter " + (i + 1) + " has no value");
-      }
+      copy[i] = value(i + 1);
     }
     return copy;
   }
 
-  private Optional<Prepared> describe() throws SQLException {
+  private Optional<Prepared> describe(Command command) throws SQLException {
     return Errors.call(() -> Optional.ofNullable(session.describe(command)));
   }
 
   @Override
   public ResultSet executeQuery() throws SQLException {
-    return query(command, bound());
+    return query(commands, bound());
   }
 
   @Override
   public boolean execute() throws SQLException {
     start();
-    run(command, bound(), keys);
+    run(commands, bound(), keys);
     return advance();
   }
 
@@ -143,7 +188,8 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public long executeLargeUpdate() throws SQLException {
     start();
-    run(Errors.call(() -> requireUpdate(command)), bound(), keys);
+    Errors.run(() -> commands.forEach(JdbcStatement::requireUpdate));
+    run(commands, bound(), keys);
     return finishUpdate();
   }
 
@@ -177,24 +223,39 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public long[] executeLargeBatch() throws SQLException {
     Cancellation execution = start();
+    if (commands.size() > 1) {
+      return runBatch(
+          counts -> session.atomically(() -> rows.forEach(row -> counts.accept(batchEntry(row)))));
+    }
+    Command command = commands.getFirst();
     return runBatch(
         counts ->
             session.executeBatch(
                 requireUpdate(command), rows, execution, collect(command, keys), counts));
   }
 
+  private long batchEntry(Object[] row) {
+    long count = 0;
+    int from = 0;
+    for (Command command : commands) {
+      count += batchEntry(command, Arrays.copyOfRange(row, from, from + command.parameterCount()));
+      from += command.parameterCount();
+    }
+    return count;
+  }
+
   @Override
   public @Nullable ResultSetMetaData getMetaData() throws SQLException {
     requireOpen();
-    return describe()
+    return describe(commands.getLast())
         .filter(Prepared::returnsRows)
-        .map(plan -> new JdbcResultSetMetaData(plan.columns(), session))
+        .map(plan -> new JdbcResultSetMetaData(plan.columns(), connection))
         .orElse(null);
   }
 
   @Override
   public ParameterMetaData getParameterMetaData() throws SQLException {
-    return new JdbcParameterMetaData(parameterTypes());
+    return new JdbcParameterMetaData(parameterTypes(), connection.product);
   }
 
   @Override
@@ -317,7 +378,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public void setBlob(int index, @Nullable InputStream inputStream, long length)
       throws SQLException {
-    set(index, JdbcValues.bytes(inputStream, length, this::admit));
+    set(index, lob(index, JdbcValues.bytes(inputStream, length, this::admit)));
   }
 
   @Override
@@ -339,12 +400,12 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setClob(int index, @Nullable Reader reader, long length) throws SQLException {
-    set(index, JdbcValues.text(reader, length, this::admit));
+    set(index, lob(index, JdbcValues.text(reader, length, this::admit)));
   }
 
   @Override
   public void setNClob(int index, @Nullable Reader reader, long length) throws SQLException {
-    set(index, JdbcValues.text(reader, length, this::admit));
+    setClob(index, reader, length);
   }
 
   @Override
@@ -415,22 +476,22 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public void setClob(int index, @Nullable Reader reader) throws SQLException {
-    setObject(index, reader);
+    setClob(index, reader, Long.MAX_VALUE);
   }
 
   @Override
   public void setBlob(int index, @Nullable InputStream inputStream) throws SQLException {
-    setObject(index, inputStream);
+    setBlob(index, inputStream, Long.MAX_VALUE);
   }
 
   @Override
   public void setNClob(int index, @Nullable Reader reader) throws SQLException {
-    setObject(index, reader);
+    setClob(index, reader);
   }
 
   @Override
-  public void setAsciiStream(int index, InputStream x, int length) throws SQLException {
-    throw Errors.unsupported("setAsciiStream");
+  public void setAsciiStream(int index, @Nullable InputStream x, int length) throws SQLException {
+    setAsciiStream(index, x, (long) length);
   }
 
   @SuppressWarnings("deprecation")
@@ -465,12 +526,13 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   }
 
   @Override
-  public void setAsciiStream(int index, InputStream x, long length) throws SQLException {
-    throw Errors.unsupported("setAsciiStream");
+  public void setAsciiStream(int index, @Nullable InputStream x, long length) throws SQLException {
+    setCharacterStream(
+        index, x == null ? null : new InputStreamReader(x, StandardCharsets.US_ASCII), length);
   }
 
   @Override
-  public void setAsciiStream(int index, InputStream x) throws SQLException {
-    throw Errors.unsupported("setAsciiStream");
+  public void setAsciiStream(int index, @Nullable InputStream x) throws SQLException {
+    setAsciiStream(index, x, Long.MAX_VALUE);
   }
 }

@@ -1,14 +1,17 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.io.InputStream;
 import java.io.Reader;
 import java.math.BigDecimal;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -30,7 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A forward-only result set that computes rows as they are read.
+/// A result set. It computes rows as they are read, or scrolls over a [ScrollableResult].
 final class JdbcResultSet extends LabelledResultSet {
   private final JdbcStatement statement;
   private final SqlResult result;
@@ -40,6 +43,7 @@ final class JdbcResultSet extends LabelledResultSet {
   private @Nullable Map<String, Integer> labels;
   private long rowsRead;
   private int fetchSize;
+  private int fetchDirection;
   private boolean wasNull;
   private boolean closed;
 
@@ -48,6 +52,7 @@ final class JdbcResultSet extends LabelledResultSet {
     this.result = result;
     this.maxRows = maxRows == 0 ? Long.MAX_VALUE : maxRows;
     fetchSize = statement.getFetchSize();
+    fetchDirection = statement.getFetchDirection();
   }
 
   private void requireOpen() throws SQLException {
@@ -94,13 +99,54 @@ final class JdbcResultSet extends LabelledResultSet {
     }
     return value == null
         ? null
-        : type.cast(
-            JdbcValues.out(
-                value,
-                result.columns().get(index - 1).type(),
-                type,
-                zone,
-                statement.session.settings()));
+        : type.cast(convert(value, result.columns().get(index - 1).type(), type, zone));
+  }
+
+  private Object convert(Object value, SqlType type, Class<?> target, @Nullable Calendar zone)
+      throws SQLException {
+    JdbcConnection connection = statement.connection;
+    Class<?> chosen = target;
+    if (target == Object.class && !(value instanceof Number)) {
+      chosen = connection.product.javaClass(type);
+    } else if (target == String.class
+        && value instanceof Boolean truth
+        && connection.product == Product.POSTGRESQL) {
+      return truth ? "t" : "f";
+    } else if ((target == Blob.class || target == Clob.class || target == NClob.class)
+        && LargeObjects.isReference(type)) {
+      byte[] content = LargeObjects.read(connection, value);
+      return target == Blob.class
+          ? new BytesBlob(content)
+          : new TextClob(new String(content, StandardCharsets.UTF_8));
+    }
+    return JdbcValues.out(value, type, chosen, zone, statement.session.settings());
+  }
+
+  static int checkDirection(int direction, boolean scrolls) throws SQLException {
+    if (direction == FETCH_REVERSE && !scrolls) {
+      throw Errors.unsupported("fetching a forward-only result in reverse");
+    } else if (direction < FETCH_FORWARD || direction > FETCH_UNKNOWN) {
+      throw Errors.invalid("unknown fetch direction " + direction);
+    }
+    return direction;
+  }
+
+  private ScrollableResult scrollable() throws SQLException {
+    requireOpen();
+    if (result instanceof ScrollableResult rows) {
+      return rows;
+    }
+    throw Errors.unsupported("scrolling a forward-only result; ask for TYPE_SCROLL_INSENSITIVE");
+  }
+
+  /// Moves to a row, counted from 1, or else before the first or after the last.
+  private boolean moveTo(long number) throws SQLException {
+    ScrollableResult rows = scrollable();
+    rowsRead = Math.clamp(number - 1, 0, rows.size());
+    rows.seek(rowsRead);
+    row = null;
+    ahead = null;
+    return number > 0 && next();
   }
 
   private long integer(int index, long max) throws SQLException {
@@ -156,7 +202,9 @@ final class JdbcResultSet extends LabelledResultSet {
     if (!closed) {
       closed = true;
       row = null;
-      Errors.run(result::close);
+      if (!(result instanceof ScrollableResult) || statement.connection.buffers.remove(result)) {
+        Errors.run(result::close);
+      }
       statement.closed(this);
     }
   }
@@ -348,7 +396,7 @@ final class JdbcResultSet extends LabelledResultSet {
   @Override
   public ResultSetMetaData getMetaData() throws SQLException {
     requireOpen();
-    return new JdbcResultSetMetaData(result.columns(), statement.session);
+    return new JdbcResultSetMetaData(result.columns(), statement.connection);
   }
 
   @Override
@@ -387,42 +435,42 @@ final class JdbcResultSet extends LabelledResultSet {
 
   @Override
   public void beforeFirst() throws SQLException {
-    throw Errors.unsupported("scrolling");
+    moveTo(0);
   }
 
   @Override
   public void afterLast() throws SQLException {
-    throw Errors.unsupported("scrolling");
+    moveTo(Long.MAX_VALUE);
   }
 
   @Override
   public boolean first() throws SQLException {
-    throw Errors.unsupported("scrolling");
+    return moveTo(1);
   }
 
   @Override
   public boolean last() throws SQLException {
-    throw Errors.unsupported("scrolling");
+    return absolute(-1);
   }
 
   @Override
   public boolean absolute(int row) throws SQLException {
-    throw Errors.unsupported("scrolling");
+    return moveTo(row < 0 ? scrollable().size() + 1 + row : row);
   }
 
   @Override
   public boolean relative(int rows) throws SQLException {
-    throw Errors.unsupported("scrolling");
+    return moveTo(rowsRead + (isAfterLast() ? 1 : 0) + rows);
   }
 
   @Override
   public boolean previous() throws SQLException {
-    throw Errors.unsupported("scrolling");
+    return relative(-1);
   }
 
   @Override
   public int getType() {
-    return TYPE_FORWARD_ONLY;
+    return result instanceof ScrollableResult ? TYPE_SCROLL_INSENSITIVE : TYPE_FORWARD_ONLY;
   }
 
   @Override
@@ -432,12 +480,12 @@ final class JdbcResultSet extends LabelledResultSet {
 
   @Override
   public int getFetchDirection() {
-    return FETCH_FORWARD;
+    return fetchDirection;
   }
 
   @Override
   public void setFetchDirection(int direction) throws SQLException {
-    statement.setFetchDirection(direction);
+    fetchDirection = checkDirection(direction, result instanceof ScrollableResult);
   }
 
   @Override

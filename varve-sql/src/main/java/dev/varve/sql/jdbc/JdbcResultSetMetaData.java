@@ -14,10 +14,12 @@ import java.util.List;
 final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaData {
   private final List<ResultColumn> columns;
   private final Session session;
+  private final Product product;
 
-  JdbcResultSetMetaData(List<ResultColumn> columns, Session session) {
+  JdbcResultSetMetaData(List<ResultColumn> columns, JdbcConnection connection) {
     this.columns = columns;
-    this.session = session;
+    session = connection.session;
+    product = connection.product;
   }
 
   private ResultColumn column(int index) throws SQLException {
@@ -58,27 +60,28 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public int getColumnType(int index) throws SQLException {
-    return JdbcTypes.code(column(index).type());
+    return product.code(column(index).type());
   }
 
   @Override
   public String getColumnTypeName(int index) throws SQLException {
-    return column(index).type().name();
+    return product.typeName(
+        column(index).type(), product != Product.VARVE && isAutoIncrement(index));
   }
 
   @Override
   public String getColumnClassName(int index) throws SQLException {
-    return JdbcTypes.javaClass(column(index).type()).getName();
+    return product.javaClass(column(index).type()).getName();
   }
 
   @Override
   public int getPrecision(int index) throws SQLException {
-    return JdbcTypes.precision(column(index).type());
+    return product.precision(column(index).type());
   }
 
   @Override
   public int getScale(int index) throws SQLException {
-    return JdbcTypes.scale(column(index).type());
+    return product.scale(column(index).type());
   }
 
   @Override
@@ -99,7 +102,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
     Table table = Errors.call(session::schema).findTable(column(index).tableId());
     return table != null
         && table.columns().stream()
-            .anyMatch(c -> (c.autoIncrement() || c.sequenceId() != 0) && c.name().equals(name));
+            .anyMatch(c -> Product.isAutoIncrement(c) && c.name().equals(name));
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Command;
+import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
@@ -16,12 +17,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes SQL text and holds its results. The text may contain several statements, which in
 /// auto-commit mode commit together.
-class JdbcStatement extends Unwrappable implements Statement {
+class JdbcStatement extends StatementSettings {
   private static final Object[] NO_VALUES = {};
 
   final JdbcConnection connection;
@@ -43,18 +44,15 @@ class JdbcStatement extends Unwrappable implements Statement {
   private GeneratedKeys.@Nullable Collector generated;
   private @Nullable SQLWarning warnings;
   private long updateCount = -1;
-  private long maxRows;
-  private int timeoutSeconds;
-  private int fetchSize;
-  private boolean poolable;
-  private boolean closeOnCompletion;
   private boolean closed;
 
-  JdbcStatement(JdbcConnection connection) {
+  JdbcStatement(JdbcConnection connection, boolean scrolls) {
+    super(scrolls);
     this.connection = connection;
     session = connection.session;
   }
 
+  @Override
   final void requireOpen() throws SQLException {
     connection.open();
     if (closed) {
@@ -73,21 +71,57 @@ class JdbcStatement extends Unwrappable implements Statement {
 
   private void discard() throws SQLException {
     generated = null;
-    do {
-      advance();
-    } while (resultSet != null || updateCount >= 0);
+    while (!pending.isEmpty()) {
+      Errors.run(pending.remove()::close);
+    }
+    advance();
   }
 
   /// Makes the next result current, and returns whether it has rows.
   final boolean advance() throws SQLException {
     JdbcResultSet previous = resultSet;
     SqlResult next = pending.poll();
-    resultSet = next == null || !next.returnsRows() ? null : new JdbcResultSet(this, next, maxRows);
-    updateCount = next == null || resultSet != null ? -1 : next.updateCount();
+    resultSet = null;
+    updateCount = next == null || next.returnsRows() ? -1 : next.updateCount();
     if (previous != null) {
       previous.close();
     }
+    if (next != null && next.returnsRows()) {
+      resultSet = new JdbcResultSet(this, scrolls ? buffered(next) : next, scrolls ? 0 : maxRows);
+    }
     return resultSet != null;
+  }
+
+  private SqlResult buffered(SqlResult rows) throws SQLException {
+    long limit = maxRows == 0 ? Long.MAX_VALUE : maxRows;
+    SqlResult buffer =
+        Errors.call(() -> ScrollableResult.copy(session, connection.database.store(), rows, limit));
+    connection.buffers.add(buffer);
+    return buffer;
+  }
+
+  /// Skips to the first result that has rows.
+  final ResultSet firstResultSet() throws SQLException {
+    while (!advance()) {
+      if (pending.isEmpty()) {
+        throw noRows();
+      }
+    }
+    return requireNonNull(resultSet);
+  }
+
+  /// Removes the next result, and returns a result set that is positioned on its first row.
+  final ResultSet takeFirstRow() throws SQLException {
+    try (SqlResult result = pending.remove()) {
+      Object[] row = Errors.call(() -> Optional.ofNullable(result.next())).orElse(null);
+      if (row == null) {
+        throw Errors.of(SqlState.NO_DATA, "the call returned no values for its output parameters");
+      }
+      ResultSet values =
+          new JdbcResultSet(this, SqlResult.of(result.columns(), List.<Object[]>of(row)), 0);
+      values.next();
+      return values;
+    }
   }
 
   final void closed(JdbcResultSet result) throws SQLException {
@@ -122,11 +156,32 @@ class JdbcStatement extends Unwrappable implements Statement {
     warnings = Errors.append(warnings, session.takeNotices());
   }
 
-  static void requireRows(Command command) throws SQLException {
-    if (!command.returnsRows()) {
-      throw Errors.of(
-          SqlState.NO_DATA, "the statement returns no rows; use executeUpdate or execute");
+  /// Runs statements as one request. Each takes as many of the values as it has parameters.
+  final void run(List<Command> commands, Object[] values, @Nullable GeneratedKeys keys)
+      throws SQLException {
+    if (commands.size() == 1) {
+      run(commands.getFirst(), values, keys);
+      return;
     }
+    try {
+      int from = 0;
+      for (Command command : commands) {
+        Errors.run(session::beginImplicit);
+        run(command, Arrays.copyOfRange(values, from, from + command.parameterCount()), keys);
+        from += command.parameterCount();
+      }
+      Errors.run(() -> session.endImplicit(true));
+    } catch (SQLException e) {
+      discard();
+      throw e;
+    } finally {
+      session.endImplicit(false);
+    }
+  }
+
+  private static SQLException noRows() {
+    return Errors.of(
+        SqlState.NO_DATA, "the statement returns no rows; use executeUpdate or execute");
   }
 
   static Command requireUpdate(Command command) {
@@ -184,9 +239,14 @@ class JdbcStatement extends Unwrappable implements Statement {
     requireOpen();
   }
 
-  private void runText(String sql, @Nullable GeneratedKeys keys, UnaryOperator<Command> check)
-      throws SQLException {
+  private String translate(String text) throws SQLException {
     requireText();
+    return escapes ? connection.nativeSQL(text) : text;
+  }
+
+  private void runText(String text, @Nullable GeneratedKeys keys, UnaryOperator<Command> check)
+      throws SQLException {
+    String sql = translate(text);
     start();
     if (Splitter.isSingle(sql) || Errors.call(() -> checkAll(sql, check)) == 1) {
       run(Errors.call(() -> check.apply(session.prepare(sql))), NO_VALUES, keys);
@@ -229,17 +289,33 @@ class JdbcStatement extends Unwrappable implements Statement {
     return finishUpdate();
   }
 
-  final ResultSet query(Command command, Object[] values) throws SQLException {
+  final ResultSet query(List<Command> commands, Object[] values) throws SQLException {
     start();
-    requireRows(command);
-    run(command, values, null);
-    advance();
-    return requireNonNull(resultSet);
+    if (!commands.getLast().returnsRows()) {
+      throw noRows();
+    }
+    for (int i = 0; i < commands.size() - 1; i++) {
+      if (commands.get(i).returnsRows()) {
+        throw Errors.of(SqlState.SYNTAX_ERROR, "several statements return rows; use execute");
+      }
+    }
+    run(commands, values, null);
+    return firstResultSet();
   }
 
   private long batchEntry(String sql) {
-    try (SqlResult result =
-        session.execute(requireUpdate(session.prepare(sql)), NO_VALUES, cancellation, null)) {
+    if (Splitter.isSingle(sql)) {
+      return batchEntry(session.prepare(sql), NO_VALUES);
+    }
+    long count = 0;
+    for (Splitter script = new Splitter(sql); script.hasNext(); ) {
+      count += batchEntry(session.prepare(script.next()), NO_VALUES);
+    }
+    return count;
+  }
+
+  final long batchEntry(Command command, Object[] values) {
+    try (SqlResult result = session.execute(requireUpdate(command), values, cancellation, null)) {
       return result.updateCount();
     } finally {
       collectWarnings();
@@ -249,7 +325,9 @@ class JdbcStatement extends Unwrappable implements Statement {
   @Override
   public ResultSet executeQuery(String sql) throws SQLException {
     requireText();
-    return query(Errors.call(() -> session.prepare(sql)), NO_VALUES);
+    return query(
+        escapes ? connection.parse(sql) : List.of(Errors.call(() -> session.prepare(sql))),
+        NO_VALUES);
   }
 
   @Override
@@ -314,8 +392,7 @@ class JdbcStatement extends Unwrappable implements Statement {
 
   @Override
   public void addBatch(String sql) throws SQLException {
-    requireText();
-    batch.add(sql);
+    batch.add(translate(sql));
   }
 
   @Override
@@ -398,87 +475,6 @@ class JdbcStatement extends Unwrappable implements Statement {
   }
 
   @Override
-  public int getMaxRows() {
-    return narrow(maxRows);
-  }
-
-  @Override
-  public long getLargeMaxRows() {
-    return maxRows;
-  }
-
-  @Override
-  public void setMaxRows(int max) throws SQLException {
-    setLargeMaxRows(max);
-  }
-
-  @Override
-  public void setLargeMaxRows(long max) throws SQLException {
-    Errors.requireNotNegative("the row limit", max);
-    maxRows = max;
-  }
-
-  @Override
-  public int getQueryTimeout() {
-    return timeoutSeconds;
-  }
-
-  @Override
-  public void setQueryTimeout(int seconds) throws SQLException {
-    Errors.requireNotNegative("the timeout", seconds);
-    timeoutSeconds = seconds;
-  }
-
-  @Override
-  public int getFetchSize() {
-    return fetchSize;
-  }
-
-  @Override
-  public void setFetchSize(int rows) throws SQLException {
-    Errors.requireNotNegative("the fetch size", rows);
-    fetchSize = rows;
-  }
-
-  @Override
-  public int getFetchDirection() {
-    return ResultSet.FETCH_FORWARD;
-  }
-
-  @Override
-  public void setFetchDirection(int direction) throws SQLException {
-    if (direction == ResultSet.FETCH_REVERSE) {
-      throw Errors.unsupported("fetching in reverse");
-    } else if (direction != ResultSet.FETCH_FORWARD && direction != ResultSet.FETCH_UNKNOWN) {
-      throw Errors.invalid("unknown fetch direction " + direction);
-    }
-  }
-
-  @Override
-  public int getMaxFieldSize() {
-    return 0;
-  }
-
-  @Override
-  public void setMaxFieldSize(int max) throws SQLException {
-    Errors.requireNotNegative("the field size", max);
-    if (max != 0) {
-      throw Errors.unsupported("truncating values");
-    }
-  }
-
-  /// Escapes are never processed: the parser reports them as syntax errors.
-  @Override
-  public void setEscapeProcessing(boolean enable) throws SQLException {
-    requireOpen();
-  }
-
-  @Override
-  public void setCursorName(String name) throws SQLException {
-    throw Errors.unsupported("named cursors");
-  }
-
-  @Override
   public @Nullable SQLWarning getWarnings() {
     return warnings;
   }
@@ -486,40 +482,5 @@ class JdbcStatement extends Unwrappable implements Statement {
   @Override
   public void clearWarnings() {
     warnings = null;
-  }
-
-  @Override
-  public int getResultSetConcurrency() {
-    return ResultSet.CONCUR_READ_ONLY;
-  }
-
-  @Override
-  public int getResultSetType() {
-    return ResultSet.TYPE_FORWARD_ONLY;
-  }
-
-  @Override
-  public int getResultSetHoldability() {
-    return ResultSet.HOLD_CURSORS_OVER_COMMIT;
-  }
-
-  @Override
-  public void setPoolable(boolean value) {
-    poolable = value;
-  }
-
-  @Override
-  public boolean isPoolable() {
-    return poolable;
-  }
-
-  @Override
-  public void closeOnCompletion() {
-    closeOnCompletion = true;
-  }
-
-  @Override
-  public boolean isCloseOnCompletion() {
-    return closeOnCompletion;
   }
 }

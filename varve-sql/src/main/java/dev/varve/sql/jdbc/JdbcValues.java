@@ -67,7 +67,9 @@ final class JdbcValues {
           admit.accept(bytes.length);
           yield Values.of(bytes);
         }
-        case null, default -> Values.of(value);
+        case null -> null;
+        case String _, Number _ -> Values.of(value);
+        default -> PgObjects.isPgObject(value.getClass()) ? PgObjects.in(value) : Values.of(value);
       };
     } catch (SqlException | OutOfMemoryError e) {
       throw Errors.of(e);
@@ -188,9 +190,13 @@ final class JdbcValues {
       case "java.io.Reader" -> new StringReader(Values.toText(value, type, session));
       case "java.sql.Blob" -> new BytesBlob(binary(value));
       case "java.sql.Clob", "java.sql.NClob" -> new TextClob(Values.toText(value, type, session));
-      default ->
+      default -> {
+        if (!PgObjects.isPgObject(target)) {
           throw Errors.of(
               SqlState.CANNOT_COERCE, "cannot convert " + type + " to " + target.getTypeName());
+        }
+        yield PgObjects.out(Values.toText(value, type, session), type, target);
+      }
     };
   }
 

@@ -1,7 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.plan.ResultColumn;
-import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.sql.ResultSet;
@@ -39,7 +39,8 @@ final class MetaRows {
       int column = names.indexOf(name);
       rows.sort((a, b) -> Values.compare(a[column], b[column]));
     }
-    return new JdbcResultSet(new JdbcStatement(connection), SqlResult.of(columns, rows), 0);
+    return new JdbcResultSet(
+        new JdbcStatement(connection, true), ScrollableResult.of(columns, rows), 0);
   }
 
   /// Matches a name against a metadata search pattern; null matches everything.

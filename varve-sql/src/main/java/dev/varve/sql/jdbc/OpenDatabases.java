@@ -14,6 +14,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -53,7 +54,8 @@ final class OpenDatabases {
 
   static synchronized Connection connect(String url, Properties properties) throws SQLException {
     try {
-      String[] parts = url.substring(VarveDriver.PREFIX.length()).split("[?;]", 2);
+      Product product = product(url);
+      String[] parts = url.substring(product.prefix.length()).split("[?;]", 2);
       Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties);
       Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
       Object location = locate(parts[0]);
@@ -71,7 +73,7 @@ final class OpenDatabases {
           OPEN.computeIfAbsent(
               location, _ -> new Shared(Database.owning(open(location, options, keys))));
       Connection connection =
-          new JdbcConnection(shared.database, url, () -> release(location, shared));
+          new JdbcConnection(shared.database, url, product, () -> release(location, shared));
       shared.connections++;
       if (keepOpen instanceof Boolean keep) {
         shared.keepOpen = keep;
@@ -84,6 +86,16 @@ final class OpenDatabases {
               "cannot open " + url.split("[?;]", 2)[0] + ": " + e.getMessage(),
               e));
     }
+  }
+
+  /// Releases before 0.2.0 read `postgresql:` as the start of a directory's name, so such a
+  /// directory takes precedence.
+  private static Product product(String url) {
+    return url.startsWith(Product.POSTGRESQL.prefix)
+            && !new File(url.substring(Product.VARVE.prefix.length()).split("[?;]", 2)[0])
+                .isDirectory()
+        ? Product.POSTGRESQL
+        : Product.VARVE;
   }
 
   private static synchronized void release(Object location, Shared shared) {

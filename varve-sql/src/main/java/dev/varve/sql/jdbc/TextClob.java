@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.varve.sql.type.SqlState;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Reader;
@@ -16,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A copy of a text value. Changing it does not change the row.
 final class TextClob implements NClob {
-  private @Nullable String content;
+  private @Nullable StringBuilder content;
 
   TextClob(String content) {
-    this.content = content;
+    this.content = new StringBuilder(content);
   }
 
-  private String content() throws SQLException {
+  private StringBuilder content() throws SQLException {
     if (content == null) {
       throw Errors.of(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the Clob was freed");
     }
@@ -37,14 +38,14 @@ final class TextClob implements NClob {
   @Override
   public String getSubString(long position, int length) throws SQLException {
     Errors.requireNotNegative("the length", length);
-    String text = content();
+    StringBuilder text = content();
     int offset = BytesBlob.offset(position, text.length());
     return text.substring(offset, offset + Math.min(length, text.length() - offset));
   }
 
   @Override
   public Reader getCharacterStream() throws SQLException {
-    return new StringReader(content());
+    return new StringReader(content().toString());
   }
 
   @Override
@@ -55,12 +56,12 @@ final class TextClob implements NClob {
 
   @Override
   public InputStream getAsciiStream() throws SQLException {
-    return new ByteArrayInputStream(content().getBytes(US_ASCII));
+    return new ByteArrayInputStream(content().toString().getBytes(US_ASCII));
   }
 
   @Override
   public long position(String pattern, long start) throws SQLException {
-    return BytesBlob.find(content(), pattern, start);
+    return BytesBlob.find(content().toString(), pattern, start);
   }
 
   @Override
@@ -78,27 +79,46 @@ final class TextClob implements NClob {
   public int setString(long position, String text, int from, int length) throws SQLException {
     int source = BytesBlob.offset(from + 1L, length, text.length());
     int offset = BytesBlob.offset(position, content().length());
-    content =
-        new StringBuilder(content())
-            .replace(offset, offset + length, text.substring(source, source + length))
-            .toString();
+    BytesBlob.requireFits((long) offset + length);
+    content().replace(offset, offset + length, text.substring(source, source + length));
     return length;
   }
 
   @Override
   public OutputStream setAsciiStream(long position) throws SQLException {
-    throw Errors.unsupported("writing a Clob as a stream");
+    BytesBlob.offset(position, content().length());
+    return BytesBlob.stream(
+        position,
+        (at, bytes, from, length) -> setString(at, new String(bytes, from, length, US_ASCII)));
   }
 
   @Override
   public Writer setCharacterStream(long position) throws SQLException {
-    throw Errors.unsupported("writing a Clob as a stream");
+    BytesBlob.offset(position, content().length());
+    return new Writer() {
+      private long next = position;
+
+      @Override
+      public void write(char[] chars, int from, int length) throws IOException {
+        try {
+          next += setString(next, new String(chars, from, length));
+        } catch (SQLException e) {
+          throw new IOException(e);
+        }
+      }
+
+      @Override
+      public void flush() {}
+
+      @Override
+      public void close() {}
+    };
   }
 
   @Override
   public void truncate(long length) throws SQLException {
     BytesBlob.offset(1, length, content().length());
-    content = content().substring(0, (int) length);
+    content().setLength((int) length);
   }
 
   @Override

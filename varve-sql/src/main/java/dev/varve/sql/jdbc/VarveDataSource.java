@@ -14,17 +14,29 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class VarveDataSource implements DataSource {
   private final Database database;
+  private final Product product;
   private volatile @Nullable PrintWriter logWriter;
   private volatile int loginTimeout;
 
   /// Creates a source whose connections are sessions of the database.
   public VarveDataSource(Database database) {
+    this(database, Product.VARVE);
+  }
+
+  private VarveDataSource(Database database, Product product) {
     this.database = database;
+    this.product = product;
+  }
+
+  /// Creates a source whose connections report PostgreSQL as their product, as those of a
+  /// `jdbc:varve:postgresql:` URL do.
+  public static VarveDataSource asPostgreSql(Database database) {
+    return new VarveDataSource(database, Product.POSTGRESQL);
   }
 
   @Override
   public Connection getConnection() throws SQLException {
-    return Errors.call(() -> new JdbcConnection(database, VarveDriver.PREFIX, () -> {}));
+    return Errors.call(() -> new JdbcConnection(database, product.prefix, product, () -> {}));
   }
 
   /// An embedded database has no users, so both arguments are ignored.

@@ -44,7 +44,7 @@ final class StreamingResult implements SqlResult {
 
   /// Computes the first row, so that most errors are thrown by the execution itself.
   void start() {
-    first = exported(rows.next());
+    first = rows.next();
     exhausted = first == null;
 
     context.keepOpen();
@@ -64,7 +64,7 @@ final class StreamingResult implements SqlResult {
   public @Nullable Object @Nullable [] next() {
     Object[] row = first;
     first = null;
-    return row != null ? row : fetch();
+    return row != null ? exported(row) : fetch();
   }
 
   private @Nullable Object @Nullable [] fetch() {
@@ -99,6 +99,11 @@ final class StreamingResult implements SqlResult {
     @Nullable Object[] copy = row.clone();
     Values.export(copy, context);
     return copy;
+  }
+
+  /// Makes [#next] return values as the engine holds them.
+  void skipExport() {
+    exports = false;
   }
 
   StatementContext context() {

@@ -34,6 +34,9 @@ class JdbcScriptsTest {
   /// A memory database is dropped with its last connection, so each section finds it empty.
   private static final Script.Databases VARVE = () -> new CallInterpreter("jdbc:varve:mem:scripts");
 
+  private static final Script.Databases AS_POSTGRESQL =
+      () -> new CallInterpreter("jdbc:varve:postgresql:mem:scripts");
+
   @BeforeAll
   static void recordIfAsked(@TempDir Path directory) throws IOException, SQLException {
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
@@ -74,7 +77,7 @@ class JdbcScriptsTest {
   @ParameterizedTest
   @MethodSource("chosenNames")
   void results_match_the_script(String name) throws IOException, SQLException {
-    read(name).check(VARVE);
+    read(name).check(name.startsWith("postgresql-") ? AS_POSTGRESQL : VARVE);
   }
 
   @Test

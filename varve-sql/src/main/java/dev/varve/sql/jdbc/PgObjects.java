@@ -1,0 +1,85 @@
+package dev.varve.sql.jdbc;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Converts to and from pgJDBC's `PGobject` and its subclasses, which hold a type's name and a
+/// value's text. Varve does not depend on that driver, so it uses reflection.
+final class PgObjects {
+  private static final String BASE = "org.postgresql.util.PGobject";
+  private static final @Nullable Class<?> OBJECT = find(BASE);
+  private static final @Nullable Class<?> INTERVAL = find("org.postgresql.util.PGInterval");
+  private static final @Nullable Class<?> POINT = find("org.postgresql.geometric.PGpoint");
+
+  private PgObjects() {}
+
+  private static @Nullable Class<?> find(String name) {
+    try {
+      return Class.forName(name);
+    } catch (ClassNotFoundException _) {
+      return null;
+    }
+  }
+
+  static boolean isPgObject(Class<?> type) {
+    for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+      if (each.getName().equals(BASE)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns pgJDBC's class for a type without a JDBC code, or `otherwise` if that driver is not on
+  /// the class path.
+  static Class<?> classFor(SqlType type, Class<?> otherwise) {
+    Class<?> found =
+        switch (type.kind()) {
+          case UUID -> null;
+          case INTERVAL -> INTERVAL;
+          case POINT -> POINT;
+          default -> OBJECT;
+        };
+    return Objects.requireNonNullElse(found, otherwise);
+  }
+
+  /// Converts a parameter. JSON keeps its type, since several operators also take text; any other
+  /// value is text that takes the type of its place in the statement.
+  static @Nullable Object in(Object object) {
+    try {
+      Object text = object.getClass().getMethod("getValue").invoke(object);
+      Object name = object.getClass().getMethod("getType").invoke(object);
+      SqlType type = name == null ? null : Types.find(name.toString());
+      return text != null && type != null && (type.isJson() || type.isSame(SqlType.INTERVAL))
+          ? Casts.convert(text, type)
+          : text;
+    } catch (ReflectiveOperationException e) {
+      throw failure(object.getClass(), e);
+    }
+  }
+
+  static Object out(String text, SqlType type, Class<?> target) {
+    try {
+      Object object = target.getConstructor().newInstance();
+      target.getMethod("setType", String.class).invoke(object, PgType.of(type).typeName());
+      target.getMethod("setValue", String.class).invoke(object, text);
+      return object;
+    } catch (ReflectiveOperationException e) {
+      throw failure(target, e);
+    }
+  }
+
+  private static SqlException failure(Class<?> type, ReflectiveOperationException e) {
+    Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+    return new SqlException(
+        SqlState.CANNOT_COERCE,
+        "cannot convert a " + type.getName() + ": " + cause.getMessage(),
+        cause);
+  }
+}
