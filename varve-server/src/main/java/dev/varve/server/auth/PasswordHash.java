@@ -1,5 +1,6 @@
 package dev.varve.server.auth;
 
+import dev.varve.sql.catalog.ScramVerifier;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

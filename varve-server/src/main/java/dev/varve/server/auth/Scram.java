@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.sql.catalog.ScramVerifier;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
@@ -38,12 +39,15 @@ public final class Scram {
 
   /// Starts an exchange.
   ///
-  /// @param user null if there is no user called `name`
+  /// @param verifiers empty if the user called `name` cannot log in
   /// @param certificateHash the TLS channel's `tls-server-end-point` data, if there is any
   public Scram(
-      String name, @Nullable User user, ServerConfig config, byte @Nullable [] certificateHash) {
+      String name,
+      List<ScramVerifier> verifiers,
+      ServerConfig config,
+      byte @Nullable [] certificateHash) {
     this.certificateHash = certificateHash;
-    verifiers = user == null || !user.isEnabled() ? List.of() : user.scramVerifiers();
+    this.verifiers = verifiers;
     salt =
         verifiers.isEmpty()
             ? Arrays.copyOf(ScramVerifier.hmac(DECOY_KEY, name), ScramVerifier.SALT_BYTES)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.reply.CommandException;
+import dev.varve.sql.catalog.ScramVerifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -88,11 +89,12 @@ public final class User {
   private ScramVerifier newVerifier(byte[] password, int iterations) {
     List<ScramVerifier> others = scramVerifiers();
     return others.isEmpty()
-        ? ScramVerifier.create(password, Scram.random(ScramVerifier.SALT_BYTES), iterations)
+        ? ScramVerifier.create(password, iterations)
         : ScramVerifier.create(password, others.getFirst().salt(), others.getFirst().iterations());
   }
 
-  List<ScramVerifier> scramVerifiers() {
+  /// Returns the verifiers of the passwords that have one.
+  public List<ScramVerifier> scramVerifiers() {
     return passwords.values().stream().flatMap(hash -> Stream.ofNullable(hash.scram)).toList();
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The users, stored in a table of the shard and cached in memory.
 ///
-/// @threads the shard's thread only, except for [#cached]
+/// @threads the shard's thread only, except for [#cached] and [#cachedNames]
 public final class Users {
   private static final String FORMAT = "1";
   private static final int NAME_BYTES_MAX = 256;
@@ -80,6 +80,11 @@ public final class Users {
   /// Returns a user as the shard last saw it.
   public @Nullable User cached(String name) {
     return users.get(name);
+  }
+
+  /// Returns the names of the users as the shard last saw them.
+  public List<String> cachedNames() {
+    return List.copyOf(users.keySet());
   }
 
   /// Returns all users, sorted by name.

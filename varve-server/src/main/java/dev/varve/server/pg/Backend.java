@@ -173,7 +173,7 @@ final class Backend {
         report(setting.name(), forced ? "on" : settings.show(setting));
       }
     }
-    report("session_authorization", client.user());
+
     report("in_hot_standby", follower ? "on" : "off");
   }
 

@@ -9,12 +9,15 @@ import dev.varve.server.auth.Scram;
 import dev.varve.server.auth.User;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.session.ExternalSession;
+import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.ScramVerifier;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Zone;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,17 +62,24 @@ final class Login {
     String given = parameters.getOrDefault("user", "");
     String name = new String(given.getBytes(UTF_8), ISO_8859_1);
     User user = session.findUser(name);
-    if (user == null && requireNonNull(session.findUser(User.DEFAULT)).isOpen()) {
+    Role role = user == null ? session.findRole(given) : null;
+    if (user == null && role == null && requireNonNull(session.findUser(User.DEFAULT)).isOpen()) {
       // Anyone may log in here, so there is nothing to hide.
       throw new FatalException(
           SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
           "user "
               + Names.quote(given)
-              + " does not exist; connect as the user \"default\", or create it with ACL SETUSER");
+              + " does not exist or cannot log in; connect as the user \"default\", or create it"
+              + " with CREATE USER or ACL SETUSER");
     }
-    boolean open = user != null && user.isOpen();
-    String signature = open ? null : exchange(new Scram(name, user, config, certificateHash));
-    Logins.Outcome outcome = session.logIn(name, user, () -> open || signature != null);
+    boolean open =
+        role != null
+            ? role.login().password() == null && session.isOpen()
+            : user != null && user.isOpen();
+    String signature =
+        open ? null : exchange(new Scram(name, verifiers(user, role), config, certificateHash));
+    Logins.Outcome outcome =
+        session.logIn(name, user, role == null ? 0 : role.id(), () -> open || signature != null);
     if (outcome != Logins.Outcome.ACCEPTED) {
       throw new FatalException(
           SqlState.INVALID_PASSWORD,
@@ -81,6 +91,17 @@ final class Login {
       out.begin('R').int32(12).bytes(signature.getBytes(ISO_8859_1)).end();
     }
     out.begin('R').int32(0).end();
+  }
+
+  private static List<ScramVerifier> verifiers(@Nullable User user, @Nullable Role role) {
+    if (role == null) {
+      return user == null || !user.isEnabled() ? List.of() : user.scramVerifiers();
+    }
+    String password = role.login().password();
+    Instant until = role.login().validUntil();
+    return password == null || (until != null && until.isBefore(Instant.now()))
+        ? List.of()
+        : List.of(requireNonNull(ScramVerifier.parseStandard(password)));
   }
 
   private @Nullable String exchange(Scram scram) throws IOException {

@@ -185,6 +185,7 @@ final class PgConnection {
       try (SqlClient opened = service.sql().connect(session.principal())) {
         client = opened;
         login.configure(opened.settings());
+        opened.open();
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
         out.guard(
             () -> confirm(opened),

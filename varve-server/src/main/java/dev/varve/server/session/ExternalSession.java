@@ -7,6 +7,7 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.type.SqlException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class ExternalSession implements AutoCloseable {
   private final Service service;
   private final Session session;
   private final CommandTable.Entry entry;
+  private int roleId;
 
   /// Opens a session, or throws `CommandException` if there are `max-clients` already.
   ///
@@ -68,10 +70,26 @@ public final class ExternalSession implements AutoCloseable {
         .orElse(null);
   }
 
+  /// Returns the SQL role with this name if it may log in, or null.
+  public @Nullable Role findRole(String name) {
+    Role role = service.sql.findRole(name);
+    return role != null && role.is(Role.Attribute.LOGIN) && !role.is(Role.Attribute.EXTERNAL)
+        ? role
+        : null;
+  }
+
+  /// Returns whether anyone can log in as an administrator without a password.
+  public boolean isOpen() {
+    return requireNonNull(findUser(User.DEFAULT)).isOpen()
+        && new SqlPrincipal(session, User.DEFAULT).role() == Principal.Role.ADMINISTRATOR;
+  }
+
   /// Checks credentials under the limit on failed logins, and records the outcome.
   ///
   /// @param user the result of [#findUser]; a login fails if its credentials have changed since
-  public Logins.Outcome logIn(String name, @Nullable User user, BooleanSupplier check) {
+  /// @param role the id of the SQL role with this name if there is no such user, or else 0
+  public Logins.Outcome logIn(String name, @Nullable User user, int role, BooleanSupplier check) {
+    roleId = role;
     Logins.Outcome checked =
         CompletableFuture.supplyAsync(
                 () -> service.logins.attempt(session.remote.getAddress(), name, check),
@@ -82,11 +100,11 @@ public final class ExternalSession implements AutoCloseable {
         .call(
             () -> {
               if (checked != Logins.Outcome.ACCEPTED
-                  || ConnectionCommands.isRevoked(user, service.users.find(name))) {
+                  || (role == 0 && ConnectionCommands.isRevoked(user, service.users.find(name)))) {
                 var _ =
                     ConnectionCommands.refuse(
                         session,
-                        user == null ? "(unknown)" : name,
+                        user == null && role == 0 ? "(unknown)" : name,
                         checked == Logins.Outcome.LIMITED);
                 return checked == Logins.Outcome.LIMITED ? checked : Logins.Outcome.REJECTED;
               }
@@ -102,7 +120,7 @@ public final class ExternalSession implements AutoCloseable {
 
   /// Returns the user after a login.
   public Principal principal() {
-    return new SqlPrincipal(session, session.user);
+    return new SqlPrincipal(session, session.user, roleId);
   }
 
   /// Counts memory toward `max-client-buffer` and `max-total-buffer`, or releases it if the number

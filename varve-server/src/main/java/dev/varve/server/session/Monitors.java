@@ -2,6 +2,7 @@ package dev.varve.server.session;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
 import dev.varve.server.reply.Reply;
@@ -60,8 +61,9 @@ final class Monitors {
                 now.getNano() / 1000,
                 call.session.database,
                 origin));
-    for (int i = 0; i < call.args.size(); i++) {
-      quote(isSecret(call, i) ? "(redacted)".getBytes(ISO_8859_1) : call.args.get(i), line);
+    Args args = SqlCommands.redacted(call);
+    for (int i = 0; i < args.size(); i++) {
+      quote(isSecret(call, i) ? "(redacted)".getBytes(ISO_8859_1) : args.get(i), line);
     }
     Reply reply = new Reply.Simple(line.toString());
     for (Session session : sessions) {

@@ -35,7 +35,7 @@ final class SlowLog {
                 nextId++,
                 Instant.now().getEpochSecond(),
                 nanos / 1000,
-                abbreviate(call.args),
+                abbreviate(SqlCommands.redacted(call)),
                 Texts.address(call.session.remote),
                 call.session.name)));
     while (entries.size() > config.number(Setting.SLOWLOG_MAX_LEN)) {

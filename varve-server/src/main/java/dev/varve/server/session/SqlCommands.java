@@ -3,6 +3,7 @@ package dev.varve.server.session;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.ScriptSession;
+import dev.varve.sql.syntax.Parser;
 
 /// The subcommands of `SQL`, which the command line and the admin page use.
 final class SqlCommands {
@@ -38,6 +39,16 @@ final class SqlCommands {
         "",
         "Cancels a statement on another connection of this user.",
         SqlCommands::cancel);
+  }
+
+  /// Returns a call's arguments for a log, without the password of a role.
+  static Args redacted(Call call) {
+    if (!call.entry.name().equals(RUN) || call.args.size() != 3) {
+      return call.args;
+    }
+    String text = call.args.text(2);
+    String shown = Parser.redact(text);
+    return shown.equals(text) ? call.args : Args.of("SQL", "RUN", shown);
   }
 
   private static ScriptSession script(Call call) {

@@ -6,21 +6,32 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.config.Setting;
 import dev.varve.server.sql.Principal;
+import dev.varve.sql.catalog.Accounts;
+import dev.varve.sql.catalog.Role;
+import dev.varve.sql.plan.Access;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
 /// obtain any privilege anyway, and is an administrator.
-final class SqlPrincipal implements Principal {
+final class SqlPrincipal implements Principal, Accounts {
   private final Session session;
   private final String storedName;
   private final String name;
+  private final int roleId;
   private @Nullable User checked;
   private Role role = Role.NONE;
 
   SqlPrincipal(Session session, String storedName) {
+    this(session, storedName, 0);
+  }
+
+  SqlPrincipal(Session session, String storedName, int roleId) {
+    this.roleId = roleId;
     this.session = session;
     this.storedName = storedName;
     name = sqlName(storedName);
@@ -37,15 +48,26 @@ final class SqlPrincipal implements Principal {
 
   @Override
   public Role role() {
+    if (roleId != 0) {
+      return Role.USER;
+    }
     User user = session.service.users.cached(storedName);
     if (user != checked) {
       checked = user;
-      role =
-          user == null || !may(user, SqlCommands.RUN)
-              ? Role.NONE
-              : may(user, "acl|setuser") ? Role.ADMINISTRATOR : Role.USER;
+      role = roleOf(user);
     }
     return role;
+  }
+
+  private Role roleOf(@Nullable User user) {
+    return user == null || !may(user, SqlCommands.RUN)
+        ? Role.NONE
+        : may(user, "acl|setuser") ? Role.ADMINISTRATOR : Role.USER;
+  }
+
+  @Override
+  public int roleId() {
+    return roleId;
   }
 
   private boolean may(User user, String command) {
@@ -56,8 +78,30 @@ final class SqlPrincipal implements Principal {
   }
 
   @Override
-  public boolean knows(String user) {
-    return session.service.users.cached(Texts.wire(user)) != null;
+  public Accounts accounts() {
+    return this;
+  }
+
+  @Override
+  public Access access(String user) {
+    boolean own = roleId == 0 && user.equals(name);
+    User found = session.service.users.cached(own ? storedName : Texts.wire(user));
+    return switch (own ? role() : roleOf(found)) {
+      case NONE -> found == null ? Access.ABSENT : Access.NONE;
+      case USER -> Access.USER;
+      case ADMINISTRATOR -> Access.ADMINISTRATOR;
+    };
+  }
+
+  @Override
+  public List<String> names() {
+    return session.service.users.cachedNames().stream().map(SqlPrincipal::sqlName).toList();
+  }
+
+  @Override
+  public int scramIterations() {
+    long configured = session.service.config().number(Setting.SCRAM_ITERATIONS);
+    return configured > 0 ? (int) configured : Accounts.super.scramIterations();
   }
 
   @Override

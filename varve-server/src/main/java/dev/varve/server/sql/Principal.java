@@ -1,5 +1,7 @@
 package dev.varve.server.sql;
 
+import dev.varve.sql.catalog.Accounts;
+
 /// The user of a SQL session, as the server knows it.
 public interface Principal {
   /// What the user's ACL rules allow.
@@ -15,8 +17,13 @@ public interface Principal {
   /// Returns the role under the current rules.
   Role role();
 
-  /// Returns whether the server has a user with this name.
-  boolean knows(String user);
+  /// Returns the server's users.
+  Accounts accounts();
+
+  /// Returns the id of the SQL role that logged in, or 0 if it was a user of the server.
+  default int roleId() {
+    return 0;
+  }
 
   /// Records an event in the audit log.
   void audit(String event, String detail, String outcome);

@@ -1,8 +1,11 @@
 package dev.varve.server.sql;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
@@ -13,8 +16,11 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.syntax.AccessCommand;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -61,6 +67,21 @@ public final class SqlClient implements Caller, AutoCloseable {
   SqlClient(SqlService service, Principal principal) {
     this.service = service;
     this.principal = principal;
+    settings.derive(SettingTable.SESSION_AUTHORIZATION, principal::name);
+    settings.derive(
+        SettingTable.IS_SUPERUSER, () -> principal.role() == Principal.Role.ADMINISTRATOR);
+  }
+
+  /// Opens the session if this node leads, so that a login fails if the user may not connect.
+  public void open() {
+    if (isLeader() && principal.role() != Principal.Role.NONE) {
+      var _ = session();
+    }
+  }
+
+  @Override
+  public Accounts accounts() {
+    return principal.accounts();
   }
 
   @Override
@@ -106,9 +127,9 @@ public final class SqlClient implements Caller, AutoCloseable {
     }
     if (session == null) {
       SqlService.Tables opened = service.tables();
-      session = opened.database().session(settings);
+      administrator = principal.role() == Principal.Role.ADMINISTRATOR;
+      session = opened.database().session(settings, this);
       tables = opened;
-      session.caller(this);
     }
     return session;
   }
@@ -197,14 +218,17 @@ public final class SqlClient implements Caller, AutoCloseable {
           "user " + Names.quote(user()) + " may not use SQL; the ACL rule +sql allows it");
     }
     administrator = role == Principal.Role.ADMINISTRATOR;
+    if (principal.roleId() != 0 && (session != null || isLeader())) {
+      var _ = session();
+      Role current = requireNonNull(tables).database().findRole(user());
+      if (current == null || current.id() != principal.roleId()) {
+        aborted = true;
+        throw brokenReason();
+      }
+    }
   }
 
   private SqlResult run(Command command, @Nullable Object[] values) {
-    if (command.statement() instanceof Ddl.Grant grant && !grant.revoke()) {
-      grant.users().forEach(this::requireUser);
-    } else if (command.statement() instanceof Ddl.OfCatalog catalog) {
-      catalog.command().users().forEach(this::requireUser);
-    }
     Session open = session();
     boolean earlier = unconfirmed;
     unconfirmed = true;
@@ -215,15 +239,6 @@ public final class SqlClient implements Caller, AutoCloseable {
         result.updateCount() == 0 || (open.inTransaction() && (earlier || command.returnsRows()));
     changed = open.inTransaction() && result.updateCount() > 0;
     return result;
-  }
-
-  private void requireUser(Name user) {
-    if (!user.text().equals(Grants.PUBLIC) && !principal.knows(user.text())) {
-      throw new SqlException(
-              SqlState.UNDEFINED_OBJECT,
-              "user " + Names.quote(user.text()) + " does not exist; create it with ACL SETUSER")
-          .at(user.position());
-    }
   }
 
   private SqlResult control(Statement.Control control, Command command) {
@@ -248,12 +263,13 @@ public final class SqlClient implements Caller, AutoCloseable {
   private @Nullable SqlResult withoutSession(Statement.Control control) {
     if (control instanceof Statement.Discard discard && discard.what().equals("all")) {
       settings.resetAll();
+      settings.resetUser();
     }
     SqlResult result =
         switch (control) {
           case Statement.Discard _, Statement.Commit _, Statement.Rollback _ -> NO_RESULT;
           case Statement.Deallocate deallocate when deallocate.name() == null -> NO_RESULT;
-          default -> new SettingStatements(settings, user()).execute(control);
+          default -> new SettingStatements(settings).execute(control);
         };
     settings.commit();
     return result;
@@ -266,10 +282,11 @@ public final class SqlClient implements Caller, AutoCloseable {
       shown = new Settings();
       shown.set(SettingTable.TRANSACTION_READ_ONLY, true, true);
     }
-    return new SettingStatements(shown, user()).execute(show);
+    return new SettingStatements(shown).execute(show);
   }
 
-  /// Defaults and queries may hold data, so only `GRANT` and `REVOKE` are logged in full.
+  /// Defaults and queries may hold data, so only statements about roles and privileges are logged
+  /// in full, up to a password.
   private void audit(Ddl ddl, Command command, String outcome) {
     List<Name> names =
         switch (ddl) {
@@ -280,20 +297,26 @@ public final class SqlClient implements Caller, AutoCloseable {
           case Ddl.CreateIndex create -> List.of(create.table());
           case Ddl.Alter alter -> List.of(alter.name());
           case Ddl.Drop drop -> drop.names();
+          case Ddl.OfCatalog(CatalogCommand.Access access) when isLoggedInFull(access.command()) ->
+              List.of();
           case Ddl.OfCatalog catalog -> List.of(catalog.command().name());
           case Ddl.Truncate truncate -> truncate.tables();
-          case Ddl.Grant _, Ddl.Analyze _ -> List.of();
+          case Ddl.Analyze _ -> List.of();
         };
     if (!(ddl instanceof Ddl.Analyze)) {
       principal.audit(
           "admin",
           names.isEmpty()
-              ? command.sql()
+              ? Parser.redact(command.sql())
               : Tags.of(ddl)
                   + " "
                   + names.stream().map(Name::qualified).collect(Collectors.joining(", ")),
           outcome);
     }
+  }
+
+  private static boolean isLoggedInFull(AccessCommand command) {
+    return !(command instanceof AccessCommand.SetRole);
   }
 
   /// Starts a transaction for the statements of one request, unless one is open.

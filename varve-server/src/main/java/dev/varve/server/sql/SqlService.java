@@ -7,7 +7,9 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -148,6 +150,16 @@ public final class SqlService implements AutoCloseable {
     return new SqlClient(this, principal);
   }
 
+  /// Returns the role that has an entry with this name, or null. A node that does not lead reads
+  /// its copy of the catalog.
+  public @Nullable Role findRole(String name) {
+    Tables open;
+    synchronized (this) {
+      open = tables != null && tables.isCurrent() ? tables : null;
+    }
+    return open != null ? open.database().findRole(name) : SqlStore.readRole(store, name);
+  }
+
   /// Prepares a name for a new user; see [Database#retire]. Blocks.
   public void retire(String user) {
     if (!store.layers().contains(Storage.LAYER)) {
@@ -160,6 +172,9 @@ public final class SqlService implements AutoCloseable {
     try {
       tables().database().retire(user);
     } catch (SqlException e) {
+      if (e.state() == SqlState.DUPLICATE_OBJECT) {
+        throw CommandException.error(e.reason());
+      }
       throw new NotCommittedException("cannot reset the user's SQL privileges: " + e.reason());
     }
   }

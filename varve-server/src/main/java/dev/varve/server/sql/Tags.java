@@ -49,7 +49,6 @@ public final class Tags {
       case Ddl.OfCatalog catalog -> catalog.command().tag();
       case Ddl.Truncate _ -> "TRUNCATE TABLE";
       case Ddl.Analyze _ -> "ANALYZE";
-      case Ddl.Grant grant -> grant.revoke() ? "REVOKE" : "GRANT";
     };
   }
 }

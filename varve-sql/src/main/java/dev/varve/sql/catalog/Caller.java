@@ -9,7 +9,7 @@ public interface Caller {
       new Caller() {
         @Override
         public String user() {
-          return "default";
+          return Role.DEFAULT;
         }
 
         @Override
@@ -23,6 +23,11 @@ public interface Caller {
 
   /// Returns whether the user needs no privileges.
   boolean isAdministrator();
+
+  /// Returns the users that are defined outside SQL.
+  default Accounts accounts() {
+    return Accounts.EMBEDDED;
+  }
 
   /// Throws if the caller could not deliver a row of `RETURNING`. The statement then fails before
   /// its changes commit.

@@ -62,7 +62,7 @@ public final class Catalog {
 
   /// Returns the catalog of a new database: the schema `public`, which everyone may use.
   public static Catalog initial() {
-    Grants usage = Grants.NONE.change(Grants.PUBLIC, Set.of(Privilege.USAGE), false);
+    Grants usage = Grants.NONE.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE));
     return of(List.of(new Entry(Namespace.PUBLIC, Namespace.ROOT).with(usage)));
   }
 

@@ -1,8 +1,9 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The settings that `ALTER DATABASE` gives to new sessions.
 ///
@@ -26,11 +27,9 @@ public record DatabaseSettings(Map<String, String> values, boolean keepsUtc) imp
     return entry == null ? NONE : (DatabaseSettings) entry.definition();
   }
 
-  /// Returns a copy with a value set, or removed if it is null.
-  public DatabaseSettings with(String name, @Nullable String value) {
-    Map<String, String> changed = new TreeMap<>(values);
-    changed.compute(name, (_, _) -> value);
-    return new DatabaseSettings(changed, keepsUtc && !name.equalsIgnoreCase("timezone"));
+  /// Returns the entry of the database, which has its owner and privileges.
+  public static Entry entry(Catalog catalog) {
+    return requireNonNullElse(catalog.find(ID), NONE.entry());
   }
 
   /// Returns the catalog entry.

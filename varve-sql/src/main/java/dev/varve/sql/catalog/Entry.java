@@ -100,6 +100,9 @@ public record Entry(
     if (kind().isType()) {
       names.add(new Catalog.Key(namespace, true, name()));
     }
+    if (kind() == EntryKind.ROLE) {
+      names.add(Role.key(name()));
+    }
     if (kind().isRelation() || kind() == EntryKind.SCHEMA) {
       names.add(new Catalog.Key(namespace, false, name()));
     }

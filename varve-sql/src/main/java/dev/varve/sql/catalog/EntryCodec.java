@@ -1,5 +1,7 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
 import dev.varve.sql.catalog.StoredQuery.Form;
@@ -31,10 +33,10 @@ public final class EntryCodec {
             out.choice(1, entry.definition().kind(), EntryKind.TABLE)
                 .record(2, entry.definition(), EntryCodec::writeDefinition)
                 .number(3, entry.namespace())
-                .records(
+                .record(
                     4,
-                    entry.grants().byUser().entrySet(),
-                    (o, user) -> o.text(1, user.getKey()).texts(2, names(user.getValue())))
+                    entry.grants().equals(Grants.NONE) ? null : entry.grants(),
+                    (o, grants) -> grants.write(o))
                 .records(
                     5,
                     entry.comments().entrySet(),
@@ -76,8 +78,7 @@ public final class EntryCodec {
           return new Entry(
               in.record(2, definition -> readDefinition(kind, definition)),
               in.integer(3),
-              new Grants(
-                  map(in.records(4, u -> Map.entry(u.text(1), constants(u, 2, Privilege.class))))),
+              requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
               map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
               in.records(6, EntryCodec::readQuery),
               constants(in, 7, Entry.Flag.class),
@@ -85,10 +86,23 @@ public final class EntryCodec {
         });
   }
 
+  /// Decodes an entry if it is a role, or else returns null.
+  public static @Nullable Role decodeRole(byte[] bytes) {
+    return TaggedRecord.decode(
+        bytes,
+        in -> {
+          Role role =
+              EntryKind.ROLE.name().equals(in.optionalText(1)) ? in.record(2, Role::read) : null;
+          in.skipRest();
+          return role;
+        });
+  }
+
   private static void writeDefinition(Writer out, Definition definition) {
     switch (definition) {
       case Table table -> TableCodec.write(out, table);
       case DatabaseSettings settings -> settings.write(out);
+      case Role role -> role.write(out);
       case Sequence sequence -> sequence.write(out);
       case InstalledExtension extension -> out.number(1, extension.id()).text(2, extension.name());
       case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
@@ -131,6 +145,7 @@ public final class EntryCodec {
     return switch (kind) {
       case TABLE -> TableCodec.read(in);
       case DATABASE -> DatabaseSettings.read(in);
+      case ROLE -> Role.read(in);
       case SEQUENCE -> Sequence.read(in);
       case EXTENSION -> new InstalledExtension(in.integer(1), in.text(2));
       case SCHEMA -> new Namespace(in.integer(1), in.text(2));
@@ -206,11 +221,11 @@ public final class EntryCodec {
         in.records(6, m -> new Mention(m.integer(1), m.choice(2, Form.TABLE))));
   }
 
-  private static List<String> names(Collection<? extends Enum<?>> constants) {
+  static List<String> names(Collection<? extends Enum<?>> constants) {
     return constants.stream().map(Enum::name).sorted().toList();
   }
 
-  private static <E extends Enum<E>> Set<E> constants(Reader in, int tag, Class<E> type) {
+  static <E extends Enum<E>> Set<E> constants(Reader in, int tag, Class<E> type) {
     Set<E> constants = new TreeSet<>();
     for (String name : in.texts(tag)) {
       try {

@@ -13,7 +13,8 @@ public enum EntryKind {
   COMPOSITE,
   DOMAIN,
   EXTENSION,
-  DATABASE;
+  DATABASE,
+  ROLE;
 
   /// Returns whether the name is among those of tables and indexes.
   public boolean isRelation() {

@@ -12,7 +12,6 @@ import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -349,24 +348,12 @@ public final class PgCatalog {
   }
 
   private @Nullable String privileges(Entry entry) {
-    StringJoiner items = new StringJoiner(",", "{", "}").setEmptyValue("");
-    entry
-        .grants()
-        .byUser()
-        .forEach(
-            (user, held) -> {
-              StringBuilder item = new StringBuilder(user).append('=');
-              (held.contains(Privilege.OWNER)
-                      ? (entry.kind() == EntryKind.SCHEMA
-                          ? EnumSet.of(Privilege.USAGE, Privilege.CREATE)
-                          : entry.kind() == EntryKind.SEQUENCE
-                              ? EnumSet.of(Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE)
-                              : EnumSet.range(Privilege.INSERT, Privilege.REFERENCES))
-                      : held)
-                  .forEach(each -> item.append(each.letter));
-              items.add(item + "/" + objects.role(objects.owner(entry)));
-            });
-    return items.length() == 0 ? null : items.toString();
+    Acl acl = entry.grants().acl();
+    return acl == null
+        ? null
+        : entry.grants().named(acl).items().stream()
+            .map(Acl.Item::text)
+            .collect(Collectors.joining(",", "{", "}"));
   }
 
   private void attributes(PgObjects.Relation relation) {

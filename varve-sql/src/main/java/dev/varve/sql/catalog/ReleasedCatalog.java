@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -34,9 +33,7 @@ public final class ReleasedCatalog {
   public static Catalog read(
       List<byte[]> tables, List<byte[]> views, List<byte[]> grants, IntSupplier ids) {
     Map<String, Grants> grantsByKey = new HashMap<>();
-    grants.stream()
-        .map(ReleasedCatalog::new)
-        .forEach(in -> grantsByKey.put(in.text(), in.grants()));
+    grants.stream().map(ReleasedCatalog::new).forEach(in -> in.readGrants(grantsByKey));
     Map<String, Definition> byName = new HashMap<>();
     List<Entry> entries = new ArrayList<>();
     entries.add(
@@ -44,7 +41,7 @@ public final class ReleasedCatalog {
             .with(
                 grantsByKey
                     .getOrDefault("s", Grants.NONE)
-                    .change(Grants.PUBLIC, Set.of(Privilege.USAGE), false)));
+                    .grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE))));
     for (byte[] record : tables) {
       Table table = TableCodec.decode(record);
       byName.put(table.name(), table);
@@ -101,12 +98,17 @@ public final class ReleasedCatalog {
         dependencies);
   }
 
-  private Grants grants() {
-    Map<String, Set<Privilege>> users = new TreeMap<>();
+  private void readGrants(Map<String, Grants> byKey) {
+    String key = text();
+    Securable kind = key.equals("s") ? Securable.SCHEMA : Securable.TABLE;
+    Grants grants = Grants.NONE;
     for (int left = bytes.getInt(); left > 0; left--) {
-      users.put(text(), new TreeSet<>(list(() -> Privilege.valueOf(text()))));
+      String user = text();
+      Set<Privilege> held = new TreeSet<>(list(() -> Privilege.valueOf(text())));
+      grants =
+          held.contains(Privilege.OWNER) ? grants.withOwner(user) : grants.grant(kind, user, held);
     }
-    return new Grants(users);
+    byKey.put(key, grants);
   }
 
   private String text() {

@@ -67,7 +67,7 @@ public final class Schema {
 
   /// Returns whether an entry is an object that is permanent or belongs to this session.
   public boolean isVisible(Entry entry) {
-    if (entry.id() == DatabaseSettings.ID) {
+    if (entry.kind() == EntryKind.DATABASE || entry.kind() == EntryKind.ROLE) {
       return false;
     }
     Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);

@@ -245,6 +245,11 @@ public final class TaggedRecord {
       return value;
     }
 
+    /// Leaves the remaining fields unread.
+    void skipRest() {
+      unread.clear();
+    }
+
     /// Returns bytes, or null.
     public byte @Nullable [] bytes(int tag) {
       return single(tag, all(tag, Reader::array));

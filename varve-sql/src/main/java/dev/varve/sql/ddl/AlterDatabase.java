@@ -1,31 +1,56 @@
 package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.CatalogCommand;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Executes `ALTER DATABASE ... SET` and `RESET`. As at login, any name means the only database.
 record AlterDatabase(DdlContext ddl) {
   void apply(CatalogCommand.SetDatabase command) {
-    Privileges.requireAdministrator(ddl.statement(), "change the settings of the database");
-    DatabaseSettings old = DatabaseSettings.of(ddl.schema().catalog());
-    DatabaseSettings changed =
-        command.setting() == null
-            ? new DatabaseSettings(Map.of(), old.keepsUtc())
-            : change(old, command.setting().text(), command);
-    ddl.editor().lockDatabaseSettings();
-    ddl.editor().set(ddl.schema().with(changed.entry()));
+    Entry entry = lock(ddl, command.name());
+    Privileges.requireOwner(ddl.statement(), entry);
+    Setting<?> setting =
+        command.setting() == null ? null : SettingTable.find(command.setting().text());
+    if (setting != null && setting.is(Setting.Trait.IDENTITY)) {
+      throw new SqlException(
+          SqlState.INVALID_PARAMETER_VALUE, "a database cannot set " + setting.name());
+    }
+    DatabaseSettings old = (DatabaseSettings) entry.definition();
+    boolean zone =
+        command.setting() != null && command.setting().text().equalsIgnoreCase("timezone");
+    ddl.editor()
+        .set(
+            ddl.schema()
+                .with(
+                    entry.with(
+                        new DatabaseSettings(
+                            changed(old.values(), command), old.keepsUtc() && !zone))));
   }
 
-  /// Checks the result as a new session would read it.
-  private static DatabaseSettings change(
-      DatabaseSettings old, String name, CatalogCommand.SetDatabase command) {
+  /// Returns the entry of a database, which is created if it is missing, and locks it.
+  static Entry lock(DdlContext ddl, Name name) {
+    ddl.editor().lockDatabaseSettings();
+    if (ddl.schema().catalog().find(DatabaseSettings.ID) == null) {
+      ddl.editor().set(ddl.schema().with(DatabaseSettings.NONE.entry()));
+    }
+    return ddl.schema().entry(DatabaseSettings.ID);
+  }
+
+  /// Applies a change to stored settings, and checks the result as a new session would read it.
+  static Map<String, String> changed(Map<String, String> old, CatalogCommand.SetDatabase command) {
+    if (command.setting() == null) {
+      return Map.of();
+    }
+    String name = command.setting().text();
     Setting<?> setting = SettingTable.find(name);
     if (setting != null && setting.is(Setting.Trait.TRANSACTION_MODE)) {
       throw new SqlException(
@@ -33,13 +58,16 @@ record AlterDatabase(DdlContext ddl) {
           name + " belongs to a transaction; set default_" + name);
     }
     String key = setting == null ? name.toLowerCase(Locale.ROOT) : setting.name();
-    Settings trial = new Settings();
-    old.values().forEach(trial::start);
+    Settings trial = Settings.ofServer();
+    old.forEach(trial::start);
+    Map<String, String> values = new TreeMap<>(old);
     if (command.values() == null) {
       trial.set(key, (String) null, false);
-      return old.with(key, null);
+      values.remove(key);
+    } else {
+      trial.set(key, command.values(), false);
+      values.put(key, trial.show(key));
     }
-    trial.set(key, command.values(), false);
-    return old.with(key, trial.show(key));
+    return values;
   }
 }

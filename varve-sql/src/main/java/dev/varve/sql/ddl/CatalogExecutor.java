@@ -2,12 +2,12 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -17,7 +17,6 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Executes a [CatalogCommand].
 record CatalogExecutor(DdlContext ddl) {
@@ -40,11 +39,12 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.Rename rename -> rename(rename);
       case CatalogCommand.SetSchema set -> setSchema(set);
       case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);
+      case CatalogCommand.Access access -> new AccessExecutor(ddl).execute(access.command());
       case CatalogCommand.SetLogged set -> setLogged(set);
       case CatalogCommand.SetOwner set -> {
         Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());
         if (entry != null) {
-          withOwned(entry).forEach(each -> setOwner(each, set.owner()));
+          new Owners(ddl).set(entry, set.owner());
         }
       }
       case CatalogCommand.Comment comment -> new Comments(ddl).set(comment);
@@ -55,11 +55,13 @@ record CatalogExecutor(DdlContext ddl) {
   }
 
   private void createSchema(CatalogCommand.CreateSchema create) {
-    Privileges.requireAdministrator(ddl.statement(), "create a schema");
+    Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     Name name =
-        create.name().text().isEmpty()
-            ? new Name(ddl.statement().caller().user(), create.name().position())
-            : create.name();
+        new Name(
+            create.name().text().isEmpty()
+                ? ddl.statement().caller().user()
+                : new RoleNames(ddl).text(create.name()),
+            create.name().position());
     if (create.ifNotExists() && ddl.schema().findNamespace(name.text()) != null) {
       ddl.skipExisting(SqlState.DUPLICATE_SCHEMA, "schema", name);
       return;
@@ -75,10 +77,9 @@ record CatalogExecutor(DdlContext ddl) {
                     .sorted(Comparator.comparingInt(CatalogExecutor::creationOrder))
                     .forEach(element -> new DdlExecutor(inside).execute(element)));
     if (create.owner() != null) {
-      List<Integer> ids =
-          new ArrayList<>(ddl.schema().catalog().dependents(namespace.id()).keySet());
-      ids.add(namespace.id());
-      ids.forEach(id -> setOwner(ddl.schema().entry(id), create.owner()));
+      List<Integer> ids = new ArrayList<>(List.of(namespace.id()));
+      ids.addAll(ddl.schema().catalog().dependents(namespace.id()).keySet());
+      ids.forEach(id -> new Owners(ddl).set(ddl.schema().entry(id), create.owner()));
     }
   }
 
@@ -88,7 +89,7 @@ record CatalogExecutor(DdlContext ddl) {
       case Ddl.CreateTable _ -> 1;
       case Ddl.CreateView _ -> 2;
       case Ddl.CreateIndex _ -> 3;
-      case Ddl.Grant _ -> 4;
+      case Ddl.OfCatalog(CatalogCommand.Access _) -> 4;
       default -> 0;
     };
   }
@@ -110,7 +111,7 @@ record CatalogExecutor(DdlContext ddl) {
       new TypeDefinitions(ddl).rename(entry, rename.to());
       return;
     }
-    Privileges.requireAdministrator(ddl.statement(), "rename a schema");
+    Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
     ddl.put(entry.with(new Namespace(entry.id(), newSchemaName(rename.to()))));
   }
 
@@ -136,7 +137,7 @@ record CatalogExecutor(DdlContext ddl) {
     if (target.id() == entry.namespace()) {
       return;
     }
-    for (Entry old : withOwned(entry)) {
+    for (Entry old : withOwned(ddl, entry)) {
       Entry moved = ddl.schema().entry(old.id()).withNamespace(target.id());
       for (Catalog.Key key : moved.names().reversed()) {
         if (ddl.schema().catalog().find(key) != null) {
@@ -161,22 +162,10 @@ record CatalogExecutor(DdlContext ddl) {
       throw error(
           SqlState.INVALID_TABLE_DEFINITION, entry.kind().noun(), set.name(), "is temporary");
     }
-    withOwned(entry).forEach(each -> ddl.put(each.with(Entry.Flag.UNLOGGED, !set.logged())));
+    withOwned(ddl, entry).forEach(each -> ddl.put(each.with(Entry.Flag.UNLOGGED, !set.logged())));
   }
 
-  /// A view reads with its owner's privileges, so only an administrator can give an object away.
-  private void setOwner(Entry entry, @Nullable Name owner) {
-    Caller caller = ddl.statement().caller();
-    String user = owner == null ? caller.user() : owner.text();
-    boolean own = user.equals(caller.user());
-    if (!own) {
-      Privileges.requireAdministrator(ddl.statement(), "give an object to another user");
-    }
-    boolean administrator = own ? caller.isAdministrator() : user.equals(Caller.EMBEDDED.user());
-    ddl.put(entry.with(entry.grants().withOwner(administrator ? null : user)));
-  }
-
-  private List<Entry> withOwned(Entry entry) {
+  static List<Entry> withOwned(DdlContext ddl, Entry entry) {
     List<Entry> all = new ArrayList<>(List.of(entry));
     ddl.schema()
         .catalog()

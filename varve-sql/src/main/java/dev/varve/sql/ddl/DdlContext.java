@@ -1,17 +1,16 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
-import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.PgCatalog;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
@@ -79,7 +78,12 @@ record DdlContext(
     Entry entry = StoredExpressions.withReferences(this, before.with(changed), old, changed);
     requireLastingDependencies(entry);
     TypeChanges.requireStorable(entry);
-    editor.set(before.with(old == null ? entry : Comments.carriedOver(old, entry)));
+    editor.set(
+        before.with(
+            old == null
+                ? entry
+                : Comments.carriedOver(old, entry)
+                    .with(entry.grants().retaining(entry.definition().columns()))));
     if (old == null) {
       return;
     }
@@ -134,10 +138,10 @@ record DdlContext(
 
   /// Adds an entry, which the caller owns.
   Entry add(int namespace, Definition definition) {
-    Caller caller = statement.caller();
+
     Entry entry =
         new Entry(definition, namespace)
-            .with(Grants.NONE.withOwner(caller.isAdministrator() ? null : caller.user()))
+            .with(statement.rights().forNew(Securable.of(definition.kind()), namespace))
             .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
             .with(
                 Entry.Flag.DELETE_ROWS_ON_COMMIT,

@@ -48,7 +48,7 @@ public final class DdlExecutor {
       case Ddl.OfCatalog catalog -> {
         return new CatalogExecutor(ddl).execute(catalog.command());
       }
-      case Ddl.Grant grant -> new GrantChange(ddl).apply(grant);
+
       case Ddl.Drop drop -> drop(drop);
       case Ddl.Alter alter -> alter(alter);
       case Ddl.Truncate truncate -> new Truncation(ddl).run(truncate);

@@ -3,7 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -86,7 +86,7 @@ record IdentityColumns(TableDraft draft) {
               .ddl
               .schema()
               .entry(sequence.id())
-              .with(Grants.NONE.withOwner(table.grants().owner())));
+              .with(draft.ddl.statement().rights().forPartOf(table, Securable.SEQUENCE)));
     }
     draft.change(name, c -> c.withSequence(sequence.id(), true));
     return sequence;

@@ -2,21 +2,25 @@ package dev.varve.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
-import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.storage.SchemaEditor;
+import dev.varve.sql.plan.Write;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
@@ -27,6 +31,7 @@ public final class Privileges {
 
   private final Schema schema;
   private final Schema latest;
+  private final Rights rights;
   private final String user;
 
   private Privileges(StatementContext context) {
@@ -36,6 +41,7 @@ public final class Privileges {
   private Privileges(StatementContext context, String user) {
     schema = context.schema();
     latest = context.latestSchema();
+    rights = new Rights(latest.catalog(), context.caller());
     this.user = user;
   }
 
@@ -90,56 +96,64 @@ public final class Privileges {
     if (namespace.isSystem()) {
       throw denied("no objects can be created in the schema " + namespace.name());
     }
-    if (!context.caller().isAdministrator() && !namespace.isTemporary()) {
+    if (namespace.isTemporary()) {
+      requireOnDatabase(context, Privilege.TEMPORARY);
+    } else if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
       privileges.require(privileges.user, Privilege.CREATE, context.schema().entry(namespace.id()));
     }
   }
 
-  /// Returns whether a user holds any privilege directly or owns anything.
-  public static boolean mentions(Schema schema, String user) {
-    return schema.catalog().entries().stream().anyMatch(e -> !e.grants().of(user).isEmpty());
-  }
-
-  /// Moves all that a user holds to a name that cannot log in. Dropping it instead would make the
-  /// user's views read with an administrator's privileges.
-  public static void retire(SchemaEditor editor, String user) {
-    int number = 1;
-    while (mentions(editor.schema(), retired(user, number))) {
-      number++;
+  static void requireOnDatabase(StatementContext context, Privilege privilege) {
+    Rights rights = context.rights();
+    if (!rights.allows(DatabaseSettings.entry(rights.catalog()), privilege)) {
+      throw denied(
+          "user "
+              + Names.quote(context.caller().user())
+              + " lacks "
+              + privilege
+              + " on the database");
     }
-    for (Entry entry : editor.schema().catalog().entries()) {
-      if (!entry.grants().of(user).isEmpty()) {
-        editor.set(
-            editor.schema().with(entry.with(entry.grants().move(user, retired(user, number)))));
-      }
-    }
-  }
-
-  private static String retired(String user, int number) {
-    return user + " (deleted " + number + ")";
   }
 
   private void reads(Prepared plan, Privilege privilege) {
-    plan.uses().forEach(use -> require(privilege, use.relation(), use.through()));
+    plan.uses().forEach(use -> require(plan, new Write(use.relation(), privilege, use.through())));
   }
 
   private void changes(Prepared plan) {
-    plan.changes().forEach(write -> require(write.privilege(), write.relation(), write.through()));
+    plan.changes().forEach(write -> require(plan, write));
   }
 
-  private void require(Privilege privilege, int relation, int through) {
-    Entry entry = schema.entry(relation);
-    if (through == 0) {
+  private void require(Prepared plan, Write need) {
+    Entry entry = schema.entry(need.relation());
+    if (need.through() == 0) {
       requireUsage(entry);
     }
-    Entry view = through == 0 ? null : current(schema.entry(through));
-    require(
+    Entry view = need.through() == 0 ? null : current(schema.entry(need.through()));
+    String holder =
         view == null || (view.definition() instanceof View v && v.securityInvoker())
             ? user
-            : view.grants().owner(),
-        privilege,
-        entry);
+            : view.grants().owner();
+    if (!allowsColumns(holder, entry, need.privilege(), plan.columnUses().of(need))) {
+      require(holder, need.privilege(), entry);
+    }
+  }
+
+  /// No names stand for any one column.
+  private boolean allowsColumns(
+      @Nullable String holder,
+      Entry entry,
+      Privilege privilege,
+      @Nullable Collection<String> names) {
+    if (names == null || holder == null || current(entry).grants().columns().isEmpty()) {
+      return false;
+    }
+    List<String> allowed =
+        entry.definition().columns().stream()
+            .filter(column -> rights.allows(holder, entry, column, privilege))
+            .map(Column::name)
+            .toList();
+    return !allowed.isEmpty() && allowed.containsAll(names);
   }
 
   private void definition(Ddl statement) {
@@ -156,7 +170,7 @@ public final class Privileges {
       case Ddl.Truncate truncate ->
           truncate.tables().forEach(name -> require(Privilege.TRUNCATE, name));
       case Ddl.Analyze analyze when analyze.table() != null ->
-          require(Privilege.OWNER, requireNonNull(analyze.table()));
+          require(Privilege.MAINTAIN, requireNonNull(analyze.table()));
       // The other statements check each entry as they find it.
       default -> {}
     }
@@ -175,7 +189,16 @@ public final class Privileges {
 
   private void reference(Ddl.Constraint constraint) {
     if (constraint instanceof Ddl.ForeignKey key) {
-      require(Privilege.REFERENCES, key.parent());
+      Entry parent = schema.findRelation(key.parent());
+      List<String> names = key.parentColumns().stream().map(Name::text).toList();
+      if (parent == null
+          || parent.id() == 0
+          || names.isEmpty()
+          || !allowsColumns(user, parent, Privilege.REFERENCES, names)) {
+        require(Privilege.REFERENCES, key.parent());
+      } else {
+        requireUsage(parent);
+      }
     }
   }
 
@@ -197,8 +220,8 @@ public final class Privileges {
 
   /// A null holder is an administrator.
   private void require(@Nullable String holder, Privilege privilege, Entry entry) {
-    Grants grants = current(entry).grants();
-    if (holder != null && !grants.allows(holder, privilege)) {
+    Entry current = current(entry);
+    if (holder != null && !rights.allows(holder, current, privilege)) {
       throw denied(
           "user "
               + Names.quote(holder)
@@ -222,7 +245,7 @@ public final class Privileges {
     return current;
   }
 
-  private static SqlException denied(String reason) {
+  static SqlException denied(String reason) {
     return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: " + reason);
   }
 }

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.Rel;
@@ -59,6 +60,7 @@ public final class Prepared {
   private final @Nullable CurrentRow currentRow;
   private final List<Size> sizes = new ArrayList<>();
   private final IdentityHashMap<Rel, Double> estimates;
+  private final ColumnUses columnUses;
   private @Nullable Execution reusable;
 
   private Prepared(Statement statement, StatementContext context, Binder binder) {
@@ -78,6 +80,7 @@ public final class Prepared {
 
     uses = binder.uses();
     writes = binder.writes();
+    columnUses = binder.columnUses();
     unpopulated = binder.unpopulated();
     isQuery = statement instanceof Query;
     parameterTypes = binder.parameterTypes();
@@ -173,6 +176,11 @@ public final class Prepared {
   /// Returns the tables and views in all `FROM` clauses.
   public List<Use> uses() {
     return uses;
+  }
+
+  /// Returns the columns that need privileges.
+  public ColumnUses columnUses() {
+    return columnUses;
   }
 
   /// Returns the privileges that the statement's changes need.

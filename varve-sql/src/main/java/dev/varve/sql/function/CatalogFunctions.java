@@ -19,7 +19,8 @@ final class CatalogFunctions {
 
   static void addTo(Builtins table) {
     table.add("version() text", _ -> "PostgreSQL 15.0 (Varve)");
-    table.add("current_user session_user() text", a -> a.context().caller().user(), STABLE);
+    table.add("current_user current_role() text", a -> a.context().caller().user(), STABLE);
+    table.add("session_user() text", a -> a.context().sessionUser(), STABLE);
     table.add("pg_is_in_recovery() boolean", _ -> false);
     table.add("quote_ident(text) text", a -> Parser.quote(a.text(0)));
     table.add("pg_get_userbyid(bigint) text", a -> objects(a).role(a.integer(0)), STABLE);

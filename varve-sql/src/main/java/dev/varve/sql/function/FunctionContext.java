@@ -1,6 +1,7 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.setting.Notice;
@@ -53,8 +54,18 @@ public interface FunctionContext extends TypeContext {
     return 0;
   }
 
-  /// Returns the session's user.
+  /// Returns the role whose privileges apply.
   Caller caller();
+
+  /// Returns the session's user, which `SET ROLE` does not change.
+  default String sessionUser() {
+    return caller().user();
+  }
+
+  /// Returns the privileges that apply to the statement.
+  default Rights rights() {
+    return new Rights(schema().catalog(), caller());
+  }
 
   /// Returns the positions of sequences.
   default SequenceAccess sequences() {

@@ -63,8 +63,17 @@ record Controls(Session session) {
     return FixedResult.count(0);
   }
 
+  /// Returns whether a statement runs although the session may no longer act as its role.
+  static boolean worksForAnyRole(Statement statement) {
+    return statement instanceof Statement.SetOption
+        || statement instanceof Statement.Reset
+        || statement instanceof Statement.Discard
+        || statement instanceof Statement.Rollback
+        || statement instanceof Statement.Commit;
+  }
+
   private SettingStatements settings() {
-    return new SettingStatements(session.settings(), session.interrupts.caller().user());
+    return new SettingStatements(session.settings());
   }
 
   private void begin(Statement.Begin begin) {
@@ -128,6 +137,7 @@ record Controls(Session session) {
     session.commands.named.deallocate(null);
     session.store.advisoryLocks(session.interrupts).unlockAll();
     session.settings().resetAll();
+    session.settings().resetUser();
     if (session.schema().findNamespace(Namespace.TEMPORARY) != null) {
       session.execute("DISCARD TEMP").close();
     }

@@ -5,28 +5,36 @@ import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.ddl.OnlineIndexBuild;
-import dev.varve.sql.ddl.Privileges;
+import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
-import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Zone;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// A handle to the tables of a store. All handles to one store share locks, functions and index
 /// kinds.
@@ -124,23 +132,65 @@ public final class Database implements AutoCloseable {
 
   /// Opens a session in auto-commit mode. It has the database's time zone, or else the JVM's.
   public Session session() {
-    return session(new Settings(), Zone.ofJvm());
+    return session(new Settings(), Zone.ofJvm(), Caller.EMBEDDED);
   }
 
   /// Opens a session that takes over a client's settings. The default time zone is UTC.
   public Session session(Settings settings) {
-    return session(settings, Zone.UTC);
+    return session(settings, Caller.EMBEDDED);
   }
 
-  private synchronized Session session(Settings settings, Zone home) {
+  /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
+  /// user may not connect.
+  public Session session(Settings settings, Caller user) {
+    return session(settings, Zone.UTC, user);
+  }
+
+  /// Returns the role that has an entry with this name, or null.
+  public @Nullable Role findRole(String name) {
+    return Role.stored(shared.tables.schema().catalog(), name);
+  }
+
+  private synchronized Session session(Settings settings, Zone home, Caller user) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
-    DatabaseSettings database = DatabaseSettings.of(shared.tables.schema().catalog());
-    settings.inherit(database.values(), database.keepsUtc(), home);
+    Catalog catalog = shared.tables.schema().catalog();
+    DatabaseSettings database = DatabaseSettings.of(catalog);
+    Map<String, String> values = new TreeMap<>(database.values());
+    Role role = Role.stored(catalog, user.user());
+    if (role != null) {
+      values.putAll(role.settings());
+    }
+    admit(catalog, user, role);
+    settings.inherit(values, database.keepsUtc(), home);
     Session session = new Session(shared.tables, shared.functions, settings, this::release);
+    session.caller(user);
     sessions.add(session);
     return session;
+  }
+
+  private void admit(Catalog catalog, Caller user, @Nullable Role role) {
+    if (user.isAdministrator() || Rights.isSuperuser(catalog, user.accounts(), user.user())) {
+      return;
+    }
+    if (!new Rights(catalog, user).allows(DatabaseSettings.entry(catalog), Privilege.CONNECT)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied: user " + Names.quote(user.user()) + " lacks CONNECT on the database");
+    }
+    int limit = role == null ? -1 : role.login().connections();
+    if (limit >= 0
+        && sessions.stream()
+                .filter(
+                    each ->
+                        each.interrupts.identity(shared.tables).login().user().equals(user.user()))
+                .count()
+            >= limit) {
+      throw new SqlException(
+          SqlState.TOO_MANY_CONNECTIONS,
+          "too many connections for role " + Names.quote(user.user()));
+    }
   }
 
   private void release(Session session) { // Until it is removed, closing the database waits for it.
@@ -157,9 +207,10 @@ public final class Database implements AutoCloseable {
   }
 
   /// Leaves a user's name without privileges or objects, so that a server can reuse it. They pass
-  /// to the name `USER (deleted N)`. If there are any, this waits for other changes of them.
+  /// to the name `USER (deleted N)`. If there are any, this waits for other changes of them. It
+  /// throws if `CREATE ROLE` has taken the name.
   public void retire(String user) {
-    if (!Privileges.mentions(shared.tables.schema(), user)) {
+    if (!Owners.mentions(shared.tables.schema().catalog(), user)) {
       return;
     }
     try (SqlTransaction transaction =
@@ -167,7 +218,7 @@ public final class Database implements AutoCloseable {
       transaction.run(
           0,
           context -> {
-            Privileges.retire(new SchemaEditor(context), user);
+            Owners.retire(context, shared.functions, user);
             return true;
           });
       transaction.commit();

@@ -69,6 +69,7 @@ public final class Session implements AutoCloseable {
     this.store = store;
     this.functions = functions;
     this.onClose = onClose;
+    interrupts.logIn(store, Caller.EMBEDDED);
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
     settings.objectNames(() -> closed ? null : new CatalogNames(schema()));
@@ -134,7 +135,7 @@ public final class Session implements AutoCloseable {
 
   /// Makes later statements run with a user's privileges, and enables [#awaitDurable].
   public synchronized void caller(Caller caller) {
-    interrupts.caller(caller);
+    interrupts.logIn(store, caller);
   }
 
   /// Waits until no crash can undo anything that the session's results and errors so far depend on.
@@ -255,6 +256,9 @@ public final class Session implements AutoCloseable {
     }
     interrupts.notices().clear();
     Statement statement = command.statement();
+    if (!Controls.worksForAnyRole(statement)) {
+      interrupts.identity(store).verify();
+    }
     if (statement instanceof Statement.Execute execute) {
       return executePrepared(execute, cancellation, written);
     }

@@ -6,8 +6,6 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.Collections;
 import java.util.List;
@@ -15,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes `SET`, `RESET` and the `SHOW` of a setting. They need no database, so a node that
 /// cannot open a session runs them too.
-///
-/// @param user the session's user, which is the only role that it can take
-public record SettingStatements(Settings settings, String user) {
+public record SettingStatements(Settings settings) {
   /// Executes a statement, or returns null if it is of another kind.
   public @Nullable SqlResult execute(Statement statement) {
     switch (statement) {
@@ -47,13 +43,7 @@ public record SettingStatements(Settings settings, String user) {
   }
 
   private void set(String name, @Nullable List<String> values, boolean local) {
-    if (name.equals("role") || name.equals("session_authorization")) {
-      if (values != null && !values.equals(List.of(user)) && !values.equals(List.of("none"))) {
-        throw new SqlException(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "a session cannot change its user; connect as that user instead");
-      }
-    } else if (values == null) {
+    if (values == null) {
       settings.set(name, (String) null, local);
     } else {
       settings.set(name, values, local);
@@ -68,12 +58,7 @@ public record SettingStatements(Settings settings, String user) {
               .map(each -> new Object[] {each.getKey(), each.getValue(), null})
               .toList());
     }
-    String value =
-        switch (name) {
-          case "role" -> "none";
-          case "session_authorization" -> user;
-          default -> settings.find(name);
-        };
+    String value = settings.find(name);
     Setting<?> setting = SettingTable.find(name);
     return value == null
         ? null

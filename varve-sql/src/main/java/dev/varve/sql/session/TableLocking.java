@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
@@ -63,7 +64,7 @@ final class TableLocking {
     Entry entry = session.schema().relation(name);
     if (user != null && entry.id() != 0 && !session.schema().isTemporary(entry)) {
       Entry schema = session.schema().entry(entry.namespace());
-      if (!currentGrants(schema).allows(user, Privilege.USAGE)) {
+      if (!rights().allows(user, schema, Privilege.USAGE)) {
         throw new SqlException(
             SqlState.INSUFFICIENT_PRIVILEGE,
             "permission denied: user %s lacks USAGE on %s"
@@ -71,6 +72,10 @@ final class TableLocking {
       }
     }
     return entry;
+  }
+
+  private Rights rights() {
+    return session.interrupts.identity(session.store).rights();
   }
 
   private Grants currentGrants(Entry entry) {
@@ -85,7 +90,8 @@ final class TableLocking {
           SqlState.WRONG_OBJECT_TYPE, Names.quote(entry.name()) + " cannot be locked");
     }
     Grants grants = currentGrants(entry);
-    if (user != null && sufficient().stream().noneMatch(each -> grants.allows(user, each))) {
+    if (user != null
+        && sufficient().stream().noneMatch(each -> rights().allows(user, entry, each))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied: user %s may not lock %s in this mode"
@@ -112,7 +118,8 @@ final class TableLocking {
   /// Returns the privileges of which one is needed.
   private List<Privilege> sufficient() {
     List<Privilege> privileges =
-        new ArrayList<>(List.of(Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE));
+        new ArrayList<>(
+            List.of(Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE, Privilege.MAINTAIN));
     if (mode.compareTo(LockMode.ROW_EXCLUSIVE) <= 0) {
       privileges.add(Privilege.INSERT);
     }

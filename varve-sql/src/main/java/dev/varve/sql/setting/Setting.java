@@ -24,6 +24,8 @@ public final class Setting<T> {
     NAME_LIST,
     /// A mode of the open transaction. Every change is local.
     TRANSACTION_MODE,
+    /// It changes the session's user. `RESET ALL` leaves it alone.
+    IDENTITY,
     /// Only a server can apply it.
     SERVER,
     /// It cannot be set.

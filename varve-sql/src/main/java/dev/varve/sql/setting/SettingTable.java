@@ -106,6 +106,17 @@ public final class SettingTable {
   public static final Setting<String> SEARCH_PATH =
       add("search_path", "\"$user\", public", TEXT, NAME_LIST);
 
+  /// The role that `SET ROLE` has chosen.
+  public static final Setting<String> ROLE = add("role", "none", TEXT, Trait.IDENTITY);
+
+  /// The user that `SET SESSION AUTHORIZATION` has chosen, or empty.
+  public static final Setting<String> SESSION_AUTHORIZATION =
+      add("session_authorization", "", TEXT, Trait.IDENTITY, REPORTED);
+
+  /// Whether the current role needs no privileges.
+  public static final Setting<Boolean> IS_SUPERUSER =
+      add("is_superuser", false, FLAG, READ_ONLY, REPORTED);
+
   static {
     add("application_name", "", TEXT, REPORTED);
 

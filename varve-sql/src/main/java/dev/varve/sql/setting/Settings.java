@@ -86,6 +86,11 @@ public final class Settings implements TypeContext {
           .with(TRANSACTION_DEFERRABLE, other.get(TRANSACTION_DEFERRABLE));
     }
 
+    Snapshot withUserOf(Snapshot other) {
+      return with(SettingTable.ROLE, other.get(SettingTable.ROLE))
+          .with(SettingTable.SESSION_AUTHORIZATION, other.get(SettingTable.SESSION_AUTHORIZATION));
+    }
+
     Snapshot withDefaultModes() {
       return with(TRANSACTION_ISOLATION, get(DEFAULT_ISOLATION))
           .with(TRANSACTION_READ_ONLY, get(DEFAULT_READ_ONLY))
@@ -122,6 +127,8 @@ public final class Settings implements TypeContext {
   private @Nullable RandomGenerator seeded;
   private boolean served;
   private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
+  private BiConsumer<Setting<?>, Object> identityCheck = (_, _) -> {};
+  private final Map<Setting<?>, Supplier<String>> derived = new HashMap<>();
 
   /// Creates the default settings of an embedded session.
   public Settings() {}
@@ -160,7 +167,13 @@ public final class Settings implements TypeContext {
 
   /// Returns a setting's value as text.
   public <T> String show(Setting<T> setting) {
-    return setting.show(get(setting));
+    Supplier<String> source = derived.get(setting);
+    return source != null ? source.get() : setting.show(get(setting));
+  }
+
+  /// Makes a setting show a value that is computed elsewhere.
+  public <T> void derive(Setting<T> setting, Supplier<T> source) {
+    derived.put(setting, () -> setting.show(source.get()));
   }
 
   /// Returns a setting's value as text, or null if there is no such setting.
@@ -198,6 +211,11 @@ public final class Settings implements TypeContext {
     boolean mode = setting.is(Trait.TRANSACTION_MODE);
     if (mode) {
       modeCheck.accept(setting, value);
+    } else if (setting.is(Trait.IDENTITY)) {
+      identityCheck.accept(setting, value);
+      if (setting == SettingTable.SESSION_AUTHORIZATION) {
+        set(SettingTable.ROLE, SettingTable.ROLE.initial, local);
+      }
     }
     state =
         new Mark(
@@ -340,9 +358,22 @@ public final class Settings implements TypeContext {
     committed = new Mark(changed, changed);
   }
 
-  /// Restores the initial values, except for the modes of the open transaction.
+  /// Restores the initial values, except for the user and the modes of the open transaction.
   public void resetAll() {
-    state = new Mark(initial.withModesOf(state.current), initial);
+    state =
+        new Mark(
+            initial.withModesOf(state.current).withUserOf(state.current),
+            initial.withUserOf(state.lasting));
+  }
+
+  /// Restores the initial user and role.
+  public void resetUser() {
+    state = new Mark(state.current.withUserOf(initial), state.lasting.withUserOf(initial));
+  }
+
+  /// Sets a check that runs before the user or the role changes, and may throw.
+  public void checkIdentityWith(BiConsumer<Setting<?>, Object> check) {
+    identityCheck = check;
   }
 
   /// Sets a check that runs before a mode of the transaction changes, and may throw.

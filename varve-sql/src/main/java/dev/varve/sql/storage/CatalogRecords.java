@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.ReleasedCatalog;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
@@ -61,6 +62,17 @@ record CatalogRecords(Keyspace keyspace) {
     return keyspace.get(HEADER) == null
         ? released
         : released.with(DatabaseSettings.ID, DatabaseSettings.RELEASED.entry()).committed();
+  }
+
+  /// Reads one role, without decoding the other entries.
+  @Nullable Role readRole(String name) {
+    return isReleased()
+        ? null
+        : values('e').stream()
+            .map(EntryCodec::decodeRole)
+            .filter(role -> role != null && role.name().equals(name))
+            .findFirst()
+            .orElse(null);
   }
 
   /// A catalog without a header is read as an empty released one.

@@ -24,6 +24,11 @@ public final class Interrupts implements LockOwner {
   private long start;
 
   private Caller caller = Caller.EMBEDDED;
+  private @Nullable Identity identity;
+
+  /// The last transaction that changed the schema, until it ends.
+  @Nullable SqlTransaction changing;
+
   final SessionSequences sequences = new SessionSequences();
   final SessionSchema names = new SessionSchema();
   final ZoneLags zoneLags = new ZoneLags();
@@ -101,7 +106,27 @@ public final class Interrupts implements LockOwner {
     return caller;
   }
 
-  /// Sets the session's user, and starts tracking which commits the session reads.
+  /// Sets the user that logged in. Unless that is the application, the session tracks which commits
+  /// it reads.
+  public void logIn(SqlStore store, Caller user) {
+    identity(store).logIn(user);
+    caller = identity(store);
+  }
+
+  /// Returns the session's users.
+  public Identity identity(SqlStore store) {
+    if (identity == null) {
+      identity = new Identity(this, () -> latestCatalog(store));
+    }
+    return identity;
+  }
+
+  private Catalog latestCatalog(SqlStore store) {
+    Schema own = changing == null ? null : changing.changedSchema;
+    return own == null ? store.schema().catalog() : own.catalog().onto(store.schema().catalog());
+  }
+
+  /// Replaces the role whose privileges apply, until the caller restores the previous one.
   public void caller(Caller value) {
     caller = value;
   }
@@ -117,7 +142,7 @@ public final class Interrupts implements LockOwner {
   }
 
   boolean tracksReads() {
-    return caller != Caller.EMBEDDED;
+    return identity != null && identity.login() != Caller.EMBEDDED;
   }
 
   void observe(long commit) {

@@ -73,18 +73,17 @@ public final class SchemaEditor {
     Interrupts session = transaction.interrupts;
     Caller caller = session.caller();
     try {
-      session.caller(user == null || user.equals(caller.user()) ? caller : new Owner(user));
+      session.caller(
+          user == null || user.equals(caller.user()) ? caller : context.identity().as(user));
       action.run();
     } finally {
       session.caller(caller);
     }
   }
 
-  private record Owner(String user) implements Caller {
-    @Override
-    public boolean isAdministrator() {
-      return false;
-    }
+  /// Returns the exception to throw if an entry has changed since the snapshot.
+  public RuntimeException conflict() {
+    return transaction.conflict();
   }
 
   /// Keeps others from changing the database's settings, whose entry may not exist yet.

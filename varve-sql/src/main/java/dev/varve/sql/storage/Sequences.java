@@ -128,7 +128,6 @@ record Sequences(StatementContext context) implements SequenceAccess {
   public boolean allows(int id, Privilege... any) {
     Caller caller = context.caller();
     return caller.isAdministrator()
-        || Stream.of(any)
-            .anyMatch(privilege -> entry(id).grants().allows(caller.user(), privilege));
+        || Stream.of(any).anyMatch(privilege -> context.rights().allows(entry(id), privilege));
   }
 }

@@ -3,11 +3,13 @@ package dev.varve.sql.storage;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
@@ -79,6 +81,14 @@ public final class SqlStore {
             .map(CatalogRecords::new);
     gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
     records.ifPresent(this::load);
+  }
+
+  /// Reads a role from a store whose tables need not be open, or returns null.
+  public static @Nullable Role readRole(Store store, String name) {
+    return store
+        .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
+        .map(keyspace -> new CatalogRecords(keyspace).readRole(name))
+        .orElse(null);
   }
 
   private void load(CatalogRecords catalog) {

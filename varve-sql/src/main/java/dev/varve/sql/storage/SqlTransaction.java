@@ -427,6 +427,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       return;
     }
     ended = true;
+    if (interrupts.changing == this) {
+      interrupts.changing = null;
+    }
     store.forget(obsolete);
     if (isWriter()) {
       store.writers.decrementAndGet();

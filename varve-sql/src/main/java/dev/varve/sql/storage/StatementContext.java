@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.catalog.PgCatalog;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -83,6 +84,21 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return transaction.interrupts.caller();
   }
 
+  /// Returns the session's users.
+  public Identity identity() {
+    return transaction.interrupts.identity(transaction.store);
+  }
+
+  @Override
+  public String sessionUser() {
+    return identity().sessionUser();
+  }
+
+  @Override
+  public Rights rights() {
+    return new Rights(latestSchema().catalog(), caller());
+  }
+
   @Override
   public Settings settings() {
     return transaction.interrupts.settings();
@@ -121,6 +137,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   void schema(Schema changed) {
     schema = transaction.interrupts.schema(changed.catalog());
     transaction.changedSchema = schema;
+    transaction.interrupts.changing = transaction;
   }
 
   @Override

@@ -154,6 +154,6 @@ record Violations(StatementContext context, Table table) {
     Caller caller = context.caller();
     Entry entry = context.latestSchema().catalog().find(owner.id());
     return caller.isAdministrator()
-        || (entry != null && entry.grants().allows(caller.user(), Privilege.SELECT));
+        || (entry != null && context.rights().allows(entry, Privilege.SELECT));
   }
 }

@@ -3,7 +3,6 @@ package dev.varve.sql.syntax;
 import dev.varve.sql.syntax.Ddl.ObjectKind;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A statement about schemas, or about what all kinds of catalog entry have in common.
@@ -13,11 +12,6 @@ public sealed interface CatalogCommand {
 
   /// Returns the object that the statement is about.
   Name name();
-
-  /// Returns the users that the statement names, who must exist.
-  default List<Name> users() {
-    return List.of();
-  }
 
   /// How long a new object lasts.
   enum Persistence {
@@ -101,6 +95,9 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// A statement about roles or privileges.
+  record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}
+
   /// `REFRESH MATERIALIZED VIEW`.
   record Refresh(Name name, boolean concurrently, boolean withData) implements CatalogCommand {
     @Override
@@ -118,16 +115,6 @@ public sealed interface CatalogCommand {
     @Override
     public String tag() {
       return "CREATE SCHEMA";
-    }
-
-    @Override
-    public List<Name> users() {
-      return Stream.concat(
-              Stream.ofNullable(owner),
-              elements.stream()
-                  .flatMap(
-                      e -> e instanceof Ddl.Grant grant ? grant.users().stream() : Stream.of()))
-          .toList();
     }
   }
 
@@ -164,12 +151,7 @@ public sealed interface CatalogCommand {
 
   /// `OWNER TO`; a null owner is the caller.
   record SetOwner(ObjectKind kind, Name name, boolean ifExists, @Nullable Name owner)
-      implements Alter {
-    @Override
-    public List<Name> users() {
-      return Stream.ofNullable(owner).toList();
-    }
-  }
+      implements Alter {}
 
   /// `COMMENT ON` an object, or on one of its columns or constraints.
   record Comment(

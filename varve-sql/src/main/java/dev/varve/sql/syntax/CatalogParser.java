@@ -34,7 +34,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
       return create();
     }
     if (in.accept("alter", "database")) {
-      return new Ddl.OfCatalog(new SessionParser(in).alterDatabase());
+      return new Ddl.OfCatalog(new SessionParser(in).storedSetting(in.name()));
     }
     if (in.at("alter")) {
       return alter();
@@ -144,8 +144,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
       if (ifNotExists || in.peek(1).is("schema")) {
         throw in.unsupported("this statement inside CREATE SCHEMA");
       }
-      elements.add(
-          in.at("create") ? create() : new ServerParser(in, queries).grant(!in.accept("grant")));
+      elements.add(in.at("create") ? create() : new AccessParser(in).grant());
     }
     return new CatalogCommand.CreateSchema(
         name != null ? name : owner != null ? owner : new Name("", at),
@@ -163,7 +162,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
   }
 
   private @Nullable Name user() {
-    return in.acceptAny("current_user", "session_user", "current_role") ? null : in.label();
+    return in.acceptAny("current_user", "current_role") ? null : new AccessParser(in).roleName();
   }
 
   private Ddl drop() {

@@ -186,22 +186,6 @@ public sealed interface Ddl extends Statement {
   /// `TRUNCATE`.
   record Truncate(List<Name> tables, boolean restartIdentity, boolean cascade) implements Ddl {}
 
-  /// `GRANT` or `REVOKE`.
-  ///
-  /// @param privileges in lower case; empty for `ALL`
-  /// @param schemas the schemas themselves if `onSchema` is set, otherwise all tables or sequences
-  ///   in them
-  /// @param users the empty name stands for `PUBLIC`
-  record Grant(
-      boolean revoke,
-      List<Name> privileges,
-      boolean onSchema,
-      boolean onSequences,
-      List<Name> schemas,
-      List<Name> relations,
-      List<Name> users)
-      implements Ddl {}
-
   /// `ANALYZE [table]` or `VACUUM [table]`.
   record Analyze(@Nullable Name table) implements Ddl {}
 

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,10 @@ public final class Parser {
                   """)
                   .stream())
           .collect(Collectors.toUnmodifiableSet());
+
+  private static final Pattern ROLE_WORD =
+      Pattern.compile("(?i)\\b(create|alter)\\b[^;]{0,200}?\\b(role|user|group)\\b");
+  private static final Pattern PASSWORD_WORD = Pattern.compile("(?i)\\bpassword\\b");
 
   private final Tokens in;
   private final QueryParser queries;
@@ -99,6 +105,16 @@ public final class Parser {
     return complete;
   }
 
+  /// Returns text for logs: without what follows the word `PASSWORD` in a statement about a role,
+  /// also inside a string.
+  public static String redact(String text) {
+    Matcher role = ROLE_WORD.matcher(text);
+    Matcher password = PASSWORD_WORD.matcher(text);
+    return role.find() && password.find(role.end())
+        ? text.substring(0, password.end()) + " (redacted)"
+        : text;
+  }
+
   /// Returns the common keywords in lower case, for completion.
   public static Set<String> keywords() {
     return KEYWORDS;
@@ -128,7 +144,8 @@ public final class Parser {
     if (in.accept("copy")) {
       return new CopyParser(in, queries, () -> queryOrDml(false)).statement();
     }
-    Statement statement = new CatalogParser(in, queries).statement();
+    Statement statement = new AccessParser(in).statement();
+    statement = statement == null ? new CatalogParser(in, queries).statement() : statement;
     statement = statement == null ? new DdlParser(in, queries).statement() : statement;
     statement = statement == null ? new SessionParser(in).statement() : statement;
     statement = statement == null ? cursors().statement() : statement;

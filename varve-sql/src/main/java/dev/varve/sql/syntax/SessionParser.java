@@ -40,16 +40,15 @@ record SessionParser(Tokens in) {
     return in.accept("set") ? set() : null;
   }
 
-  /// Parses the rest of `ALTER DATABASE`.
-  CatalogCommand alterDatabase() {
-    Name database = in.name();
+  /// Parses the `SET` or `RESET` of `ALTER DATABASE` or `ALTER ROLE`.
+  CatalogCommand.SetDatabase storedSetting(Name database) {
     if (in.accept("reset")) {
       return new CatalogCommand.SetDatabase(database, in.accept("all") ? null : setting(), null);
     }
     if (in.accept("set") && set() instanceof Statement.SetOption option && !option.local()) {
       return new CatalogCommand.SetDatabase(database, option.name(), option.values());
     }
-    throw in.unsupported("ALTER DATABASE other than SET or RESET of a setting");
+    throw in.unsupported("this form of ALTER DATABASE or ALTER ROLE");
   }
 
   private boolean transactionCommand(String... words) {

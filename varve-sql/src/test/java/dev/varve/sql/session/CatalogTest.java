@@ -197,6 +197,7 @@ class CatalogTest {
           admin,
           """
           CREATE SCHEMA s CREATE TABLE t (n INT) CREATE VIEW open AS SELECT 1 AS n
+          CREATE ROLE ann
           CREATE SCHEMA AUTHORIZATION ann
           CREATE TYPE e AS ENUM ('a')
           CREATE VIEW lent AS SELECT * FROM s.t

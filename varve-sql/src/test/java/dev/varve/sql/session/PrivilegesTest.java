@@ -83,8 +83,9 @@ class PrivilegesTest {
           "ALTER TABLE own ADD FOREIGN KEY (id) REFERENCES t",
           "ALTER TABLE own ADD x INT REFERENCES t",
           "GRANT SELECT ON t TO ann",
-          "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann",
-          "GRANT CREATE ON SCHEMA public TO bob");
+          "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann");
+      run(ann, "GRANT CREATE ON SCHEMA public TO bob");
+      denied(as(database, "bob"), "CREATE TABLE theirs (id INT)");
       assertEquals("2", run(ann, "SELECT count(*) FROM pg_tables"));
     }
   }
@@ -372,7 +373,7 @@ class PrivilegesTest {
           TRUNCATE renamed
           DROP TABLE dropped
           CREATE TABLE dropped (n INT)
-          GRANT EXECUTE ON renamed TO ann => !42601
+          GRANT EXECUTE ON renamed TO ann => !0LP01
           GRANT SELECT ON missing TO ann => !42P01
           """);
     }

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.Rel;
@@ -57,6 +58,7 @@ public final class Binder {
   final Set<Use> uses = new LinkedHashSet<>();
 
   final Set<Write> writes = new LinkedHashSet<>();
+  final ColumnUses columnUses = new ColumnUses();
 
   /// The changes in `WITH`, each after those that it reads.
   final List<Command.Nested> nested = new ArrayList<>();
@@ -121,6 +123,7 @@ public final class Binder {
         statement instanceof Statement.Dml dml
             ? new DmlBinder(this, dml, Scope.empty()).bind()
             : bindQuery((Query) statement);
+    columnUses.settle(view);
     for (Use use : locking.locked) {
       writes.add(new Write(use.relation(), Privilege.UPDATE, use.through()));
     }
@@ -230,6 +233,11 @@ public final class Binder {
     return List.copyOf(uses);
   }
 
+  /// Returns the columns that need privileges.
+  public ColumnUses columnUses() {
+    return columnUses;
+  }
+
   /// Returns the privileges that the statement's changes need.
   public List<Write> writes() {
     return List.copyOf(writes);
@@ -265,6 +273,8 @@ public final class Binder {
   void readsTableOf(Scalar value) {
     if (value instanceof Var column && column.table() != null && !column.table().isVirtual()) {
       uses.add(new Use(column.table().id(), view));
+      Write need = new Write(column.table().id(), Privilege.SELECT, view);
+      column.table().columns().forEach(each -> columnUses.add(need, each.name()));
     }
   }
 

@@ -79,6 +79,17 @@ final class DmlBinder {
         || targetFields.stream().anyMatch(field -> field.column().used())) {
       named.require(Privilege.SELECT);
     }
+    // The key of ON CONFLICT reveals values of columns that the statement need not name.
+    boolean upserts =
+        statement instanceof Statement.Insert insert
+            && insert.onConflict() != null
+            && !insert.onConflict().assignments().isEmpty();
+    named.requireOn(
+        Privilege.SELECT,
+        field ->
+            upserts
+                || field.column().used()
+                || returning.versions.stored().contains(field.column()));
     return new Command(
         source,
         change,
@@ -194,6 +205,7 @@ final class DmlBinder {
             .toList());
     for (Statement.Assignment each : assignments) {
       int ordinal = ordinals(List.of(each.column())).getFirst();
+      named.requireOn(Privilege.UPDATE, ordinal);
       if (!(each.value() instanceof Expr.Default)) {
         GeneratedColumns.requireUpdatable(
             target.table().columns().get(ordinal), each.column().position());
@@ -311,6 +323,7 @@ final class DmlBinder {
   private Command insertParts(Statement.Insert insert, Command.@Nullable Upsert upsert) {
     named.require(Privilege.INSERT);
     List<Integer> listed = insert.columns().stream().map(named::ordinal).toList();
+    listed.forEach(ordinal -> named.requireOn(Privilege.INSERT, ordinal));
     Set<Integer> inParts = new HashSet<>();
     List<Integer> ordinals =
         ordinals(
@@ -399,6 +412,7 @@ final class DmlBinder {
                     .toList()
                 : insert.columns());
     checkWidth(width, ordinals, insert.target().name().position());
+    ordinals.forEach(ordinal -> named.requireOn(Privilege.INSERT, ordinal));
     return ordinals;
   }
 

@@ -47,6 +47,8 @@ record RelationBinder(Binder binder) {
         };
     if (entry.id() != 0) {
       binder.locking.named(new Use(entry.id(), binder.view), rows.plan());
+      rows.columns().forEach(Var::clearUsed);
+      binder.columnUses.mayRead(new Use(entry.id(), binder.view), rows.columns(), rows.names());
     }
     StoredQuery.Binding binding = binder.resolver.binding(false, name);
     rows = binding == null || entry.id() == 0 ? rows : asBound(rows, entry, binding);
@@ -118,6 +120,7 @@ record RelationBinder(Binder binder) {
     binder.view = view.id();
     try {
       Relation rows = query(view.query());
+      binder.columnUses.settle(view.id());
       List<String> names = view.columns().stream().map(Column::name).toList();
       if (names.size() > rows.columns().size()) {
         throw new SqlException(

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The table that a statement changes, named directly or through views that each read one table or
@@ -126,6 +127,19 @@ final class Target {
   void require(Privilege privilege) {
     for (int i = 0; i < relations.size(); i++) {
       binder.writes.add(new Write(relations.get(i), privilege, i == 0 ? 0 : relations.get(i - 1)));
+    }
+  }
+
+  /// Records that a privilege on one column, by its position in the table, will do.
+  void requireOn(Privilege privilege, int ordinal) {
+    requireOn(privilege, field -> isStored(field) && field.column().ordinal() == ordinal);
+  }
+
+  /// Records that a privilege on some of the target's columns will do.
+  void requireOn(Privilege privilege, Predicate<Scope.Field> needed) {
+    if (!relations.isEmpty()) {
+      Write need = new Write(relations.getFirst(), privilege, 0);
+      fields().stream().filter(needed).forEach(field -> binder.columnUses.add(need, field.name()));
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.varve.server.auth;
+package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;

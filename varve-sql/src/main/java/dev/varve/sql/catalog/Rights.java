@@ -1,0 +1,282 @@
+package dev.varve.sql.catalog;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what roles may do, according to one catalog.
+public record Rights(Catalog catalog, Caller caller) {
+  /// Returns the role with this name, or null.
+  public @Nullable Role find(String name) {
+    Role stored = Role.stored(catalog, name);
+    if (stored != null && !stored.is(Role.Attribute.EXTERNAL)) {
+      return stored;
+    }
+    boolean exists =
+        Role.PREDEFINED.containsKey(name)
+            || isAccount(name)
+            || name.equals(caller.user())
+            || (isEmbedded() && (stored != null || isMentioned(name)));
+    return exists ? external(name) : null;
+  }
+
+  /// Returns the role with this name, or throws.
+  public Role require(String name) {
+    Role role = find(name);
+    if (role == null) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT, "role " + Names.quote(name) + " does not exist");
+    }
+    return role;
+  }
+
+  /// Returns whether accounts may exist that this process does not know.
+  public boolean isEmbedded() {
+    return caller.accounts() == Accounts.EMBEDDED;
+  }
+
+  /// Returns whether a name is that of an account.
+  public boolean isAccount(String name) {
+    return caller.accounts().access(name) != Accounts.Access.ABSENT;
+  }
+
+  /// Returns whether a name owns anything or appears in any privilege.
+  public boolean isMentioned(String name) {
+    return catalog.entries().stream().anyMatch(entry -> entry.grants().roles().contains(name));
+  }
+
+  private Role external(String name) {
+    Role stored = Role.stored(catalog, name);
+    if (stored != null) {
+      return stored;
+    }
+    Role role = new Role(0, name, Set.of(Role.Attribute.EXTERNAL, Role.Attribute.INHERIT));
+    return name.equals("pg_monitor")
+        ? role.withMemberships(
+            Stream.of("pg_read_all_settings", "pg_read_all_stats")
+                .map(group -> new Role.Membership(group, Role.DEFAULT, false, true, true))
+                .toList())
+        : role;
+  }
+
+  /// Returns all roles, including deleted accounts that still hold something, with the attributes
+  /// that their accounts imply.
+  public List<Role> all() {
+    Set<String> names = new TreeSet<>(caller.accounts().names());
+    names.add(Role.DEFAULT);
+    names.add(caller.user());
+    names.addAll(Role.PREDEFINED.keySet());
+    for (Entry entry : catalog.entries()) {
+      names.addAll(
+          entry.definition() instanceof Role role ? Set.of(role.name()) : entry.grants().roles());
+    }
+    return names.stream().map(this::external).map(this::withAccount).toList();
+  }
+
+  private Role withAccount(Role role) {
+    if (!role.is(Role.Attribute.EXTERNAL)) {
+      return role;
+    }
+    Accounts.Access access = caller.accounts().access(role.name());
+    Role result = role.with(Role.Attribute.LOGIN, access.compareTo(Accounts.Access.USER) >= 0);
+    if (access == Accounts.Access.ADMINISTRATOR) {
+      for (Role.Attribute attribute : EnumSet.complementOf(EnumSet.of(Role.Attribute.INHERIT))) {
+        result = result.with(attribute, true);
+      }
+    }
+    return result;
+  }
+
+  /// Returns the role with this object identifier, or null.
+  public @Nullable Role find(long oid) {
+    return oid == Role.DEFAULT_OID
+        ? withAccount(external(Role.DEFAULT))
+        : all().stream().filter(role -> Role.oid(role.name()) == oid).findFirst().orElse(null);
+  }
+
+  /// Returns whether a role needs no privileges. Null stands for the administrators.
+  public boolean isSuperuser(@Nullable String name) {
+    return name == null
+        || (name.equals(caller.user())
+            ? caller.isAdministrator()
+            : isSuperuser(catalog, caller.accounts(), name));
+  }
+
+  /// Returns whether an account is an administrator, or a role has `SUPERUSER`.
+  public static boolean isSuperuser(Catalog catalog, Accounts accounts, String name) {
+    Role role = Role.stored(catalog, name);
+    return (role != null && !role.is(Role.Attribute.EXTERNAL))
+        ? role.is(Role.Attribute.SUPERUSER)
+        : accounts.access(name) == Accounts.Access.ADMINISTRATOR;
+  }
+
+  /// Returns whether a role is a superuser or has an attribute. Attributes are not inherited.
+  public boolean has(String name, Role.Attribute attribute) {
+    return isSuperuser(name) || external(name).is(attribute);
+  }
+
+  /// Returns a role and the groups that it reaches through memberships of one sort.
+  public Set<String> groups(String name, Predicate<Role.Membership> followed) {
+    List<Role.Membership> direct = external(name).memberships();
+    if (direct.isEmpty()) {
+      return Set.of(name);
+    }
+    Set<String> found = new LinkedHashSet<>(List.of(name));
+    for (Deque<Role.Membership> pending = new ArrayDeque<>(direct); !pending.isEmpty(); ) {
+      Role.Membership next = pending.remove();
+      if (followed.test(next) && found.add(next.group())) {
+        pending.addAll(external(next.group()).memberships());
+      }
+    }
+    return found;
+  }
+
+  /// Returns a role and the groups whose privileges it holds.
+  public Set<String> inherited(String name) {
+    return groups(name, Role.Membership::inherit);
+  }
+
+  /// Returns whether a role holds all privileges of another.
+  public boolean actsFor(String name, String other) {
+    return isSuperuser(name) || inherited(name).contains(other);
+  }
+
+  /// Returns whether a role may `SET ROLE` to another.
+  public boolean maySet(String name, String other) {
+    return isSuperuser(name) || groups(name, Role.Membership::set).contains(other);
+  }
+
+  /// Returns the role through which one has `ADMIN OPTION` on a group, or null.
+  public @Nullable String adminThrough(String name, String group) {
+    for (String each : inherited(name)) {
+      if (external(each).memberships().stream()
+          .anyMatch(m -> m.admin() && m.group().equals(group))) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /// Returns whether the caller holds a privilege on an entry.
+  public boolean allows(Entry entry, Privilege privilege) {
+    return caller.isAdministrator() || allows(caller.user(), entry, privilege);
+  }
+
+  /// Returns whether a role holds a privilege on an entry, by the entry's grants in this catalog. A
+  /// null role stands for the administrators.
+  public boolean allows(@Nullable String name, Entry entry, Privilege privilege) {
+    return allows(name, grants(entry), Securable.of(entry.kind()), privilege);
+  }
+
+  /// Returns whether a role holds a privilege on an object.
+  public boolean allows(@Nullable String name, Grants grants, Securable kind, Privilege privilege) {
+    if (name == null || isSuperuser(name)) {
+      return true;
+    }
+    Set<String> roles = inherited(name);
+    boolean owns = owns(roles, grants);
+    if (privilege == Privilege.OWNER) {
+      return owns;
+    }
+    return (grants.acl() == null
+            ? owns || kind.isPublic(privilege)
+            : holds(roles, owns, grants.acl(), privilege))
+        || isPredefined(roles, kind, privilege);
+  }
+
+  /// Returns whether a role holds a privilege on a column or on its whole relation.
+  public boolean allows(@Nullable String name, Entry entry, Column column, Privilege privilege) {
+    if (name == null || allows(name, entry, privilege)) {
+      return true;
+    }
+    Set<String> roles = inherited(name);
+    Grants grants = grants(entry);
+    return holds(roles, owns(roles, grants), grants.of(column), privilege);
+  }
+
+  /// Returns whether a role may grant a privilege, given the lists that count.
+  public boolean mayGrant(String name, Grants grants, List<Acl> lists, Privilege privilege) {
+    Set<String> roles = inherited(name);
+    return isSuperuser(name)
+        || owns(roles, grants)
+        || roles.stream()
+            .anyMatch(
+                role -> lists.stream().anyMatch(list -> list.grantable(role).contains(privilege)));
+  }
+
+  private Grants grants(Entry entry) {
+    return requireNonNullElse(catalog.find(entry.id()), entry).grants();
+  }
+
+  private static boolean owns(Set<String> roles, Grants grants) {
+    return grants.owner() != null && roles.contains(grants.owner());
+  }
+
+  private static boolean holds(Set<String> roles, boolean owns, Acl list, Privilege privilege) {
+    for (Acl.Item item : list.items()) {
+      String grantee = item.grantee();
+      if (item.privileges().contains(privilege)
+          && (grantee.equals(Acl.OWNER)
+              ? owns
+              : grantee.equals(Grants.PUBLIC) || roles.contains(grantee))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isPredefined(Set<String> roles, Securable kind, Privilege privilege) {
+    boolean reads = roles.contains("pg_read_all_data");
+    boolean writes = roles.contains("pg_write_all_data");
+    return switch (privilege) {
+      case USAGE -> kind == Securable.SCHEMA && (reads || writes);
+      case SELECT -> reads;
+      case INSERT, UPDATE, DELETE -> writes;
+      default -> false;
+    };
+  }
+
+  /// Returns the owner and privileges of an object that the caller creates in a schema.
+  public Grants forNew(Securable kind, int namespace) {
+    return forNew(caller.user(), kind, namespace).withOwner(owner(caller.user()));
+  }
+
+  /// Returns the owner and privileges of a new object that belongs to an entry.
+  public Grants forPartOf(Entry whole, Securable kind) {
+    String owner = whole.grants().owner();
+    return forNew(requireNonNullElse(owner, caller.user()), kind, whole.namespace())
+        .withOwner(owner);
+  }
+
+  private Grants forNew(String creator, Securable kind, int namespace) {
+    Role role = external(creator);
+    if (role.defaults().isEmpty()) {
+      return Grants.NONE;
+    }
+    Acl list = role.defaults(Namespace.ROOT, kind);
+    if (namespace != Namespace.ROOT) {
+      for (Acl.Item item : role.defaults(namespace, kind).items()) {
+        list = list.plus(item);
+      }
+    }
+    return list.equals(kind.initial()) ? Grants.NONE : Grants.NONE.with(list);
+  }
+
+  /// Returns how a role is recorded as an owner. An account that is an administrator owns nothing
+  /// by name, so its objects outlive it.
+  public @Nullable String owner(String name) {
+    return external(name).is(Role.Attribute.EXTERNAL) && isSuperuser(name) ? null : name;
+  }
+}

@@ -1,0 +1,24 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.syntax.AccessCommand;
+
+/// Executes an [AccessCommand].
+record AccessExecutor(DdlContext ddl) {
+  void execute(AccessCommand command) {
+    switch (command) {
+      case AccessCommand.CreateRole create -> new RoleDefinitions(ddl).create(create);
+      case AccessCommand.AlterRole alter -> new RoleDefinitions(ddl).alter(alter);
+      case AccessCommand.RenameRole rename -> new RoleDefinitions(ddl).rename(rename);
+      case AccessCommand.SetRole set -> new RoleDefinitions(ddl).set(set);
+      case AccessCommand.DropRoles drop -> new RoleDefinitions(ddl).drop(drop);
+      case AccessCommand.GrantRoles grant -> new Memberships(ddl).apply(grant);
+      case AccessCommand.Grant grant -> new GrantChange(ddl, grant).apply();
+      case AccessCommand.DefaultPrivileges defaults ->
+          new GrantChange(ddl, defaults.grant())
+              .applyToDefaults(defaults.creators(), defaults.schemas());
+      case AccessCommand.ReassignOwned reassign -> new Owners(ddl).reassign(reassign);
+      case AccessCommand.DropOwned drop -> new Owners(ddl).drop(drop);
+      case AccessCommand.SetOwner set -> new Owners(ddl).set(set);
+    }
+  }
+}
