@@ -37,6 +37,9 @@ final class Changes {
   private final Version after;
   private final Evaluator[] checks;
 
+  /// The target, if `RETURNING` reads its `ctid`.
+  private Rel.@Nullable Scan keyReturned;
+
   Changes(Environment environment, OperatorBuilder builder, Command command) {
     this.environment = environment;
     this.builder = builder;
@@ -56,6 +59,9 @@ final class Changes {
             "new row violates check option for view "
                 + Names.quote(command.checks().get(i).view()));
       }
+    }
+    if (keyReturned != null) {
+      keyOf(keyReturned).value = writer(keyReturned).lastKey();
     }
     after.take(true);
     return changed;
@@ -113,7 +119,13 @@ final class Changes {
   }
 
   private Correlation returning(Rel.Scan target) {
-    return new Correlation(environment, Scalars.columns(command.afterChange()), target.columns());
+    Set<Var> read = Scalars.columns(command.afterChange());
+    keyReturned = read.contains(target.columns().getLast()) ? target : null;
+    return new Correlation(environment, read, withoutKey(target));
+  }
+
+  private static List<Var> withoutKey(Rel.Scan target) {
+    return target.columns().subList(0, target.columns().size() - 1);
   }
 
   private Predicate<byte[]> update(Rel.Scan target, List<Scalar> newRow) {
@@ -225,7 +237,8 @@ final class Changes {
 
   private BooleanSupplier upsert(Rel.Scan target, Command.Upsert upsert, Evaluator[] values) {
     Set<Var> read = Scalars.columns(command.expressions());
-    Correlation stored = new Correlation(environment, read, target.columns());
+    Correlation stored = new Correlation(environment, read, withoutKey(target));
+    Environment.Slot key = keyOf(target);
     Correlation excluded = new Correlation(environment, read, upsert.excluded());
     Evaluator condition = builder.constants(List.of(upsert.condition()))[0];
     Predicate<byte[]> update = update(target, upsert.row());
@@ -250,6 +263,7 @@ final class Changes {
                 + " inserted rows");
       }
       excluded.bind(row);
+      key.value = conflict.key();
       return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
     };
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.table.AddressLookup;
 import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.IndexSearch;
 import dev.varve.sql.table.InvertedSearch;
@@ -35,6 +36,14 @@ public sealed interface Access {
     @Override
     public RowSource source(Table table) {
       return new KeyLookup(table);
+    }
+  }
+
+  /// Reads rows by their `ctid`. An operand may be an array of them.
+  record Addresses(List<Scalar> operands) implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new AddressLookup(table);
     }
   }
 

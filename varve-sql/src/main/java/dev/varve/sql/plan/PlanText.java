@@ -126,6 +126,7 @@ public final class PlanText {
     return switch (scan.access()) {
       case Access.Full _ -> "Table Scan" + table;
       case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
+      case Access.Addresses a -> "Address Lookup" + table + " [" + list(a.operands(), ", ") + "]";
       case Access.Combined a -> "Index Search" + table + combined(a);
       case Access.Terms a ->
           "Index Search"

@@ -31,6 +31,9 @@ final class TableRows {
   private final byte @Nullable [] seriesPrefix;
   private final RowCodec codec = new RowCodec();
 
+  /// The key of the row that was stored last.
+  byte @Nullable [] lastKey;
+
   TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
     this.writes = writes;
@@ -130,6 +133,7 @@ final class TableRows {
       throw duplicate(context, rules.keys(primary), row, existing);
     }
     transaction.write(node, codec.encode(table, row), 1);
+    lastKey = key;
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
     }
@@ -149,6 +153,7 @@ final class TableRows {
   void replace(
       StatementContext context, Node node, @Nullable Object[] old, @Nullable Object[] row) {
     transaction.write(node, codec.encode(table, row), 0);
+    lastKey = node.key;
     for (IndexKeys keys : secondary) {
       if (keys.differ(context, old, row)) {
         if (derivedKind(keys.index) == null) {

@@ -110,6 +110,11 @@ public final class TableWriter {
     return true;
   }
 
+  /// Returns the key of the row that was inserted or updated last.
+  public byte @Nullable [] lastKey() {
+    return rows.lastKey;
+  }
+
   /// Deletes a row that the statement has read. Returns false if it already changed that row.
   public boolean delete(byte[] key) {
     Node node = claim(key, WriteSet.WRITE | WriteSet.REMOVE);

@@ -34,6 +34,7 @@ public final class Types {
           ObjectIdType.REGROLE.type(),
           ObjectIdType.REGTYPE.type(),
           RowType.RECORD,
+          TidType.TID,
           TimeTzType.TYPE);
 
   private static final Map<String, DataType> BY_NAME = new TreeMap<>();

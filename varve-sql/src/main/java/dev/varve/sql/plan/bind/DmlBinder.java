@@ -74,7 +74,7 @@ final class DmlBinder {
   }
 
   private Command command(Rel source, Command.Change change) {
-    ReturningBinder returning = new ReturningBinder(binder, statement.returning(), named, scope);
+    ReturningBinder returning = new ReturningBinder(binder, statement, named, scope);
     if (!statement.returning().isEmpty()
         || targetFields.stream().anyMatch(field -> field.column().used())) {
       named.require(Privilege.SELECT);

@@ -130,6 +130,11 @@ final class ExprBinder {
     try {
       return scope.resolve(name);
     } catch (SqlException e) {
+      Scalar system =
+          e.state() == SqlState.UNDEFINED_COLUMN ? SystemColumns.bind(scope, name) : null;
+      if (system != null) {
+        return system;
+      }
       boolean isTable =
           name.table() == null
               && e.state() == SqlState.UNDEFINED_COLUMN

@@ -74,10 +74,16 @@ final class FromBinder {
 
   private Source source(Query.Named table, Relation relation) {
     boolean aliased = table.alias().position() != table.name().position();
-    return source(
-        table.alias(),
-        aliased ? null : binder.resolver.qualifier(table.name()),
-        relation.renamed(table.columns()));
+    Source source =
+        source(
+            table.alias(),
+            aliased ? null : binder.resolver.qualifier(table.name()),
+            relation.renamed(table.columns()));
+    return source.plan instanceof Rel.Scan scan
+            && !scan.table().isVirtual()
+            && binder.expanded.stream().noneMatch(view -> view.getValue() == scan)
+        ? new Source(scan, source.fields.stream().map(field -> field.of(scan)).toList())
+        : source;
   }
 
   /// Tables of different schemas may share a name.

@@ -7,6 +7,7 @@ import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ final class ReturningBinder {
   final Command.Versions versions =
       new Command.Versions(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
-  ReturningBinder(Binder binder, Statement.Returning clause, Target target, Scope scope) {
+  ReturningBinder(Binder binder, Statement.Dml statement, Target target, Scope scope) {
+    Statement.Returning clause = statement.returning();
     List<Scope.Field> stored =
         clause.isEmpty() ? List.of() : target.fields().stream().filter(target::isStored).toList();
     List<Scope.Field> visible = new ArrayList<>(scope.fields);
@@ -25,8 +27,15 @@ final class ReturningBinder {
     List<Var> after = version(stored, clause.newAlias(), "new", null, visible);
     Scope extended = new Scope(scope.parent, visible);
     extended.mergeAction = scope.mergeAction;
+    Var replaced = new Var("old.row_key", SqlType.BYTES);
+    extended.replacedKey = statement instanceof Statement.Insert ? replaced : null;
     list = SelectList.bind(clause.items(), binder, extended);
     list.values().replaceAll(target::overStoredRow);
+    if (replaced.used()) {
+      versions.stored().add(target.scan.columns().getLast());
+      versions.before().add(replaced);
+      versions.after().add(new Var("new.row_key", SqlType.BYTES));
+    }
     for (int i = 0; i < stored.size(); i++) {
       if (before.get(i).used() || after.get(i).used()) {
         versions.stored().add(stored.get(i).column());

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.Names;
@@ -18,7 +19,22 @@ final class Scope {
   /// A column under a table alias. A hidden column is reachable only with the alias.
   ///
   /// @param schema set if the alias is the table's own name; see [Resolver#qualifier]
-  record Field(String table, String name, Var column, boolean hidden, @Nullable String schema) {
+  /// @param scan set if the alias names a stored table, which has system columns
+  record Field(
+      String table,
+      String name,
+      Var column,
+      boolean hidden,
+      @Nullable String schema,
+      Rel.@Nullable Scan scan) {
+    Field(String table, String name, Var column, boolean hidden, @Nullable String schema) {
+      this(table, name, column, hidden, schema, null);
+    }
+
+    Field of(Rel.Scan table) {
+      return new Field(this.table, name, column, hidden, schema, table);
+    }
+
     Field(String table, String name, Var column, boolean hidden) {
       this(table, name, column, hidden, null);
     }
@@ -33,7 +49,7 @@ final class Scope {
     }
 
     Field hide() {
-      return new Field(table, name, column, true, schema);
+      return new Field(table, name, column, true, schema, scan);
     }
 
     /// Returns whether the schema that was written before the table, if any, fits.
@@ -69,6 +85,9 @@ final class Scope {
 
   /// The column behind `merge_action()`, in the `RETURNING` list of a `MERGE`.
   @Nullable Var mergeAction;
+
+  /// In the `RETURNING` list of an `INSERT`, the key of the row that was updated instead, if any.
+  @Nullable Var replacedKey;
 
   Scope(@Nullable Scope parent, List<Field> fields) {
     this.parent = parent;

@@ -13,10 +13,12 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
+import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TidType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,7 +100,7 @@ final class ScanPlanner {
   /// Plans a scan for the first rows of a ranking, unless the conditions name a single row.
   @Nullable Candidate ranked(Access.Ranking ranking, double rows) {
     Access best = access(bestSingleIndex());
-    if (best instanceof Access.Lookup) {
+    if (best instanceof Access.Lookup || best instanceof Access.Addresses) {
       return null;
     }
     Rel plan =
@@ -162,7 +164,31 @@ final class ScanPlanner {
         best = goal.cheaper(best, computed(index));
       }
     }
-    return best;
+    return goal.cheaper(best, byAddress());
+  }
+
+  private @Nullable Candidate byAddress() {
+    Var key = scan.columns().getLast();
+    if (!key.used() || scan.table().series() != null) {
+      return null;
+    }
+    Var address = new Var("ctid", TidType.TID);
+    for (Scalar condition : conditions) {
+      for (Restriction r :
+          Restriction.on(SystemColumns.address(scan), address, condition, scan.columns())) {
+        if (r.op() == Op.EQ) {
+          List<Scalar> values =
+              r.values().stream().map(v -> v.is(Op.ELEMENTS) ? v.arg(0) : v).toList();
+          return finish(
+              new Access.Addresses(values),
+              values.size(),
+              GET_COST * values.size(),
+              false,
+              conditions);
+        }
+      }
+    }
+    return null;
   }
 
   /// Plans with a column that stands for each expression of the key, if the index has all rows that

@@ -1,0 +1,109 @@
+package dev.varve.sql.plan.bind;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.RowAddresses;
+import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.TidType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Binds `ctid`, `tableoid` and `xmax`, which a table has unless one of its columns has the name.
+public final class SystemColumns {
+  private static final Set<String> NAMES =
+      Set.of("ctid", "tableoid", "xmax", "xmin", "cmin", "cmax");
+
+  private SystemColumns() {}
+
+  /// Returns the expression that `ctid` stands for.
+  public static Scalar address(Rel.Scan scan) {
+    Table table = scan.table();
+    return new Scalar.Call(
+        "<ctid>",
+        BoundFunction.of(
+            TidType.TID, List.of(SqlType.BYTES), a -> RowAddresses.of(table, (byte[]) a.get(0))),
+        List.of(scan.columns().getLast()));
+  }
+
+  /// Returns null if the name is no system column of a visible table.
+  static @Nullable Scalar bind(Scope scope, Expr.ColumnName name) {
+    if (!NAMES.contains(name.name())) {
+      return null;
+    }
+    for (Scope level : scope.chain()) {
+      Map<Var, Scope.Field> tables = new HashMap<>();
+      for (Scope.Field field : level.fields) {
+        if (field.scan() != null && (name.table() == null || name.table().equals(field.table()))) {
+          tables.putIfAbsent(field.scan().columns().getLast(), field);
+        }
+      }
+      if (tables.size() > 1) {
+        throw new SqlException(
+            SqlState.AMBIGUOUS_COLUMN,
+            "column reference "
+                + Names.quote(name.name())
+                + " is ambiguous; prefix it with its table");
+      }
+      if (!tables.isEmpty()) {
+        return of(level, tables.values().iterator().next(), name.name());
+      }
+    }
+    return null;
+  }
+
+  private static Scalar of(Scope scope, Scope.Field field, String name) {
+    Rel.Scan scan = requireNonNull(field.scan());
+    // An address reveals the primary key, so it needs the privilege to read that.
+    Index primary = scan.table().primaryKey();
+    (primary == null ? List.of(0) : primary.columns())
+        .forEach(i -> scan.columns().get(i).markUsed());
+    Var key = scan.columns().getLast();
+    key.markUsed();
+    key.markNullable();
+    return switch (name) {
+      case "ctid" -> address(scan);
+      case "tableoid" -> ifPresent(key, Oids.of(scan.table().id()), null);
+      case "xmax" -> {
+        Var replaced = scope.replacedKey;
+        if (replaced == null) {
+          yield ifPresent(key, 0, null);
+        }
+        replaced.markUsed();
+        yield ifPresent(replaced, 1, 0L);
+      }
+      default ->
+          throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "the system column "
+                  + name
+                  + " is not supported, because rows store no transaction id");
+    };
+  }
+
+  private static Scalar ifPresent(Var key, long value, @Nullable Long otherwise) {
+    return new Scalar.Apply(
+        Op.CASE,
+        List.of(
+            Scalars.TRUE,
+            Scalars.test(Op.IS_NULL, key),
+            new Scalar.Constant(otherwise, SqlType.BIGINT),
+            new Scalar.Constant(value, SqlType.BIGINT)),
+        SqlType.BIGINT);
+  }
+}
