@@ -382,7 +382,8 @@ class PrivilegesTest {
       assertEquals("", run(ann, "SELECT * FROM renamed"));
       denied(ann, "DELETE FROM renamed", "SELECT * FROM dropped");
       assertEquals(
-          "{ann=r/default}", run(ann, "SELECT relacl FROM pg_class WHERE relacl IS NOT NULL"));
+          "{default=arwdDxtm/default,ann=r/default}",
+          run(ann, "SELECT relacl FROM pg_class WHERE relacl IS NOT NULL"));
     }
   }
 }
