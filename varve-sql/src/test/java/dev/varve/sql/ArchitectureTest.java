@@ -29,6 +29,7 @@ class ArchitectureTest {
           "table",
           "plan",
           "exec",
+          "pgcatalog",
           "ddl",
           "session",
           "load",

@@ -105,7 +105,9 @@ public record SqlPrompt(ScriptRunner runner, Console console) {
     words.addAll(runner.session.functions());
     try (SqlResult names =
         runner.session.execute(
-            Command.parse("SELECT table_name, column_name FROM information_schema.columns"))) {
+            Command.parse(
+                "SELECT table_name, column_name FROM information_schema.columns"
+                    + " WHERE table_schema NOT IN ('pg_catalog', 'information_schema')"))) {
       names.toList().forEach(row -> row.forEach(name -> words.add(String.valueOf(name))));
     } catch (SqlException _) {
       // An aborted transaction reads nothing, so only keywords and functions are completed.

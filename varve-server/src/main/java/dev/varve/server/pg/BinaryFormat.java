@@ -37,9 +37,7 @@ final class BinaryFormat {
   }
 
   private static Object read(ByteBuffer in, PgType type, TypeContext context) {
-    if (type.type().equals(SqlType.BIGINT) && type.length() == Integer.BYTES) {
-      return Integer.toUnsignedLong(in.getInt());
-    }
+
     if (type.type().equals(SqlType.JSON) && type.typeName().equals("jsonb") && in.get() != 1) {
       throw invalid(type);
     }

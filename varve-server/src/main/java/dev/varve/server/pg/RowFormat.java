@@ -31,8 +31,8 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
       ResultColumn column = columns.get(i);
       PgType type = PgType.of(column.type().base());
       out.string(column.name())
-          .int32(0)
-          .int16(0)
+          .int32((int) column.tableOid())
+          .int16(column.columnNumber())
           .int32(type.oid())
           .int16(type.length())
           .int32(PgType.modifier(column.type().base()))

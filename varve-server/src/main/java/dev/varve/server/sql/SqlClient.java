@@ -143,10 +143,7 @@ public final class SqlClient implements Caller, AutoCloseable {
 
   /// Parses one statement, or finds it among those used recently.
   public Command prepare(String sql) {
-    return parse(ToolQueries.rewrite(sql));
-  }
 
-  private Command parse(String sql) {
     return session == null && sql.length() <= UNCHARGED_LENGTH && !isLeader()
         ? Command.parse(sql)
         : session().prepare(sql);

@@ -48,6 +48,9 @@ public final class Catalog {
       new PersistentMap<>();
   private PersistentMap<Integer, List<Schema.Reference>> references = new PersistentMap<>();
   private PersistentMap<Integer, Table> series = new PersistentMap<>();
+  private PersistentMap<Integer, Integer> tableOfIndex = new PersistentMap<>();
+  private PersistentMap<Integer, Namespace> namespaces = new PersistentMap<>();
+  private int size;
   private @Nullable Catalog base;
   private @Nullable Touched touched;
 
@@ -80,6 +83,23 @@ public final class Catalog {
   /// Returns all entries in order of creation, including every session's temporary ones.
   public List<Entry> entries() {
     return entries.values();
+  }
+
+  /// Returns the entry with this id, or the table that has an index with it, or null.
+  @Nullable Entry findOwner(int id) {
+    Entry entry = entries.get(id);
+    Integer table = entry == null ? tableOfIndex.get(id) : null;
+    return table == null ? entry : entries.get(table);
+  }
+
+  /// Returns the schemas that are entries, including every session's temporary one.
+  public List<Namespace> namespaces() {
+    return namespaces.values();
+  }
+
+  /// Returns the number of entries.
+  public int size() {
+    return size;
   }
 
   /// Returns the tables that are time series.
@@ -170,22 +190,31 @@ public final class Catalog {
     copy.dependents = dependents;
     copy.references = references;
     copy.series = series;
+    copy.tableOfIndex = tableOfIndex;
+    copy.namespaces = namespaces;
+    copy.size = size;
     return copy;
   }
 
   private void replace(int id, @Nullable Entry entry) {
     Entry old = entries.get(id);
     entries = entries.with(id, entry);
+    size += (entry == null ? 0 : 1) - (old == null ? 0 : 1);
+    namespaces =
+        namespaces.with(
+            id, entry != null && entry.definition() instanceof Namespace schema ? schema : null);
     indexNames(
         id, old == null ? List.of() : old.names(), entry == null ? List.of() : entry.names());
     indexDependencies(id, byTarget(old), byTarget(entry));
     if (old != null && old.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, null));
       series = series.with(id, null);
+      table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), null));
     }
     if (entry != null && entry.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, table));
       series = table.series() == null ? series : series.with(id, table);
+      table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), id));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.catalog;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.sql.syntax.Parser;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -44,7 +45,7 @@ public record DatabaseSettings(Map<String, String> values, boolean keepsUtc) imp
 
   @Override
   public String name() {
-    return InformationSchema.CATALOG;
+    return Parser.DATABASE;
   }
 
   @Override

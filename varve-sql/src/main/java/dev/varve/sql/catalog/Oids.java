@@ -1,45 +1,47 @@
 package dev.varve.sql.catalog;
 
-import java.util.Map;
+import java.math.BigDecimal;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The object identifiers by which PostgreSQL's clients know entries. They follow from the ids, so
-/// they stay the same while an object exists.
+/// The object identifiers by which PostgreSQL's clients know entries and their parts. They follow
+/// from the ids, so they need no storage and lead back to their entry.
 public final class Oids {
-  private static final long FIRST = 16_384;
+  /// The least identifier of a user's object.
+  public static final long FIRST = 16_384;
+
+  /// The identifier of the only database.
+  public static final long DATABASE = 1;
 
   /// The identifiers of each id: the entry, an index, a type and its array type.
   private static final int STRIDE = 4;
 
-  private static final Map<Integer, Long> SCHEMAS =
-      Map.of(
-          Namespace.PUBLIC.id(), 2200L,
-          Namespace.PG_CATALOG.id(), 11L,
-          Namespace.INFORMATION_SCHEMA.id(), 12L);
+  /// Each id has a block of identifiers for its parts, which have no ids of their own.
+  static final int PARTS = 256;
 
-  /// The identifiers that PostgreSQL gives its system tables.
-  public static final Map<String, Long> SYSTEM_TABLES =
-      Map.ofEntries(
-          Map.entry("pg_type", 1247L),
-          Map.entry("pg_attribute", 1249L),
-          Map.entry("pg_class", 1259L),
-          Map.entry("pg_database", 1262L),
-          Map.entry("pg_sequence", 2224L),
-          Map.entry("pg_am", 2601L),
-          Map.entry("pg_attrdef", 2604L),
-          Map.entry("pg_constraint", 2606L),
-          Map.entry("pg_description", 2609L),
-          Map.entry("pg_index", 2610L),
-          Map.entry("pg_inherits", 2611L),
-          Map.entry("pg_namespace", 2615L),
-          Map.entry("pg_rewrite", 2618L),
-          Map.entry("pg_collation", 3456L),
-          Map.entry("pg_enum", 3501L));
+  private static final long FIRST_PART = 1L << 30;
+
+  /// The parts that do not fit into a block have hashes from here on.
+  private static final long FIRST_HASH = 1L << 31;
+
+  private static final long PUBLIC = 2200;
+  private static final long PG_CATALOG = 11;
+  private static final long INFORMATION_SCHEMA = 12;
 
   private Oids() {}
 
-  /// Returns the identifier of a schema or a relation.
+  /// Returns the identifier of a schema, a relation or another entry that is not a type.
   public static long of(int id) {
-    return SCHEMAS.getOrDefault(id, FIRST + (long) STRIDE * id);
+    if (id == Namespace.PUBLIC.id()) {
+      return PUBLIC;
+    }
+    if (id == Namespace.PG_CATALOG.id()) {
+      return PG_CATALOG;
+    }
+    return id == Namespace.INFORMATION_SCHEMA.id()
+        ? INFORMATION_SCHEMA
+        : FIRST + (long) STRIDE * id;
   }
 
   /// Returns the identifier of an index.
@@ -47,23 +49,108 @@ public final class Oids {
     return of(index.id()) + 1;
   }
 
+  /// Returns the identifier that an entry, or a system table, has in its [catalog][#catalogOf].
+  public static long of(Entry entry) {
+    if (entry.definition() instanceof Table table && table.isVirtual()) {
+      return SystemTable.of(table).oid();
+    }
+    return entry.kind().isDeclaredType() ? ofType(entry.id()) : of(entry.id());
+  }
+
+  /// Returns the system table that lists the entries of a kind, or null if none does.
+  public static @Nullable String catalogOf(EntryKind kind) {
+    return switch (kind) {
+      case SCHEMA -> "pg_namespace";
+      case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
+      case ENUM, COMPOSITE, DOMAIN -> "pg_type";
+      default -> null;
+    };
+  }
+
   /// Returns the identifier of a type, or of a relation's row type. The next one is its array's.
   public static long ofType(int id) {
     return of(id) + 2;
   }
 
-  /// Returns the identifier of a built-in function, which lies above those of entries.
-  public static long ofFunction(String name) {
-    return (1L << 31) + (name.hashCode() & Integer.MAX_VALUE);
+  /// Returns the identifier of a column's row in `pg_attrdef`.
+  public static long ofDefault(int id, Column column) {
+    return ofPart(id, column.slot() < PARTS / 4 ? 2 * column.slot() : -1, "d" + column.slot());
   }
 
-  /// Returns the id from which an identifier follows, or 0.
+  static long ofNotNull(int id, int slot) {
+    return ofPart(id, slot < PARTS / 4 ? 2 * slot + 1 : -1, "n" + slot);
+  }
+
+  /// Returns the identifier of a view's row in `pg_rewrite`.
+  public static long ofRule(int id) {
+    return ofPart(id, PARTS / 2, "r");
+  }
+
+  static long ofConstraint(Index index) {
+    return ofPart(index.id(), PARTS / 2, "i");
+  }
+
+  /// Returns identifiers for the labels of an enum, in their order.
+  public static long[] ofLabels(Enumeration type) {
+    return ofNamed(
+        type.id(), type.ranks().values().stream().map(BigDecimal::toString).toList(), 0, PARTS);
+  }
+
+  /// Places names in a range of an id's block by their hashes, so that a new one moves no other.
+  static long[] ofNamed(int id, List<String> names, int from, int to) {
+    long[] oids = new long[names.size()];
+    BitSet taken = new BitSet();
+    for (int i = 0; i < oids.length; i++) {
+      int place = taken.nextClearBit(Math.floorMod(names.get(i).hashCode(), to - from));
+      place = place < to - from ? place : taken.nextClearBit(0);
+      taken.set(place);
+      oids[i] = ofPart(id, place < to - from ? from + place : -1, names.get(i));
+    }
+    return oids;
+  }
+
+  /// @param place the position in the id's block, or -1
+  private static long ofPart(int id, int place, String name) {
+    long oid = FIRST_PART + (long) PARTS * id + place;
+    long hash = ((long) id << Integer.SIZE ^ name.hashCode()) * 0x9e3779b97f4a7c15L;
+    return place >= 0 && oid < FIRST_HASH ? oid : FIRST_HASH + (hash >>> 33);
+  }
+
+  /// Returns the id of the schema, relation, index or type with an identifier, or 0.
   public static int id(long oid) {
-    for (Map.Entry<Integer, Long> schema : SCHEMAS.entrySet()) {
-      if (schema.getValue() == oid) {
-        return schema.getKey();
+    if (oid == PUBLIC || oid == PG_CATALOG || oid == INFORMATION_SCHEMA) {
+      return (oid == PUBLIC
+              ? Namespace.PUBLIC
+              : oid == PG_CATALOG ? Namespace.PG_CATALOG : Namespace.INFORMATION_SCHEMA)
+          .id();
+    }
+    return oid < FIRST || oid >= FIRST_PART ? 0 : (int) ((oid - FIRST) / STRIDE);
+  }
+
+  /// Returns the visible entries to which an object with this identifier can belong. That is at
+  /// most one, unless the identifier is a hash.
+  public static List<Entry> owners(Schema schema, long oid) {
+    if (oid >= FIRST_HASH) {
+      return schema.entries();
+    }
+    int id = oid < FIRST_PART ? id(oid) : (int) ((oid - FIRST_PART) / PARTS);
+    Entry entry = id == 0 ? null : schema.catalog().findOwner(id);
+    return entry != null && schema.isVisible(entry) ? List.of(entry) : List.of();
+  }
+
+  /// Returns a column's number in `pg_attribute`. It does not change when another is dropped.
+  public static int attnum(Definition relation, int position) {
+    // The slots of a view follow the names of its columns when it is replaced.
+    return (relation instanceof View ? position : relation.columns().get(position).slot()) + 1;
+  }
+
+  /// Returns the position of the column with a number, or -1.
+  public static int position(Definition relation, long attnum) {
+    for (int i = 0; i < relation.columns().size(); i++) {
+      if (attnum(relation, i) == attnum) {
+        return i;
       }
     }
-    return oid < FIRST || oid > Integer.MAX_VALUE ? 0 : (int) ((oid - FIRST) / STRIDE);
+    return -1;
   }
 }

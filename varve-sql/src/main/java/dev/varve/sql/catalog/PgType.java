@@ -4,10 +4,11 @@ import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A type as PostgreSQL's clients name it.
@@ -15,10 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// @param typeName the name in `pg_type`
 /// @param length the size of the binary format, or -1 if it varies
 public record PgType(int oid, String typeName, int length, SqlType type) {
+  /// The identifier of the pseudo-type `"any"`.
+  public static final long ANY = 2276;
+
+  /// The identifier of the pseudo-type `internal`.
+  public static final long INTERNAL = 2281;
+
+  /// The names of the types that only appear in signatures, by their identifiers.
+  public static final Map<Long, String> PSEUDO = pseudo();
+
   /// Types that Varve reads as another, unless it has a type of that identifier.
   private static final List<PgType> ALIASES =
       List.of(
-          new PgType(26, "oid", 4, SqlType.BIGINT),
           new PgType(600, "point", 16, SqlType.POINT),
           new PgType(1043, "varchar", -1, SqlType.TEXT),
           new PgType(1015, "_varchar", -1, SqlType.TEXT.array()));
@@ -28,7 +37,37 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
   static {
     Types.all().forEach(type -> add(describe(type)));
     ALIASES.forEach(PgType::add);
-    Types.all().forEach(type -> add(describe(type.array())));
+    Types.all().stream()
+        .filter(type -> type.definition().identity().arrayOid() != 0)
+        .forEach(type -> add(describe(type.array())));
+  }
+
+  private static Map<Long, String> pseudo() {
+    Map<Long, String> names =
+        new TreeMap<>(
+            Map.of(
+                705L,
+                "unknown",
+                2275L,
+                "cstring",
+                ANY,
+                "any",
+                2277L,
+                "anyarray",
+                2278L,
+                "void",
+                2279L,
+                "trigger",
+                INTERNAL,
+                "internal",
+                2283L,
+                "anyelement",
+                2776L,
+                "anynonarray",
+                3500L,
+                "anyenum"));
+    names.keySet().removeIf(oid -> Types.find(oid.intValue()) != null);
+    return Collections.unmodifiableMap(names);
   }
 
   private static void add(PgType type) {
@@ -45,17 +84,23 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
     return List.copyOf(BY_OID.values());
   }
 
-  /// Returns the names that `pg_type.typinput` can have.
-  public static List<String> inputFunctions() {
-    return Stream.concat(
-            Stream.of("domain_in", "enum_in", "record_in"),
-            BY_OID.values().stream().map(PgType::inputFunction))
-        .distinct()
-        .toList();
+  /// Returns the start of the names of the type's [TypeRoutines].
+  public String functionPrefix() {
+    if (typeName.startsWith("_")) {
+      return "array_";
+    }
+    return typeName.matches(
+            "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector")
+        ? typeName + "_"
+        : typeName;
   }
 
-  String inputFunction() {
-    return type.isArray() ? "array_in" : typeName + "in";
+  /// Returns the type of a column that is declared with this one. A parameter has [#type], which is
+  /// `text` for `varchar`.
+  public SqlType declared() {
+    return typeName.endsWith("varchar") && oid < Oids.FIRST
+        ? SqlType.named(typeName, List.of())
+        : type;
   }
 
   /// Returns the built-in type with this identifier, or null.
@@ -81,6 +126,8 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
   }
 
   /// Returns the name as `format_type` writes it.
+  ///
+  /// @param modifier -1 for a type without one, or less if it is not known
   public String format(long modifier) {
     if (type.domain() != null) {
       return type.domain().name();
@@ -89,6 +136,9 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
       return type.definition().standardName(type.definition().withModifier((int) modifier));
     }
     return switch (typeName) {
+      case "bpchar", "_bpchar" ->
+          (modifier == -1 ? "bpchar" : "character") + (type.isArray() ? "[]" : "");
+      case "bit", "_bit" -> (modifier == -1 ? "\"bit\"" : "bit") + (type.isArray() ? "[]" : "");
       case "varchar" -> "character varying";
       case "_varchar" -> "character varying[]";
       default ->

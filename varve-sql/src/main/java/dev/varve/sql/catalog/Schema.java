@@ -26,7 +26,6 @@ public final class Schema {
   private final Catalog catalog;
   private final SearchPath path;
   private volatile @Nullable List<Namespace> searched;
-  private volatile @Nullable PgObjects pgObjects;
 
   /// Creates a view of a catalog.
   public Schema(Catalog catalog, SearchPath path) {
@@ -48,16 +47,6 @@ public final class Schema {
   /// for all sessions.
   public Schema forStoredText() {
     return new Schema(catalog, SearchPath.STORED_TEXT);
-  }
-
-  /// Returns the objects as `pg_catalog` shows them.
-  public PgObjects pgObjects() {
-    PgObjects known = pgObjects;
-    if (known == null) {
-      known = new PgObjects(this);
-      pgObjects = known;
-    }
-    return known;
   }
 
   /// Returns the visible entries in order of creation.
@@ -214,11 +203,8 @@ public final class Schema {
   }
 
   private static @Nullable Entry findSystemTable(Namespace namespace, String name) {
-    Table table =
-        namespace.equals(Namespace.PG_CATALOG)
-            ? PgCatalog.find(PgCatalog.PREFIX + name)
-            : InformationSchema.find(InformationSchema.PREFIX + name);
-    return table == null ? null : new Entry(table, namespace.id());
+    SystemTable table = SystemTable.find(namespace, name);
+    return table == null ? null : new Entry(table.table(), namespace.id());
   }
 
   /// Returns the table, view, sequence or composite type with this name, or null.
@@ -244,7 +230,10 @@ public final class Schema {
   }
 
   private String suggest(Name name) {
-    Set<String> known = new TreeSet<>(InformationSchema.names());
+    Set<String> known = new TreeSet<>();
+    if (name.schema() != null) {
+      SystemTable.all().forEach(table -> known.add(table.namespace().name() + "." + table.name()));
+    }
     for (Entry entry : entries()) {
       if (entry.kind().isRelation()) {
         String qualified = namespace(entry).name() + "." + entry.name();
@@ -261,6 +250,12 @@ public final class Schema {
   public boolean isOnPath(Entry entry) {
     Entry found = findOccupant(!entry.kind().isRelation(), new Name(entry.name(), 0));
     return entry.namespace() == Namespace.ROOT || (found != null && found.id() == entry.id());
+  }
+
+  /// Returns whether a system table's name alone finds it.
+  public boolean isOnPath(SystemTable table) {
+    Entry found = findOccupant(false, new Name(table.name(), 0));
+    return found != null && found.namespace() == table.namespace().id();
   }
 
   /// Returns an entry's name as SQL text, with its schema if the search path would not find it.

@@ -2,6 +2,7 @@ package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -176,8 +177,11 @@ public final class TaggedRecord {
           tag,
           type,
           (out, t) -> {
-            SqlType named = t.domain() == null && t.isArray() ? t.element() : t;
-            boolean hasKind = named.domain() == null && named.kind() != SqlType.Kind.OTHER;
+            SqlType named =
+                t.domain() == null && t.isArray() && !(t.definition() instanceof NumberListType)
+                    ? t.element()
+                    : t;
+            boolean hasKind = named.domain() == null && named.isSame(SqlType.of(named.kind()));
             out.text(1, named.kind().name())
                 .number(2, t.precision())
                 .number(3, t.scale())

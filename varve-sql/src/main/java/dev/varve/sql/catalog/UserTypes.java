@@ -117,7 +117,7 @@ public final class UserTypes {
     int id = Oids.id(oid);
     if (id <= 0) {
       PgType builtIn = PgType.find(oid);
-      return builtIn == null ? null : builtIn.type();
+      return builtIn == null ? null : builtIn.declared();
     }
     Entry entry = oid < Oids.ofType(id) ? null : entries.apply(id);
     if (entry == null || !entry.kind().isType()) {

@@ -6,9 +6,7 @@ import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
-import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.catalog.Namespace;
-import dev.varve.sql.catalog.PgCatalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.Table;
@@ -216,8 +214,7 @@ record DdlContext(
     if (schema().catalog().find(new Catalog.Key(namespace, true, name.text())) != null) {
       throw error(SqlState.DUPLICATE_OBJECT, "type", name, "already exists");
     }
-    if (name.text().startsWith(PgCatalog.PREFIX)
-        || name.text().startsWith(InformationSchema.PREFIX)) {
+    if (Namespace.SYSTEM.stream().anyMatch(system -> name.text().startsWith(system.name() + "."))) {
       throw error(SqlState.RESERVED_NAME, "the name", name, "is reserved for system tables");
     }
     return name.text();

@@ -4,7 +4,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
-import dev.varve.sql.catalog.InformationSchema;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -35,6 +35,8 @@ final class Builtins {
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
     TypeFunctions.addTo(this);
+    RelationFunctions.addTo(this);
+    TypeModifierFunctions.addTo(this);
     SizeFunctions.addTo(this);
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
@@ -62,7 +64,7 @@ final class Builtins {
         ACCEPTS_NULL);
     add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE);
 
-    add("current_database current_catalog() text", _ -> InformationSchema.CATALOG);
+    add("current_database current_catalog() text", _ -> Parser.DATABASE);
     return table;
   }
 
@@ -87,7 +89,7 @@ final class Builtins {
     }
   }
 
-  private static SqlType type(String name) {
+  static SqlType type(String name) {
     if (name.endsWith("[]")) {
       return type(name.substring(0, name.length() - 2)).array();
     }

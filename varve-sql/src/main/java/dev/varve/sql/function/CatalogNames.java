@@ -9,13 +9,16 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
-import dev.varve.sql.catalog.PgObjects;
+import dev.varve.sql.catalog.PgRelation;
+import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.ObjectNames;
@@ -27,13 +30,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The names behind `regclass` and its relatives. The known functions are the built-in ones, and
-/// the known roles are the owners of objects.
+/// The names behind `regclass` and its relatives.
 public record CatalogNames(Schema schema) implements ObjectNames {
   @Override
   public long oid(ObjectIdType kind, String text) {
     if (kind.equals(REGTYPE)) {
-      return PgType.of(schema.type(Parser.parseType(text))).oid();
+      return type(text);
     }
     Name name = Name.parse(text);
     if (kind.equals(REGCLASS)) {
@@ -42,14 +44,25 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (kind.equals(REGNAMESPACE)) {
       return Oids.of(schema.namespace(name.qualified(), -1).id());
     }
-    boolean role = kind.equals(REGROLE);
-    Long oid = role ? schema.pgObjects().role(name.qualified()) : function(name);
-    if (oid == null) {
-      throw new SqlException(
-          role ? SqlState.UNDEFINED_OBJECT : SqlState.UNDEFINED_FUNCTION,
-          (role ? "role " : "function ") + Names.quote(name.qualified()) + " does not exist");
+    return kind.equals(REGROLE) ? role(name.qualified()) : function(name);
+  }
+
+  private long type(String text) {
+    TypeName name = Parser.parseType(text);
+    for (Map.Entry<Long, String> pseudo : PgType.PSEUDO.entrySet()) {
+      if (name.schema() == null && !name.array() && pseudo.getValue().equals(name.name())) {
+        return pseudo.getKey();
+      }
     }
-    return oid;
+    return PgType.of(schema.type(name)).oid();
+  }
+
+  private long role(String name) {
+    if (PgRoles.name(schema, PgRoles.oid(name)) == null) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT, "role " + Names.quote(name) + " does not exist");
+    }
+    return PgRoles.oid(name);
   }
 
   private long relation(Name name) {
@@ -60,79 +73,76 @@ public record CatalogNames(Schema schema) implements ObjectNames {
       }
     }
     Entry entry = schema.relation(name);
-    return entry.id() == 0 ? Oids.SYSTEM_TABLES.getOrDefault(name.text(), 0L) : Oids.of(entry.id());
+    return entry.id() == 0 ? Oids.of(entry) : Oids.of(entry.id());
   }
 
-  private static @Nullable Long function(Name name) {
-    return (name.schema() == null || name.schema().equals(Namespace.PG_CATALOG.name()))
-            && functions().anyMatch(name.text()::equals)
-        ? Oids.ofFunction(name.text())
-        : null;
-  }
-
-  private static Stream<String> functions() {
-    return Stream.concat(Builtins.ALL.keySet().stream(), PgType.inputFunctions().stream());
+  private static long function(Name name) {
+    boolean system = name.schema() == null || name.schema().equals(Namespace.PG_CATALOG.name());
+    List<BuiltinRoutines.Routine> found = system ? BuiltinRoutines.named(name.text()) : List.of();
+    if (found.isEmpty()) {
+      throw new SqlException(
+          SqlState.UNDEFINED_FUNCTION,
+          "function " + Names.quote(name.qualified()) + " does not exist");
+    }
+    return found.getFirst().oid();
   }
 
   @Override
   public @Nullable String name(ObjectIdType kind, long oid) {
+    if (oid == 0) {
+      return null;
+    }
     if (kind.equals(REGCLASS)) {
       return relationName(oid);
     }
     if (kind.equals(REGTYPE)) {
-      return typeName(oid, -1);
+      return typeName(oid, -2);
     }
     String name =
         kind.equals(REGNAMESPACE)
             ? schemaName(oid)
-            : kind.equals(REGROLE)
-                ? schema.pgObjects().role(oid)
-                : functions().filter(each -> Oids.ofFunction(each) == oid).findAny().orElse(null);
+            : kind.equals(REGROLE) ? PgRoles.name(schema, oid) : functionName(oid);
     return name == null ? null : Parser.quote(name);
   }
 
+  private static @Nullable String functionName(long oid) {
+    BuiltinRoutines.Routine routine = BuiltinRoutines.find(oid);
+    return routine == null ? null : routine.name();
+  }
+
   /// Returns a type's name as `format_type` writes it, or null.
-  @Nullable String typeName(long oid, long modifier) {
+  public @Nullable String typeName(long oid, long modifier) {
     PgType builtIn = PgType.find(oid);
     if (builtIn != null) {
       return builtIn.format(modifier);
     }
-    SqlType type =
-        oid == SqlType.NULL.definition().identity().oid() ? SqlType.NULL : schema.findType(oid);
+    if (PgType.PSEUDO.containsKey(oid)) {
+      return oid == PgType.ANY ? "\"any\"" : PgType.PSEUDO.get(oid);
+    }
+    SqlType type = schema.findType(oid);
     return type == null ? null : UserTypes.declaration(schema, type);
   }
 
   private @Nullable String schemaName(long oid) {
-    return Stream.concat(
-            Namespace.SYSTEM.stream(),
-            Stream.ofNullable(schema.catalog().find(Oids.id(oid))).map(Entry::definition))
-        .filter(each -> each instanceof Namespace && Oids.of(each.id()) == oid)
-        .map(each -> each.name())
+    return Stream.concat(Namespace.SYSTEM.stream(), schema.catalog().namespaces().stream())
+        .filter(each -> Oids.of(each.id()) == oid)
+        .map(Namespace::name)
         .findAny()
         .orElse(null);
   }
 
   private @Nullable String relationName(long oid) {
-    int id = Oids.id(oid);
-    if (id <= 0) {
-      return Oids.SYSTEM_TABLES.entrySet().stream()
-          .filter(table -> table.getValue() == oid)
-          .map(Map.Entry::getKey)
-          .findAny()
-          .orElse(null);
+    SystemTable system = SystemTable.find(oid);
+    if (system != null) {
+      return name(schema.isOnPath(system), system.namespace(), system.name());
     }
-    if (Oids.of(id) == oid) {
-      Entry entry = schema.catalog().find(id);
-      return entry != null && entry.kind().isRelation() && schema.isVisible(entry)
-          ? schema.displayName(entry)
-          : null;
-    }
-    PgObjects.Relation index = schema.pgObjects().find(oid);
-    if (index == null) {
-      return null;
-    }
-    Entry found = schema.findOccupant(false, new Name(index.name(), -1));
-    boolean onPath = found != null && found.id() == index.entry().id();
-    return new Name(onPath ? null : schema.namespace(index.entry()).name(), index.name(), -1).sql();
+    PgRelation relation = PgRelation.find(schema, oid);
+    return relation == null
+        ? null
+        : name(relation.isOnPath(schema), schema.namespace(relation.entry()), relation.name());
+  }
+
+  private static String name(boolean onPath, Namespace namespace, String name) {
+    return new Name(onPath ? null : namespace.name(), name, -1).sql();
   }
 }

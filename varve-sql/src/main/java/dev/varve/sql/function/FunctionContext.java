@@ -1,9 +1,12 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -15,6 +18,8 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
 import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state of the running statement that a function may use.
 public interface FunctionContext extends TypeContext {
@@ -47,6 +52,22 @@ public interface FunctionContext extends TypeContext {
   @Override
   default ObjectNames objectNames() {
     return new CatalogNames(schema());
+  }
+
+  /// Returns the rows of a system table that have a value in a column. Integers are `Long`s.
+  default List<SystemRow> findSystemRows(String table, String column, Object value) {
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "system tables cannot be read here");
+  }
+
+  /// Returns the number of rows in a table, including the transaction's changes.
+  default long rowCount(Table table) {
+    return 0;
+  }
+
+  /// Returns for each column of a relation whether it can be assigned, or null if no row can be
+  /// changed.
+  default @Nullable List<Boolean> assignableColumns(Entry relation) {
+    return null;
   }
 
   /// Estimates the size of the committed keys and values in a space.

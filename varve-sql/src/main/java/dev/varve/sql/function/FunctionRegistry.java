@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -156,6 +157,11 @@ public final class FunctionRegistry {
     names.addAll(added.keySet());
     names.removeIf(name -> !isWord(name));
     return names;
+  }
+
+  /// Returns the functions that the application has added, sorted by name.
+  public Map<String, List<ScalarFunction>> registered() {
+    return new TreeMap<>(added);
   }
 
   /// Returns whether a function of this name can return a different value on every call.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.EnumType;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
@@ -100,10 +101,13 @@ final class Overloads {
       return cost(from.element(), to.element());
     }
     if ((from.isNumeric() && to.isNumeric()) || (from.isDateTime() && to.isDateTime())) {
-      int widening = to.kind().compareTo(from.kind());
+      int widening = to.kind() == from.kind() ? 1 : to.kind().compareTo(from.kind());
       return widening > 0
           ? widening
           : from.isInteger() || to.kind() == Kind.TIMESTAMP ? NARROWING : IMPOSSIBLE;
+    }
+    if (from.isInteger() && to.definition() instanceof ObjectIdType) {
+      return DECLARED;
     }
     return Casts.isImplicit(from, to) ? DECLARED : from.isString() ? PARSING : IMPOSSIBLE;
   }

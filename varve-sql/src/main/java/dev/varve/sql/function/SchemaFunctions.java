@@ -2,16 +2,16 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
-import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
-import dev.varve.sql.catalog.PgObjects;
+import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.syntax.Name;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlType;
-import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The functions about schemas and comments.
@@ -30,7 +30,7 @@ final class SchemaFunctions {
                     .toArray()),
         STABLE);
     table.add(
-        "pg_my_temp_schema() bigint",
+        "pg_my_temp_schema() oid",
         a -> {
           Namespace own = schema(a).findNamespace(Namespace.TEMPORARY);
           return own == null ? 0 : Oids.of(own.id());
@@ -53,10 +53,18 @@ final class SchemaFunctions {
           return entry == null || schema(a).isOnPath(entry);
         },
         STABLE);
-    table.add("obj_description(bigint, text?) text", SchemaFunctions::comment, STABLE);
-    table.add("col_description(bigint, bigint) text", SchemaFunctions::columnComment, STABLE);
-    // Databases and roles have no comments.
-    table.add("shobj_description(bigint, text) text", _ -> null);
+    table.add(
+        "obj_description(bigint, text?) text",
+        a -> comment(a, "pg_description", a.count() > 1 ? a.text(1) : null, 0),
+        STABLE);
+    table.add(
+        "col_description(bigint, bigint) text",
+        a -> a.integer(1) < 0 ? null : comment(a, "pg_description", "pg_class", a.integer(1)),
+        STABLE);
+    table.add(
+        "shobj_description(bigint, text) text",
+        a -> comment(a, "pg_shdescription", a.text(1), -1),
+        STABLE);
   }
 
   private static Schema schema(Arguments a) {
@@ -70,28 +78,25 @@ final class SchemaFunctions {
   }
 
   private static @Nullable Object isTableVisible(Arguments a) {
-    PgObjects.Relation relation = schema(a).pgObjects().find(a.integer(0));
-    if (relation == null) {
-      return Oids.SYSTEM_TABLES.containsValue(a.integer(0)) ? true : null;
+    PgRelation relation = PgRelation.find(schema(a), a.integer(0));
+    if (relation != null) {
+      return relation.isOnPath(schema(a));
     }
-    Entry found = schema(a).findOccupant(false, new Name(relation.name(), 0));
-    return found != null && found.id() == relation.entry().id();
+    SystemTable system = SystemTable.find(a.integer(0));
+    return system == null ? null : schema(a).isOnPath(system);
   }
 
-  private static @Nullable Object comment(Arguments a) {
-    PgObjects.Description found = schema(a).pgObjects().description(a.integer(0));
-    return found != null && found.catalog().equals(a.text(1, found.catalog()))
-        ? found.text()
-        : null;
-  }
-
-  private static @Nullable Object columnComment(Arguments a) {
-    PgObjects.Relation relation = schema(a).pgObjects().find(a.integer(0));
-    List<Column> columns =
-        relation == null || relation.index() != null ? List.of() : relation.columns();
-    long number = a.integer(1);
-    return relation == null || number < 1 || number > columns.size()
-        ? null
-        : relation.entry().comments().get(Entry.part(columns.get((int) number - 1)));
+  /// @param catalog the system table that lists the object, or null for any
+  private static @Nullable Object comment(
+      Arguments a, String table, @Nullable String catalog, long column) {
+    SystemTable listing = catalog == null ? null : SystemTable.find(Namespace.PG_CATALOG, catalog);
+    for (SystemRow row : a.context().findSystemRows(table, "objoid", a.get(0))) {
+      if ((catalog == null
+              || (listing != null && Objects.equals(row.get("classoid"), listing.oid())))
+          && (column < 0 || Objects.equals(row.get("objsubid"), column))) {
+        return row.get("description");
+      }
+    }
+    return null;
   }
 }

@@ -3,8 +3,9 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.PgObjects;
+import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ObjectIdType;
 import java.math.BigDecimal;
@@ -38,9 +39,9 @@ final class SizeFunctions {
         a.get(0) instanceof Long given
             ? given
             : new CatalogNames(a.context().schema()).oid(ObjectIdType.REGCLASS, a.text(0));
-    PgObjects.Relation relation = a.context().schema().pgObjects().find(oid);
+    PgRelation relation = PgRelation.find(a.context().schema(), oid);
     if (relation == null) {
-      return null;
+      return SystemTable.find(oid) == null ? null : 0L;
     }
     Table table = relation.table();
     Index index = relation.index();

@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -74,6 +75,13 @@ public record TableFunction(
     return new TableFunction(Shape.RECORDS, List.of(), body, TableFunction::guess);
   }
 
+  /// Returns the columns of a call, in which `anyelement` stands for the call's result type.
+  public List<Field> columns(SqlType result) {
+    return columns.stream()
+        .map(field -> field.type == PseudoType.ANY_ELEMENT ? new Field(field.name, result) : field)
+        .toList();
+  }
+
   /// Returns the same function with an estimate for the optimizer.
   public TableFunction estimating(ToDoubleFunction<@Nullable Object[]> rows) {
     return new TableFunction(shape, columns, body, rows);
@@ -86,7 +94,7 @@ public record TableFunction(
   private static List<Field> fields(String declaration) {
     return Arrays.stream(declaration.split(", ", -1))
         .map(column -> column.split(" ", 2))
-        .map(parts -> new Field(parts[0], SqlType.named(parts[1], List.of())))
+        .map(parts -> new Field(parts[0], Builtins.type(parts[1])))
         .toList();
   }
 

@@ -77,7 +77,7 @@ final class TypeFunctions {
     if (a.values()[0] == null) {
       return null;
     }
-    long modifier = a.values()[1] == null ? -1 : a.integer(1);
+    long modifier = a.values()[1] == null ? -2 : a.integer(1);
     return Objects.requireNonNullElse(
         new CatalogNames(a.context().schema()).typeName(a.integer(0), modifier),
         a.integer(0) == 0 ? "-" : "???");

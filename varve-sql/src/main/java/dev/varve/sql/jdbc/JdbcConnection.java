@@ -3,12 +3,12 @@ package dev.varve.sql.jdbc;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.VarveException;
-import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Escapes;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
@@ -333,7 +333,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public String getCatalog() {
-    return InformationSchema.CATALOG;
+    return Parser.DATABASE;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.varve.sql.jdbc;
 
-import static dev.varve.sql.catalog.InformationSchema.CATALOG;
 import static dev.varve.sql.jdbc.MetaRows.like;
 
 import dev.varve.sql.catalog.Column;
@@ -15,6 +14,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -121,11 +121,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         Index index = parent.index(key.parentIndexId());
         for (int i = 0; i < key.columns().size() && children.contains(child); i++) {
           rows.add(
-              CATALOG,
+              Parser.DATABASE,
               schemaOf(parent),
               parent.name(),
               parent.columnNames(index.columns()).get(i),
-              CATALOG,
+              Parser.DATABASE,
               schemaOf(child),
               child.name(),
               child.columnNames(key.columns()).get(i),
@@ -185,12 +185,12 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
 
   @Override
   public ResultSet getCatalogs() {
-    return new MetaRows("TABLE_CAT").add(CATALOG).result(connection);
+    return new MetaRows("TABLE_CAT").add(Parser.DATABASE).result(connection);
   }
 
   @Override
   public ResultSet getSchemas() throws SQLException {
-    return getSchemas(CATALOG, "%");
+    return getSchemas(Parser.DATABASE, "%");
   }
 
   @Override
@@ -198,7 +198,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
     MetaRows rows = new MetaRows("TABLE_SCHEM TABLE_CATALOG");
     for (Namespace each : connection.open().schema().all(Namespace.class)) {
       if ("".equals(schema) || like(schema, each.name())) {
-        rows.add(each.name(), CATALOG);
+        rows.add(each.name(), Parser.DATABASE);
       }
     }
     return rows.result(connection, "TABLE_SCHEM");
@@ -223,7 +223,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       // Programs that ask for every type expect tables and views, not the sequences of serial
       // columns.
       if (types == null ? !r.type().equals("SEQUENCE") : Arrays.asList(types).contains(r.type())) {
-        rows.add(CATALOG, r.schema(), r.name(), r.type(), r.entry().comments().get(Entry.SELF));
+        rows.add(
+            Parser.DATABASE, r.schema(), r.name(), r.type(), r.entry().comments().get(Entry.SELF));
       }
     }
     return rows.result(connection, "TABLE_TYPE", "TABLE_SCHEM", "TABLE_NAME");
@@ -244,7 +245,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         Column c = r.columns().get(i);
         if (like(column, c.name())) {
           rows.add(
-              CATALOG,
+              Parser.DATABASE,
               r.schema(),
               r.name(),
               c.name(),
@@ -278,7 +279,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   public ResultSet getPrimaryKeys(String catalog, String schema, String table) throws SQLException {
     MetaRows rows = new MetaRows(TABLE + "COLUMN_NAME #KEY_SEQ PK_NAME");
     for (Part p : indexParts(schema, table, index -> index.origin() == Index.Origin.PRIMARY_KEY)) {
-      rows.add(CATALOG, p.schema(), p.table(), p.column().name(), p.number(), p.index().name());
+      rows.add(
+          Parser.DATABASE, p.schema(), p.table(), p.column().name(), p.number(), p.index().name());
     }
     return rows.result(connection, "COLUMN_NAME");
   }
@@ -316,7 +318,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
       Index index = p.index();
       String direction = index.descending().get(p.number() - 1) ? "D" : "A";
       rows.add(
-          CATALOG,
+          Parser.DATABASE,
           p.schema(),
           p.table(),
           !index.unique(),
@@ -400,7 +402,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
             "FUNCTION_CAT FUNCTION_SCHEM FUNCTION_NAME REMARKS #FUNCTION_TYPE SPECIFIC_NAME");
     for (String name : connection.unwrap(Database.class).functions().names()) {
       if (("".equals(schema) || like(schema, Namespace.PUBLIC.name())) && like(pattern, name)) {
-        rows.add(CATALOG, Namespace.PUBLIC.name(), name, null, functionNoTable, name);
+        rows.add(Parser.DATABASE, Namespace.PUBLIC.name(), name, null, functionNoTable, name);
       }
     }
     return rows.result(connection);
@@ -467,7 +469,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
           && like(typeNamePattern, entry.name())
           && (types == null || Arrays.stream(types).anyMatch(each -> each == code))) {
         rows.add(
-            CATALOG,
+            Parser.DATABASE,
             schema.namespace(entry).name(),
             entry.name(),
             null,

@@ -1,10 +1,10 @@
 package dev.varve.sql.jdbc;
 
-import dev.varve.sql.catalog.InformationSchema;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -55,7 +55,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public String getCatalogName(int index) throws SQLException {
-    return getTableName(index).isEmpty() ? "" : InformationSchema.CATALOG;
+    return getTableName(index).isEmpty() ? "" : Parser.DATABASE;
   }
 
   @Override

@@ -31,6 +31,9 @@ final class JdbcTypes {
   }
 
   static int scale(SqlType type) {
+    if ((type.isArray() ? type.element() : type).kind() == SqlType.Kind.TEXT) {
+      return 0;
+    }
     return type.kind() == SqlType.Kind.INTERVAL && type.scale() < 0 ? 6 : type.scale();
   }
 

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.table.AddressLookup;
 import dev.varve.sql.table.IndexRanges;
@@ -8,6 +9,7 @@ import dev.varve.sql.table.IndexSearch;
 import dev.varve.sql.table.InvertedSearch;
 import dev.varve.sql.table.KeyLookup;
 import dev.varve.sql.table.RowSource;
+import dev.varve.sql.table.SystemScan;
 import dev.varve.sql.table.WholeTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,15 @@ public sealed interface Access {
   record Full() implements Access {
     @Override
     public RowSource source(Table table) {
-      return new WholeTable(table);
+      return table.isVirtual() ? new SystemScan(SystemTable.of(table), -1) : new WholeTable(table);
+    }
+  }
+
+  /// Reads at least the rows of a system table whose key in a column is among the operands.
+  record SystemLookup(int column, List<Scalar> operands) implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new SystemScan(SystemTable.of(table), column);
     }
   }
 

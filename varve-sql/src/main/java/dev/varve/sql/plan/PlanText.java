@@ -136,6 +136,7 @@ public final class PlanText {
               + a.probes().stream()
                   .map(InvertedSearch.Probe::operator)
                   .collect(Collectors.joining(", ", " for ", ""));
+      case Access.SystemLookup a -> "Key Lookup" + table + " [" + list(a.operands(), " or ") + "]";
       case Access.Search a ->
           "Index Search" + table + " using " + a.index().name() + " for " + a.function();
       case Access.Range a ->

@@ -28,6 +28,9 @@ record Controls(Session session) {
       "CASE table_schema WHEN current_schema() THEN table_name ELSE table_schema || '.' ||"
           + " table_name END";
 
+  private static final String NOT_SYSTEM =
+      "table_schema NOT IN ('pg_catalog', 'information_schema')";
+
   SqlResult execute(Statement.Control control) {
     Transactions transactions = session.transactions;
     switch (control) {
@@ -158,12 +161,12 @@ record Controls(Session session) {
     return switch (subject) {
       case "tables" ->
           session.execute(
-              "SELECT %s AS name, table_type AS type, engine FROM information_schema.tables ORDER BY 1"
-                  .formatted(SHOWN_NAME));
+              "SELECT %s AS name, table_type AS type, engine FROM information_schema.tables WHERE %s ORDER BY 1"
+                  .formatted(SHOWN_NAME, NOT_SYSTEM));
       case "views" ->
           session.execute(
-              "SELECT %s AS name, view_definition AS definition FROM information_schema.views ORDER BY 1"
-                  .formatted(SHOWN_NAME));
+              "SELECT %s AS name, view_definition AS definition FROM information_schema.views WHERE %s ORDER BY 1"
+                  .formatted(SHOWN_NAME, NOT_SYSTEM));
       case "index", "indexes" ->
           session.execute(
               "SELECT "

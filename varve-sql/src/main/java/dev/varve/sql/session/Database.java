@@ -57,6 +57,7 @@ public final class Database implements AutoCloseable {
               schema ->
                   (sql, columns) ->
                       RowExpression.compile(schema, sql, columns, functions)::evaluate);
+      tables.systemSources(() -> SystemSources.create(functions));
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();

@@ -132,8 +132,8 @@ public final class SettingTable {
       fixed("lc_" + category, "C", "c(\\.utf-?8)?|posix");
     }
 
-    add("server_version", "15.0", TEXT, READ_ONLY, REPORTED);
-    add("server_version_num", 150_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
+    add("server_version", "18.0", TEXT, READ_ONLY, REPORTED);
+    add("server_version_num", 180_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
     add("server_encoding", "UTF8", TEXT, READ_ONLY, REPORTED);
     add("integer_datetimes", true, FLAG, READ_ONLY, REPORTED);
     add("max_identifier_length", Parser.MAX_NAME_LENGTH, integer(0, 1000), READ_ONLY);

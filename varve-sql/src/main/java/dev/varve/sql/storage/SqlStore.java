@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The committed SQL state of one store. A store must have only one instance at a time.
@@ -62,6 +65,8 @@ public final class SqlStore {
   private final Retention retention = new Retention(this);
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
+  private @Nullable Supplier<SystemRows> systemSources;
+  private volatile @Nullable SystemRows systemRows;
   private volatile boolean changingSchema;
   private volatile long commits;
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
@@ -102,6 +107,19 @@ public final class SqlStore {
 
   RowRules.Compiler compiler(Schema names) {
     return compiler.apply(names);
+  }
+
+  /// Sets what creates the source of the system tables' rows, when a statement first reads one.
+  public void systemSources(Supplier<SystemRows> factory) {
+    systemSources = factory;
+  }
+
+  SystemRows systemRows() {
+    SystemRows known = systemRows;
+    if (known == null) {
+      systemRows = known = requireNonNull(systemSources).get();
+    }
+    return known;
   }
 
   /// Returns whether the store rejects all writes.

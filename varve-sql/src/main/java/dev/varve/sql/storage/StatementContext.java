@@ -6,12 +6,13 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.InformationSchema;
-import dev.varve.sql.catalog.PgCatalog;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.SequenceAccess;
@@ -222,10 +223,14 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   }
 
   /// Returns the table's latest number of rows, which may differ from the snapshot's.
+  @Override
   public long rowCount(Table table) {
+    if (table.isVirtual()) {
+      return systemRows().estimate(schema, SystemTable.of(table));
+    }
     WriteSet own = transaction.findWrites(table.space());
     SpaceState state = own != null ? SpaceState.of(own) : transaction.store.find(table.space());
-    return table.isVirtual() || state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
+    return state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
   }
 
   @Override
@@ -260,17 +265,32 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     return row;
   }
 
-  /// Scans a whole table in primary key order.
+  /// Returns the source of the system tables' rows.
+  public SystemRows systemRows() {
+    return transaction.store.systemRows();
+  }
+
+  @Override
+  public @Nullable List<Boolean> assignableColumns(Entry relation) {
+    return systemRows().assignableColumns(schema, relation);
+  }
+
+  @Override
+  public List<SystemRow> findSystemRows(String table, String column, Object value) {
+    SystemTable declared = SystemTable.named(table);
+    int position = declared.table().columnIndex(column);
+    int key = declared.key(position) == SystemTable.Key.NONE ? -1 : position;
+    List<SystemRow> found = new ArrayList<>();
+    systemRows()
+        .rows(this, declared, key, Set.of(value), declared.table().allColumns())
+        .forEachRemaining(found::add);
+    found.removeIf(row -> !value.equals(row.values()[position]));
+    return found;
+  }
+
+  /// Scans a whole stored table in primary key order.
   public RowCursor scan(Table table, int[] columns) {
-    if (table.isVirtual()) {
-      RowCodec codec = new RowCodec();
-      List<byte[]> rows =
-          (table.name().startsWith(PgCatalog.PREFIX)
-                  ? PgCatalog.rows(schema, settings(), sequences()::lastValue, table)
-                  : InformationSchema.rows(schema, table))
-              .stream().map(row -> codec.encode(table, row)).toList();
-      return cursor(table, new Entries.Listed(rows, row -> row), columns);
-    }
+
     return cursor(table, entries(table.space(), Keys.all(table.space()), false), columns);
   }
 

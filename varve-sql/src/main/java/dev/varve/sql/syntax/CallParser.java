@@ -27,7 +27,9 @@ final class CallParser {
     }
     Name schema = qualifiers.getLast();
     if (qualifiers.size() < 3
-        && (schema.text().equals("pg_catalog") || schema.text().equals("public"))) {
+        && (schema.text().equals("pg_catalog")
+            || (schema.text().equals("information_schema") && in.peek().text().startsWith("_pg_"))
+            || schema.text().equals("public"))) {
       return call();
     }
     String name = schema.text() + "." + in.label().text();

@@ -1,8 +1,9 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.pgcatalog.Rows;
 
-/// All rows of a table, whether it stores rows or columns or is a system table.
+/// All rows of a table, whether it stores rows or columns.
 public record WholeTable(Table table) implements RowSource {
   @Override
   public Rows open(Request request) {

@@ -9,13 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Arrays of one element type, with values of the class [ArrayValue]. The modifiers of an array
 /// type are those of its elements.
-final class ArrayType extends DataType {
+sealed class ArrayType extends DataType permits NumberListType {
   private final SqlType element;
   private final int depth;
 
   /// @param element a type without modifiers, or a domain
   ArrayType(SqlType element) {
-    super(identity(element), element + "[]");
+    this(identity(element), element + "[]", element);
+  }
+
+  ArrayType(Identity identity, String name, SqlType element) {
+    super(identity, name);
     this.element = element;
     depth = Members.nested(element.definition().depth());
   }
@@ -235,7 +239,8 @@ final class ArrayType extends DataType {
   @Override
   public @Nullable Conversion from(SqlType source) {
     return source.isArray() && Casts.canCast(source.element(), element)
-        ? Conversion.explicit(
+        ? new Conversion(
+            source.definition() instanceof NumberListType && source.element().equals(element),
             (value, context) ->
                 convert((ArrayValue) value, element.unconstrained(), false, context))
         : null;
@@ -250,7 +255,9 @@ final class ArrayType extends DataType {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ArrayType that && element.equals(that.element);
+    return other instanceof ArrayType that
+        && element.equals(that.element)
+        && (this instanceof NumberListType) == (that instanceof NumberListType);
   }
 
   @Override

@@ -75,6 +75,9 @@ public final class Casts {
       Object value, SqlType from, SqlType to, boolean explicit, TypeContext context) {
     Object result = value;
     if (value instanceof Long number && to.isInteger() && from.kind() != Kind.OTHER) {
+      if (to.definition() instanceof UnsignedType unsigned) {
+        result = unsigned.fit(value, to, explicit, context);
+      }
       checkRange(number, to);
     } else if (value instanceof String text && isPlainText(text, from, to)) {
       return text;

@@ -82,8 +82,7 @@ public record SqlType(
       new IntegerType(Kind.INTEGER, new DataType.Identity("int4", 23, 1007, 4), "integer", "int")
           .type();
   public static final SqlType BIGINT =
-      new IntegerType(Kind.BIGINT, new DataType.Identity("int8", 20, 1016, 8), "bigint", "oid")
-          .type();
+      new IntegerType(Kind.BIGINT, new DataType.Identity("int8", 20, 1016, 8), "bigint").type();
   public static final SqlType DECIMAL = new DecimalType().type();
   public static final SqlType REAL =
       new FloatType(Kind.REAL, new DataType.Identity("float4", 700, 1021, 4), "real").type();
@@ -107,6 +106,10 @@ public record SqlType(
               "string",
               "clob")
           .type();
+
+  /// `varchar` without a length. It is `text` under another name, which the scale marks.
+  public static final SqlType VARCHAR = TEXT.with(0, 1);
+
   public static final SqlType BYTES = new BytesType().type();
   public static final SqlType DATE = new DateType().type();
   public static final SqlType TIME = new TimeType().type();

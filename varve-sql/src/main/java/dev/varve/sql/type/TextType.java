@@ -12,6 +12,10 @@ final class TextType extends DataType {
     super(kind, identity, names);
   }
 
+  private static boolean isVarchar(SqlType type) {
+    return type.precision() > 0 || type.scale() > 0;
+  }
+
   @Override
   public SqlType modified(List<Integer> arguments) {
     return type().with(onlyModifier(arguments, "length", 1, SqlType.VALUE_BYTES_MAX), 0);
@@ -19,7 +23,7 @@ final class TextType extends DataType {
 
   @Override
   public String name(SqlType type) {
-    return type.precision() > 0 ? "varchar" : super.name(type);
+    return isVarchar(type) ? "varchar" : super.name(type);
   }
 
   @Override
@@ -29,12 +33,12 @@ final class TextType extends DataType {
 
   @Override
   public int oid(SqlType type) {
-    return type.precision() > 0 ? 1043 : 25;
+    return isVarchar(type) ? 1043 : 25;
   }
 
   @Override
   public int arrayOid(SqlType type) {
-    return type.precision() > 0 ? 1015 : 1009;
+    return isVarchar(type) ? 1015 : 1009;
   }
 
   @Override

@@ -28,14 +28,26 @@ public final class Types {
           JsonbType.JSONB,
           JsonPathType.JSONPATH,
           NameType.NAME,
+          NumberListType.INT2VECTOR,
+          NumberListType.OIDVECTOR,
           ObjectIdType.REGCLASS.type(),
           ObjectIdType.REGNAMESPACE.type(),
           ObjectIdType.REGPROC.type(),
           ObjectIdType.REGROLE.type(),
           ObjectIdType.REGTYPE.type(),
+          OpaqueType.ACLITEM,
+          OpaqueType.LSN,
+          OpaqueType.NODE_TREE,
           RowType.RECORD,
-          TidType.TID,
-          TimeTzType.TYPE);
+TidType.TID,
+          TimeTzType.TYPE,
+          UnsignedType.CID,
+          UnsignedType.OID,
+          UnsignedType.XID);
+
+  private static final Set<String> VARCHAR =
+      Set.of("varchar", "character varying", "char varying", "nvarchar");
+
 
   private static final Map<String, DataType> BY_NAME = new TreeMap<>();
   private static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();
@@ -69,12 +81,16 @@ public final class Types {
 
   /// Returns the type with this lower-case name, or null. `_int4` names the array of `int4`.
   public static @Nullable SqlType find(String name) {
+    if (VARCHAR.contains(name)) {
+      return SqlType.VARCHAR;
+    }
     DataType type = BY_NAME.get(name);
     if (type != null) {
       return type.type();
     }
-    DataType element = name.startsWith("_") ? BY_NAME.get(name.substring(1)) : null;
-    return element == null ? null : element.type().array();
+    SqlType element =
+        name.startsWith("_") && !name.startsWith("__") ? find(name.substring(1)) : null;
+    return element == null ? null : element.array();
   }
 
   /// Returns the type or array type with this object identifier, or null.

@@ -108,7 +108,7 @@ class CatalogTest {
         """
         SELECT (SELECT string_agg(t::text, ' ') FROM s.t), (SELECT m::text FROM s.m), (SELECT count(*) FROM v),
           (SELECT string_agg(description, ' ') FROM pg_description), enum_range(NULL::s.e),
-          (SELECT string_agg(relname || relkind || relpersistence, ' ') FROM pg_class)
+          (SELECT string_agg(relname || relkind || relpersistence, ' ') FROM pg_class WHERE oid >= 16384)
         """;
     String before;
     try (Database database = Database.open(directory)) {
@@ -167,13 +167,14 @@ class CatalogTest {
             """);
         String schema = run(session, "SELECT pg_my_temp_schema()::regnamespace");
         assertTrue(outcome(other, "SELECT * FROM " + schema + ".t").startsWith("!42P01"));
-        assertEquals("kept", run(other, "SELECT relname FROM pg_class"));
+        assertEquals("kept", run(other, "SELECT relname FROM pg_class WHERE oid >= 16384"));
         database.store().checkpoint(copy);
       }
       assertOnlyKeptIsLeft(database);
     }
     try (Database reader = Database.owning(Varve.builder(copy).readOnly().open())) {
-      assertEquals("kept", run(reader.session(), "SELECT relname FROM pg_class"));
+      assertEquals(
+          "kept", run(reader.session(), "SELECT relname FROM pg_class WHERE oid >= 16384"));
       assertFalse(keyspace(reader.store(), "btree").entries(KeyRange.all(), 1).isEmpty());
     }
     try (Database restored = Database.open(copy)) {

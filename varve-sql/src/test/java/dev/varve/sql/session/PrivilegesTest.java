@@ -86,7 +86,7 @@ class PrivilegesTest {
           "GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann");
       run(ann, "GRANT CREATE ON SCHEMA public TO bob");
       denied(as(database, "bob"), "CREATE TABLE theirs (id INT)");
-      assertEquals("2", run(ann, "SELECT count(*) FROM pg_tables"));
+      assertEquals("2", run(ann, "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"));
     }
   }
 

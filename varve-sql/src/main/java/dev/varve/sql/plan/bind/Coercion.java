@@ -4,8 +4,10 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RowType;
@@ -162,6 +164,9 @@ final class Coercion {
   /// Checks that values can be compared. Typed values stay as they are, so that indexes apply. An
   /// integer compared with a timestamp counts microseconds.
   List<Scalar> comparable(List<Scalar> values, String what) {
+    if (comparesSystemName(values)) {
+      return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
+    }
     List<Scalar> result = new ArrayList<>(values);
     for (Scalar value : values) {
       if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {
@@ -178,6 +183,21 @@ final class Coercion {
                 ? adopt(value, type)
                 : cast(value, type.unconstrained()));
     return result;
+  }
+
+  /// Identifiers are not cut to the length of a `name`, so neither is text that is compared with
+  /// one.
+  private static boolean comparesSystemName(List<Scalar> values) {
+    boolean found = false;
+    for (Scalar value : values) {
+      if (value.type().isSame(NameType.NAME)) {
+        found |=
+            value instanceof Var column && column.table() != null && column.table().isVirtual();
+      } else if (value.type().kind() != SqlType.Kind.TEXT && !isUntyped(value)) {
+        return false;
+      }
+    }
+    return found;
   }
 
   Scalar compare(Op op, Scalar left, Scalar right) {

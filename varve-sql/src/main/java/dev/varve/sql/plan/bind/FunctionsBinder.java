@@ -55,7 +55,7 @@ record FunctionsBinder(Binder binder, Scope scope) {
   private TableCall call(Query.FunctionItem item, String name) {
     Scalar call = bindCall(item.call());
     TableFunction function = TableCall.functionOf(call);
-    List<Field> fields = function == null ? List.of() : function.columns();
+    List<Field> fields = function == null ? List.of() : function.columns(call.type());
     boolean values = function == null || function.shape() == TableFunction.Shape.VALUES;
     if (function != null && function.shape() == TableFunction.Shape.RECORDS) {
       fields = defined(item.columns());

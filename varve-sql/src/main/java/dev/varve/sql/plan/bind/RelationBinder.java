@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.StoredQuery.Form;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.plan.Access;
@@ -41,6 +42,8 @@ record RelationBinder(Binder binder) {
     Relation rows =
         switch (entry.definition()) {
           case View view -> view(entry, view, name.position());
+          case Table table when table.isVirtual() ->
+              new SystemViews(binder).read(SystemTable.of(table), from.alias().text());
           case Table table -> scan(table, from.alias().text());
           case Sequence sequence -> position(sequence);
           default -> throw wrongKind(entry, name, "read");

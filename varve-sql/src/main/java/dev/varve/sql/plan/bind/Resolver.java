@@ -56,6 +56,17 @@ final class Resolver {
     }
   }
 
+  /// Binds the text of a system view, whose names are no dependencies of the statement.
+  <T> T insideSystemView(String sql, Supplier<T> binding) {
+    Map<Written, Found> outer = recorded;
+    recorded = null;
+    try {
+      return inside(new StoredQuery(sql, List.of(), true), binding);
+    } finally {
+      recorded = outer;
+    }
+  }
+
   /// Binds only a stored query's text from now on.
   void pin(StoredQuery query) {
     pinned = query;

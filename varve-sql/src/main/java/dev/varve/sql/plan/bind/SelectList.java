@@ -1,5 +1,7 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
@@ -103,14 +105,26 @@ record SelectList(List<Scalar> values, List<String> names) {
     List<ResultColumn> columns = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       Scalar value = values.get(i);
-      Table table = value instanceof Var column ? column.table() : null;
-      columns.add(
-          new ResultColumn(
-              names.get(i),
-              value.type(),
-              table == null ? "" : table.name(),
-              !(value instanceof Var column) || column.nullable(),
-              table == null ? 0 : table.id()));
+      if (value instanceof Var column && column.table() != null && column.ordinal() >= 0) {
+        Table table = column.table();
+        columns.add(
+            new ResultColumn(
+                names.get(i),
+                value.type(),
+                table.name(),
+                column.nullable(),
+                table.id(),
+                table.isVirtual() ? SystemTable.of(table).oid() : Oids.of(table.id()),
+                Oids.attnum(table, column.ordinal()),
+                table.columns().get(column.ordinal()).name()));
+      } else {
+        columns.add(
+            new ResultColumn(
+                names.get(i),
+                value.type(),
+                "",
+                !(value instanceof Var column) || column.nullable()));
+      }
     }
     return columns;
   }

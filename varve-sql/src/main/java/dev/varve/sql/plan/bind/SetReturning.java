@@ -53,7 +53,7 @@ final class SetReturning {
 
   /// Several columns become one row value.
   private static SqlType typeOf(TableFunction function, Scalar call) {
-    List<TableFunction.Field> columns = function.columns();
+    List<TableFunction.Field> columns = function.columns(call.type());
     return switch (function.shape()) {
       case VALUES -> columns.isEmpty() ? call.type() : columns.getFirst().type();
       case ROWS ->

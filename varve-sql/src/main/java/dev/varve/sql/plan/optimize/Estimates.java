@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.optimize;
 
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /// Estimates row counts from table sizes, indexes and the shape of conditions.
 final class Estimates {
@@ -20,6 +22,9 @@ final class Estimates {
   /// A small table is planned as if it had this many rows, so that its indexes are used: a full
   /// scan would conflict with every concurrent write in a serializable transaction.
   private static final long MIN_TABLE_ROWS = 100;
+
+  private static final Set<String> UNIQUE_SYSTEM_KEYS =
+      Set.of("oid", "relname", "typname", "nspname", "indexrelid", "seqrelid");
 
   final IdentityHashMap<Table, Long> tableRows = new IdentityHashMap<>(4);
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
@@ -70,7 +75,18 @@ final class Estimates {
     return (double) Math.max(MIN_TABLE_ROWS, storedRows(table));
   }
 
+  /// Returns whether the rows of a system table can be looked up by a column.
+  static boolean isSystemKey(Var column) {
+    Table table = column.table();
+    return table != null
+        && table.isVirtual()
+        && SystemTable.of(table).key(column.ordinal()) != SystemTable.Key.NONE;
+  }
+
   private static boolean isUnique(Scalar value) {
+    if (value instanceof Var column && column.table() != null && isSystemKey(column)) {
+      return UNIQUE_SYSTEM_KEYS.contains(column.table().columns().get(column.ordinal()).name());
+    }
     return value instanceof Var column
         && column.table() != null
         && column.table().readableIndexes().stream()
@@ -91,7 +107,9 @@ final class Estimates {
       return rows;
     }
     boolean indexed =
-        table.readableIndexes().stream().anyMatch(i -> i.columns().getFirst() == column.ordinal());
+        isSystemKey(column)
+            || table.readableIndexes().stream()
+                .anyMatch(i -> i.columns().getFirst() == column.ordinal());
     return Math.max(Math.min(rows, DEFAULT_DISTINCT), indexed ? rows / ROWS_PER_INDEX_KEY : 1);
   }
 

@@ -156,6 +156,9 @@ final class ScanPlanner {
 
   private Candidate bestSingleIndex() {
     Candidate best = finish(new Access.Full(), tableRows, SEEK_COST + tableRows, false, conditions);
+    for (int i = 0; scan.table().isVirtual() && i < restrictions.size(); i++) {
+      best = goal.cheaper(best, systemLookup(restrictions.get(i)));
+    }
     for (Index index : scan.table().accessPaths()) {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
@@ -189,6 +192,29 @@ final class ScanPlanner {
       }
     }
     return null;
+  }
+
+  private @Nullable Candidate systemLookup(Restriction restriction) {
+    Var column = restriction.column();
+    if (restriction.op() != Op.EQ || !Estimates.isSystemKey(column)) {
+      return null;
+    }
+    for (Scalar value : restriction.values()) {
+      SqlType type = value.is(Op.ELEMENTS) ? value.type().element() : value.type();
+      if (!type.isInteger() && !type.isString() && type.kind() != SqlType.Kind.NULL) {
+        return null;
+      }
+    }
+    double keys = restriction.values().size();
+    double rows =
+        keys
+            * Math.max(1, (double) estimates.storedRows(scan.table()) / estimates.distinct(column));
+    return finish(
+        new Access.SystemLookup(column.ordinal(), restriction.values()),
+        rows,
+        keys * GET_COST + rows,
+        false,
+        conditions);
   }
 
   /// Plans with a column that stands for each expression of the key, if the index has all rows that

@@ -1,0 +1,62 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.TypeRoutines;
+import dev.varve.sql.type.SqlType;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The built-in functions and operators with the identifiers that they have in `pg_proc` and
+/// `pg_operator`. These can differ between releases.
+public final class BuiltinRoutines {
+  /// One signature.
+  ///
+  /// @param function null for one of the [TypeRoutines]
+  public record Routine(long oid, String name, @Nullable ScalarFunction function) {
+    /// Returns whether the name is a symbol.
+    public boolean isOperator() {
+      return !Character.isJavaIdentifierStart(name.charAt(0));
+    }
+  }
+
+  private static final long FIRST = 5100;
+  private static final Map<Long, Routine> BY_OID = new LinkedHashMap<>();
+
+  static {
+    TypeRoutines.all().forEach((name, oid) -> BY_OID.put(oid, new Routine(oid, name, null)));
+    long oid = FIRST;
+    for (Map.Entry<String, List<ScalarFunction>> named : new TreeMap<>(Builtins.ALL).entrySet()) {
+      for (ScalarFunction function : named.getValue()) {
+        BY_OID.put(oid, new Routine(oid, named.getKey(), function));
+        oid++;
+      }
+    }
+  }
+
+  private BuiltinRoutines() {}
+
+  /// Returns all signatures.
+  public static Collection<Routine> all() {
+    return Collections.unmodifiableCollection(BY_OID.values());
+  }
+
+  /// Returns the signature with this identifier, or null.
+  public static @Nullable Routine find(long oid) {
+    return BY_OID.get(oid);
+  }
+
+  /// Returns the signatures with this name.
+  public static List<Routine> named(String name) {
+    return BY_OID.values().stream().filter(routine -> routine.name.equals(name)).toList();
+  }
+
+  /// Returns the identifier of a parameter's or a result's type.
+  public static long typeOid(SqlType type) {
+    return type.kind() == SqlType.Kind.NULL ? PgType.ANY : PgType.of(type).oid();
+  }
+}

@@ -1,0 +1,104 @@
+package dev.varve.sql.function;
+
+import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgRelation;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.type.ObjectId;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Functions that system views and clients call on the identifier of a relation.
+final class RelationFunctions {
+  private static final long UPDATE_AND_INSERT = 4 | 8;
+  private static final long DELETE = 16;
+
+  private RelationFunctions() {}
+
+  static void addTo(Builtins table) {
+    table.add(
+        "pg_relation_is_updatable(regclass, boolean) integer", RelationFunctions::events, STABLE);
+    table.add(
+        "pg_column_is_updatable(regclass, bigint, boolean) boolean",
+        RelationFunctions::isUpdatable,
+        STABLE);
+    table.add(
+        "pg_stat_get_live_tuples(bigint) bigint",
+        a -> {
+          PgRelation relation = find(a);
+          Table stored = relation == null ? null : relation.table();
+          return stored == null ? 0 : a.context().rowCount(stored);
+        },
+        STABLE);
+    table.add(
+        "_pg_identity_sequence(bigint, bigint) oid", RelationFunctions::identitySequence, STABLE);
+    table.add(
+        "_pg_index_position(bigint, bigint) integer", RelationFunctions::indexPosition, STABLE);
+    // No relation is a partition or has any, and none has extended statistics or a publication.
+    table.add(
+        "pg_partition_ancestors(regclass) regclass",
+        TableFunction.values("relid regclass", _ -> Collections.emptyIterator()));
+    table.add(
+        "pg_partition_tree(regclass) regclass",
+        TableFunction.rows(
+            "relid regclass, parentrelid regclass, isleaf boolean, level integer",
+            _ -> Collections.emptyIterator()));
+    table.add("pg_partition_root(regclass) regclass", _ -> null);
+    table.add(
+        "pg_get_partkeydef pg_get_partition_constraintdef pg_get_statisticsobjdef"
+            + " pg_get_statisticsobjdef_columns(bigint) text",
+        _ -> null);
+    table.add("pg_relation_is_publishable(regclass) boolean", a -> find(a) == null ? null : false);
+  }
+
+  private static long oid(Arguments a) {
+    return a.get(0) instanceof ObjectId id ? id.oid() : a.integer(0);
+  }
+
+  private static @Nullable PgRelation find(Arguments a) {
+    return PgRelation.find(a.context().schema(), oid(a));
+  }
+
+  private static @Nullable List<Boolean> assignable(Arguments a, @Nullable PgRelation relation) {
+    return relation == null || relation.index() != null
+        ? null
+        : a.context().assignableColumns(relation.entry());
+  }
+
+  private static Object events(Arguments a) {
+    List<Boolean> columns = assignable(a, find(a));
+    return columns == null ? 0 : DELETE | (columns.contains(true) ? UPDATE_AND_INSERT : 0);
+  }
+
+  private static Object isUpdatable(Arguments a) {
+    PgRelation relation = find(a);
+    List<Boolean> columns = assignable(a, relation);
+    if (relation == null || columns == null) {
+      return false;
+    }
+    int position = Oids.position(relation.entry().definition(), a.integer(1));
+    return position >= 0 && columns.get(position);
+  }
+
+  private static @Nullable Object identitySequence(Arguments a) {
+    Table table = a.context().schema().findTable(Oids.id(a.integer(0)));
+    int position = table == null ? -1 : Oids.position(table, a.integer(1));
+    Column column = table == null || position < 0 ? null : table.columns().get(position);
+    return column != null && column.isIdentity() && column.sequenceId() != 0
+        ? Oids.of(column.sequenceId())
+        : null;
+  }
+
+  private static @Nullable Object indexPosition(Arguments a) {
+    PgRelation relation = find(a);
+    if (relation == null || relation.index() == null) {
+      return null;
+    }
+    int position = Oids.position(relation.entry().definition(), a.integer(1));
+    long part = position < 0 ? -1 : relation.index().columns().indexOf(position);
+    return part < 0 ? null : part + 1;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.varve.sql.pgcatalog;
+
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgRoles;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Zone;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that describe the database as a whole.
+final class DatabaseRows {
+  private static final long DEFAULT_TABLESPACE = 1663;
+  private static final int UTF8 = 6;
+
+  private DatabaseRows() {}
+
+  static void addTo(SystemCatalog catalog) {
+    catalog.fixed(
+        "pg_database",
+        rows ->
+            rows.add(
+                "oid datname datdba encoding datlocprovider datallowconn datconnlimit"
+                    + " dattablespace datcollate datctype",
+                Oids.DATABASE,
+                Parser.DATABASE,
+                PgRoles.DEFAULT,
+                UTF8,
+                "c",
+                true,
+                -1,
+                DEFAULT_TABLESPACE,
+                "C",
+                "C"));
+    catalog.fixed(
+        "pg_tablespace",
+        rows ->
+            rows.add("oid spcname spcowner", DEFAULT_TABLESPACE, "pg_default", PgRoles.DEFAULT));
+    catalog.fixed(
+        "pg_collation",
+        rows -> {
+          collation(rows, TypeTraits.DEFAULT_COLLATION, "default", "d", null);
+          collation(rows, TypeTraits.C_COLLATION, "C", "c", "C");
+          collation(rows, 951, "POSIX", "c", "POSIX");
+          collation(rows, 962, "ucs_basic", "b", null).set("colllocale", "C");
+        });
+    catalog.live(
+        "pg_settings",
+        rows ->
+            rows.context()
+                .settings()
+                .showAll()
+                .forEach((name, value) -> rows.add("name setting", name, value)));
+    catalog.live("pg_timezone_names", DatabaseRows::zones);
+  }
+
+  private static SystemRow collation(
+      Rows rows, long oid, String name, String provider, @Nullable String locale) {
+    return rows.add(
+        "oid collname collnamespace collowner collprovider collcollate collctype",
+        oid,
+        name,
+        Oids.of(Namespace.PG_CATALOG.id()),
+        PgRoles.DEFAULT,
+        provider,
+        locale,
+        locale);
+  }
+
+  private static void zones(Rows rows) {
+    Instant now = rows.context().now();
+    for (String name : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+      Zone zone = Zone.find(name);
+      if (zone != null) {
+        rows.add(
+            "name abbrev utc_offset is_dst",
+            name,
+            rows.needs("abbrev") ? zone.abbreviationAt(now.getEpochSecond()) : null,
+            java.time.Duration.ofSeconds(zone.offsetAt(now.getEpochSecond())),
+            ZoneId.of(name).getRules().isDaylightSavings(now));
+      }
+    }
+  }
+}

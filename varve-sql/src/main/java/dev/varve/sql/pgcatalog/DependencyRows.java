@@ -1,0 +1,264 @@
+package dev.varve.sql.pgcatalog;
+
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Definition;
+import dev.varve.sql.catalog.Dependency;
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgConstraint;
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.SystemTable;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of `pg_depend` and `pg_description`. An entry of any kind that has a
+/// [catalog][Oids#catalogOf] gets its comment and its dependencies here.
+final class DependencyRows {
+  /// An object, or with a number above 0 one of its columns.
+  private record Address(String catalog, long oid, int column) {
+    Address(String catalog, long oid) {
+      this(catalog, oid, 0);
+    }
+
+    long catalogOid() {
+      return SystemTable.named(catalog).oid();
+    }
+  }
+
+  private static final String NORMAL = "n";
+  private static final String AUTOMATIC = "a";
+  private static final String INTERNAL = "i";
+
+  private final Rows rows;
+  private final Entry entry;
+  private final Address self;
+  private final Set<List<Address>> seen = new HashSet<>();
+
+  private DependencyRows(Rows rows, Entry entry, String catalog) {
+    this.rows = rows;
+    this.entry = entry;
+    self = new Address(catalog, Oids.of(entry));
+  }
+
+  static void addTo(SystemCatalog catalog) {
+    catalog.perEntry("pg_depend", forListed(DependencyRows::dependencies));
+    catalog.perEntry("pg_description", forListed(DependencyRows::comments));
+  }
+
+  private static BiConsumer<Rows, Entry> forListed(Consumer<DependencyRows> source) {
+    return (rows, entry) -> {
+      String catalog = Oids.catalogOf(entry.kind());
+      if (catalog != null) {
+        source.accept(new DependencyRows(rows, entry, catalog));
+      }
+    };
+  }
+
+  private static Address column(Definition relation, int position) {
+    return new Address("pg_class", Oids.of(relation.id()), Oids.attnum(relation, position));
+  }
+
+  private void comments() {
+    if (entry.comments().isEmpty()) {
+      return;
+    }
+    comment(self, Entry.SELF);
+    List<Column> columns = entry.definition().columns();
+    for (int i = 0; i < columns.size(); i++) {
+      comment(column(entry.definition(), i), Entry.part(columns.get(i)));
+    }
+    if (entry.definition() instanceof Table table) {
+      table.indexes().forEach(i -> comment(new Address("pg_class", Oids.of(i)), Entry.part(i)));
+    }
+    for (PgConstraint each : PgConstraint.of(entry)) {
+      comment(new Address("pg_constraint", each.oid()), Entry.constraintPart(each.name()));
+    }
+  }
+
+  private void comment(Address object, String part) {
+    String text = entry.comments().get(part);
+    if (text != null) {
+      rows.add(
+          "objoid classoid objsubid description",
+          object.oid,
+          object.catalogOid(),
+          object.column,
+          text);
+    }
+  }
+
+  private void dependencies() {
+    if (entry.namespace() != Namespace.ROOT) {
+      add(self, new Address("pg_namespace", Oids.of(entry.namespace())), NORMAL);
+    }
+    if (entry.kind().isType()) {
+      rowType();
+    }
+    Definition definition = entry.definition();
+    for (int i = 0; i < definition.columns().size(); i++) {
+      onType(column(definition, i), definition.columns().get(i).type());
+    }
+    StoredQuery query = entry.query();
+    if (query != null) {
+      rule(query);
+    } else if (definition instanceof Sequence sequence && sequence.owner() != null) {
+      on(self, sequence.owner(), sequence.isIdentity(rows.schema()) ? INTERNAL : AUTOMATIC);
+    } else if (definition instanceof Domain domain) {
+      onType(self, domain.base());
+      onNamesIn(self, domain.defaultSql());
+    } else if (!(definition instanceof Table)) {
+      definition.dependencies().forEach(d -> on(self, d, d.owned() ? AUTOMATIC : NORMAL));
+    }
+    PgConstraint.of(entry).forEach(this::constraint);
+    if (definition instanceof Table table) {
+      defaults(table);
+      table.indexes().forEach(index -> index(table, index));
+    }
+  }
+
+  private void rowType() {
+    Address type = new Address("pg_type", Oids.ofType(entry.id()));
+    add(new Address("pg_type", type.oid + 1), type, INTERNAL);
+    if (entry.kind() == EntryKind.COMPOSITE) {
+      add(new Address("pg_class", Oids.of(entry.id())), type, INTERNAL);
+    } else if (entry.kind().isRelation()) {
+      add(type, self, INTERNAL);
+    }
+  }
+
+  /// A relation of which the query uses columns is listed only through them.
+  private void rule(StoredQuery query) {
+    Address rule = new Address("pg_rewrite", Oids.ofRule(entry.id()));
+    add(rule, self, INTERNAL);
+    List<Dependency> all = query.dependencies();
+    for (Dependency each : all) {
+      if (each.slot() != Dependency.WHOLE
+          || all.stream().noneMatch(other -> other.on() == each.on() && other.slot() >= 0)) {
+        on(rule, each, NORMAL);
+      }
+    }
+  }
+
+  private void defaults(Table table) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      Column column = table.columns().get(i);
+      String sql = AttributeRows.expression(column);
+      if (sql != null) {
+        Address value = new Address("pg_attrdef", Oids.ofDefault(entry.id(), column));
+        boolean generated = column.generatedSql() != null;
+        add(value, column(table, i), generated ? INTERNAL : AUTOMATIC);
+        if (generated) {
+          PgConstraint.columnsIn(table, sql).forEach(c -> add(value, column(table, c), NORMAL));
+        }
+        if (column.sequenceId() != 0) {
+          on(value, Dependency.on(column.sequenceId()), NORMAL);
+        }
+        onNamesIn(value, sql);
+      }
+    }
+  }
+
+  private void constraint(PgConstraint constraint) {
+    Address own = new Address("pg_constraint", constraint.oid());
+    List<Integer> columns = constraint.columns();
+    columns.forEach(i -> add(own, column(entry.definition(), i), AUTOMATIC));
+    if (columns.isEmpty()) {
+      add(own, self, AUTOMATIC);
+    }
+    switch (constraint.source()) {
+      case Index index -> add(new Address("pg_class", Oids.of(index)), own, INTERNAL);
+      case Check check -> onNamesIn(own, check.sql());
+      case ForeignKey key -> {
+        Table parent = rows.schema().table(key.parentId());
+        Index index = parent.index(key.parentIndexId());
+        index.columns().forEach(i -> add(own, column(parent, i), NORMAL));
+        add(own, new Address("pg_class", Oids.of(index)), NORMAL);
+      }
+      default -> {}
+    }
+  }
+
+  private void index(Table table, Index index) {
+    if (index.isConstraint()) {
+      return;
+    }
+    Address own = new Address("pg_class", Oids.of(index));
+    List<Integer> columns = new ArrayList<>(index.columns());
+    columns.addAll(index.shape().included());
+    for (String sql : index.shape().texts()) {
+      columns.addAll(PgConstraint.columnsIn(table, sql));
+      onNamesIn(own, sql);
+    }
+    columns.stream().filter(i -> i >= 0).forEach(i -> add(own, column(table, i), AUTOMATIC));
+    if (index.columns().stream().allMatch(i -> i == Index.EXPRESSION)) {
+      add(own, self, AUTOMATIC);
+    }
+  }
+
+  private void onNamesIn(Address object, @Nullable String sql) {
+    for (StoredQuery expression : entry.references()) {
+      if (expression.sql().equals(sql)) {
+        expression.dependencies().forEach(each -> on(object, each, NORMAL));
+      }
+    }
+  }
+
+  private void onType(Address object, SqlType type) {
+    if (UserTypes.id(type) != 0) {
+      add(object, new Address("pg_type", PgType.of(type).oid()), NORMAL);
+    }
+  }
+
+  private void on(Address object, Dependency dependency, String type) {
+    Entry target = rows.schema().catalog().find(dependency.on());
+    String catalog = target == null ? null : Oids.catalogOf(target.kind());
+    if (target == null || catalog == null) {
+      return;
+    }
+    if (dependency.slot() == Dependency.TYPE) {
+      add(object, new Address("pg_type", Oids.ofType(target.id())), type);
+      return;
+    }
+    int position =
+        target.definition().columns().stream()
+            .map(Column::slot)
+            .toList()
+            .indexOf(dependency.slot());
+    add(
+        object,
+        position < 0
+            ? new Address(catalog, Oids.of(target))
+            : column(target.definition(), position),
+        type);
+  }
+
+  private void add(Address object, Address target, String type) {
+    if (seen.add(List.of(object, target))) {
+      rows.add(
+          "classid objid objsubid refclassid refobjid refobjsubid deptype",
+          object.catalogOid(),
+          object.oid,
+          object.column,
+          target.catalogOid(),
+          target.oid,
+          target.column,
+          type);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.varve.sql.pgcatalog;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.SystemTable;
+import dev.varve.sql.storage.StatementContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Reads one system table. The rows of entries are computed one entry at a time and never kept, so
+/// a change of the catalog invalidates nothing.
+final class Sources {
+  final List<Consumer<Rows>> fixed = new ArrayList<>();
+  final List<BiConsumer<Rows, Entry>> perEntry = new ArrayList<>();
+  final List<Consumer<Rows>> live = new ArrayList<>();
+
+  private final SystemTable table;
+  private final Map<String, int[]> headers = new ConcurrentHashMap<>();
+  private final Map<Integer, Map<Object, List<SystemRow>>> fixedByKey = new ConcurrentHashMap<>();
+  private volatile @Nullable List<SystemRow> fixedRows;
+
+  Sources(SystemTable table) {
+    this.table = table;
+  }
+
+  List<SystemRow> fixedRows() {
+    List<SystemRow> known = fixedRows;
+    if (known == null) {
+      Rows rows = new Rows(table, headers, null, table.table().allColumns());
+      fixed.forEach(source -> source.accept(rows));
+      fixedRows = known = rows.added;
+    }
+    return known;
+  }
+
+  Iterator<SystemRow> read(StatementContext context, int column, Set<Object> keys, int[] wanted) {
+    Rows rows = new Rows(table, headers, context, wanted);
+    if (column < 0) {
+      rows.added.addAll(fixedRows());
+    } else {
+      Map<Object, List<SystemRow>> index = fixedByKey.computeIfAbsent(column, this::index);
+      keys.forEach(key -> rows.added.addAll(index.getOrDefault(key, List.of())));
+    }
+    live.forEach(source -> source.accept(rows));
+    Iterator<Entry> entries = entries(context.schema(), column, keys).iterator();
+    return new Iterator<>() {
+      private int next;
+
+      @Override
+      public boolean hasNext() {
+        while (next == rows.added.size() && entries.hasNext()) {
+          Entry entry = entries.next();
+          rows.added.clear();
+          next = 0;
+          perEntry.forEach(source -> source.accept(rows, entry));
+        }
+        return next < rows.added.size();
+      }
+
+      @Override
+      public SystemRow next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return rows.added.get(next++);
+      }
+    };
+  }
+
+  private Map<Object, List<SystemRow>> index(int column) {
+    return fixedRows().stream()
+        .collect(Collectors.groupingBy(row -> requireNonNull(row.values()[column])));
+  }
+
+  private Collection<Entry> entries(Schema schema, int column, Set<Object> keys) {
+    if (perEntry.isEmpty()) {
+      return List.of();
+    }
+    boolean reference = table.key(column) == SystemTable.Key.REFERENCE;
+    if (column < 0 || (reference && keys.contains(0L))) {
+      return schema.entries();
+    }
+    Map<Integer, Entry> found = new TreeMap<>();
+    for (Object key : keys) {
+      for (Entry entry :
+          key instanceof Long oid ? Oids.owners(schema, oid) : named(schema, (String) key)) {
+        found.put(entry.id(), entry);
+        if (reference) {
+          schema.catalog().dependents(entry.id()).keySet().stream()
+              .map(schema::entry)
+              .filter(schema::isVisible)
+              .forEach(dependent -> found.put(dependent.id(), dependent));
+        }
+      }
+    }
+    return found.values();
+  }
+
+  /// Returns the schemas, relations and types with a name, and the types with such an array type.
+  private static List<Entry> named(Schema schema, String name) {
+    Catalog catalog = schema.catalog();
+    List<Catalog.Key> keys = new ArrayList<>();
+    keys.add(new Catalog.Key(Namespace.ROOT, false, name));
+    for (Namespace namespace : catalog.namespaces()) {
+      keys.add(new Catalog.Key(namespace.id(), false, name));
+      keys.add(new Catalog.Key(namespace.id(), true, name));
+      if (name.startsWith("_")) {
+        keys.add(new Catalog.Key(namespace.id(), true, name.substring(1)));
+      }
+    }
+    List<Entry> found = new ArrayList<>();
+    for (Catalog.Key key : keys) {
+      Entry entry = catalog.find(key);
+      if (entry != null && schema.isVisible(entry)) {
+        found.add(entry);
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,151 @@
+package dev.varve.sql.pgcatalog;
+
+import dev.varve.sql.catalog.Domain;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Enumeration;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgRoles;
+import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.TypeRoutines;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.EnumValue;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
+import java.util.Set;
+
+/// The rows of `pg_type`, `pg_enum` and `pg_cast`.
+final class TypeRows {
+  private static final long FIRST_CAST = 13_000;
+  private static final Set<String> PREFERRED =
+      Set.of("bool", "text", "oid", "float8", "inet", "timestamptz", "interval", "varbit");
+
+  private TypeRows() {}
+
+  static void addTo(SystemCatalog catalog) {
+    catalog.fixed("pg_type", TypeRows::builtIn);
+    catalog.perEntry("pg_type", TypeRows::defined);
+    catalog.perEntry("pg_enum", TypeRows::labels);
+    catalog.fixed("pg_cast", TypeRows::casts);
+  }
+
+  private static void builtIn(Rows rows) {
+    long schema = Oids.of(Namespace.PG_CATALOG.id());
+    for (PgType pg : PgType.values()) {
+      SqlType type = pg.declared();
+      boolean pseudo = UserTypes.anyPart(type, part -> part.isSame(RowType.RECORD));
+      add(rows, pg, type, schema, PgRoles.DEFAULT, pg.functionPrefix())
+          .set("typtype", pseudo ? "p" : "b")
+          .set("typispreferred", PREFERRED.contains(pg.typeName()))
+          .set("typarray", type.isArray() ? 0 : type.definition().arrayOid(type));
+    }
+    PgType.PSEUDO.forEach(
+        (oid, name) ->
+            rows.add(
+                "oid typname typnamespace typowner typlen typbyval typtype typcategory typstorage",
+                oid,
+                name,
+                schema,
+                PgRoles.DEFAULT,
+                Integer.BYTES,
+                true,
+                "p",
+                name.equals("unknown") ? "X" : "P",
+                "p"));
+  }
+
+  private static void defined(Rows rows, Entry entry) {
+    if (!entry.kind().isType()) {
+      return;
+    }
+    SqlType type = UserTypes.of(entry.definition());
+    int oid = (int) Oids.ofType(entry.id());
+    long schema = Oids.of(entry.namespace());
+    long owner = PgRoles.owner(entry);
+    String kind =
+        switch (entry.kind()) {
+          case DOMAIN -> "domain_";
+          case ENUM -> "enum_";
+          default -> "record_";
+        };
+    PgType own = new PgType(oid, entry.name(), type.definition().identity().length(), type);
+    SystemRow row =
+        add(rows, own, type, schema, owner, kind)
+            .set("typtype", entry.kind().isRelation() ? "c" : kind.substring(0, 1))
+            .set("typrelid", entry.kind().isRelation() ? Oids.of(entry.id()) : 0)
+            .set("typarray", oid + 1);
+    if (entry.definition() instanceof Domain domain) {
+      row.set("typbasetype", PgType.of(domain.base()).oid())
+          .set("typtypmod", PgType.modifier(domain.base()))
+          .set("typndims", domain.base().isArray() ? 1 : 0)
+          .set("typelem", 0)
+          .set("typnotnull", domain.notNull() != null)
+          .set("typdefault", domain.defaultSql())
+          .set("typdefaultbin", domain.defaultSql());
+    }
+    PgType array = new PgType(oid + 1, "_" + entry.name(), -1, type.array());
+    add(rows, array, type.array(), schema, owner, "array_").set("typtype", "b");
+  }
+
+  private static SystemRow add(
+      Rows rows, PgType pg, SqlType type, long schema, long owner, String functions) {
+    TypeTraits traits = TypeTraits.of(type);
+    return rows.add(
+        "oid typname typnamespace typowner typlen typbyval typcategory typalign typstorage"
+            + " typcollation typelem typinput typoutput typreceive typsend typsubscript",
+        pg.oid(),
+        pg.typeName(),
+        schema,
+        owner,
+        pg.length(),
+        traits.byValue(),
+        traits.category(),
+        traits.alignment(),
+        traits.storage(),
+        traits.collation(),
+        type.isArray() ? PgType.of(type.element()).oid() : 0,
+        TypeRoutines.oid(functions + "in"),
+        TypeRoutines.oid(functions + "out"),
+        TypeRoutines.oid(functions + "recv"),
+        TypeRoutines.oid(functions + "send"),
+        type.isArray() ? TypeRoutines.oid(TypeRoutines.SUBSCRIPT) : 0);
+  }
+
+  private static void labels(Rows rows, Entry entry) {
+    if (entry.definition() instanceof Enumeration type) {
+      long[] oids = Oids.ofLabels(type);
+      int i = 0;
+      for (EnumValue value : type.labels().values()) {
+        rows.add(
+            "oid enumtypid enumsortorder enumlabel",
+            oids[i++],
+            Oids.of(entry),
+            value.rank(),
+            value.label());
+      }
+    }
+  }
+
+  /// Every type also converts from and to text, which PostgreSQL does not list either.
+  private static void casts(Rows rows) {
+    long oid = FIRST_CAST;
+    for (SqlType from : Types.all()) {
+      for (SqlType to : Types.all()) {
+        if (!from.isSame(to) && from.isString() == to.isString() && Casts.canCast(from, to)) {
+          SqlType common = SqlType.unified(from, to);
+          boolean alike = TypeTraits.of(from).category().equals(TypeTraits.of(to).category());
+          rows.add(
+              "oid castsource casttarget castcontext castmethod",
+              oid++,
+              PgType.of(from).oid(),
+              PgType.of(to).oid(),
+              common != null && common.isSame(to) ? "i" : alike ? "a" : "e",
+              "i");
+        }
+      }
+    }
+  }
+}
