@@ -19,13 +19,14 @@
 
   <dependencies>
     <dependency>
+      <!-- In place of com.h2database:h2. -->
       <groupId>dev.varve</groupId>
       <artifactId>varve-spring</artifactId>
       <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-jdbc</artifactId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -70,6 +70,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Jdbi carries these annotations, and javac warns if it cannot find them. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.quartz-scheduler</groupId>
       <artifactId>quartz</artifactId>
       <version>2.5.2</version>

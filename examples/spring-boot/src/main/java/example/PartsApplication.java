@@ -1,6 +1,9 @@
 package example;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.Id;
 import java.util.List;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.SpringApplication;
@@ -9,20 +12,33 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
-import org.springframework.data.annotation.Id;
-import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
-import org.springframework.data.repository.ListCrudRepository;
+import org.springframework.data.jpa.repository.JpaRepository;
+import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/// Adds parts to a table, queries them, and prints the store's health. The cached count survives a
-/// restart, so a second run within ten minutes prints the first run's count.
+/// Saves parts with JPA, queries them with PostgreSQL's SQL, and prints the store's health.
+///
+/// With the profile `disk`, the parts and the cached count survive a restart, so a second run
+/// within ten minutes prints twice the stock and the first run's count.
 @SpringBootApplication
 @EnableCaching
-@EnableJdbcRepositories(considerNestedRepositories = true)
+@EnableJpaRepositories(considerNestedRepositories = true)
 public class PartsApplication {
-  record Part(@Id Long id, String name, int stock) {}
+  @Entity(name = "Part")
+  static class Part {
+    @Id @GeneratedValue Long id;
+    int stock;
+    List<String> tags;
 
-  interface Parts extends ListCrudRepository<Part, Long> {
+    Part() {}
+
+    Part(int stock, String... tags) {
+      this.stock = stock;
+      this.tags = List.of(tags);
+    }
+  }
+
+  interface Parts extends JpaRepository<Part, Long> {
     @Cacheable("scarce")
     long countByStockLessThan(int limit);
   }
@@ -35,8 +51,12 @@ public class PartsApplication {
   CommandLineRunner report(
       Parts parts, JdbcClient jdbc, HealthIndicator varveHealthIndicator, MeterRegistry meters) {
     return _ -> {
-      parts.saveAll(List.of(new Part(null, "gear", 40), new Part(null, "belt", 2)));
-      long stock = jdbc.sql("SELECT sum(stock) FROM part").query(Long.class).single();
+      parts.saveAll(List.of(new Part(40, "gear", "drive"), new Part(2, "belt", "drive")));
+      long stock =
+          jdbc.sql("SELECT sum(stock) FROM part WHERE ? = ANY (tags)")
+              .param("drive")
+              .query(Long.class)
+              .single();
       System.out.printf(
           "stock %d, scarce %d, health %s, commits %.0f%n",
           stock,

@@ -1,5 +1,7 @@
 package dev.varve.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import com.zaxxer.hikari.HikariDataSource;
 import dev.varve.KeyProviders;
 import dev.varve.StoreBuilder;
@@ -13,12 +15,15 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -32,6 +37,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /// Opens a store and provides the beans that use it. Each yields to one that the application
@@ -41,6 +47,11 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
     beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @EnableConfigurationProperties(VarveProperties.class)
 public final class VarveAutoConfiguration {
+  @Bean
+  static EmbeddedDefaults varveDefaults(ConfigurableEnvironment environment) {
+    return new EmbeddedDefaults(environment);
+  }
+
   @Bean
   @ConditionalOnMissingBean
   Store varveStore(VarveProperties properties) {
@@ -52,12 +63,19 @@ public final class VarveAutoConfiguration {
       return Varve.inMemory(options);
     }
     Path directory = properties.directory();
-    if (directory == null) {
+    String keyProvider = properties.keyProvider();
+    if (directory == null && keyProvider != null) {
       throw new InvalidConfigurationPropertyValueException(
-          "varve.directory", null, "Set it to the store's directory, or set varve.in-memory=true.");
+          "varve.directory", null, "Set it to the directory that varve.key-provider encrypts.");
+    }
+    if (directory == null) {
+      LogFactory.getLog(VarveAutoConfiguration.class)
+          .info(
+              "Varve's store is in memory, and is lost on shutdown. Set varve.directory to keep"
+                  + " it.");
+      return Varve.inMemory(options);
     }
     StoreBuilder builder = Varve.builder(directory);
-    String keyProvider = properties.keyProvider();
     if (keyProvider != null) {
       builder = builder.key(KeyProviders.named(keyProvider));
     }
@@ -77,9 +95,14 @@ public final class VarveAutoConfiguration {
       type = "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails")
   @Conditional(NoOtherDatabase.class)
   @ConfigurationProperties("spring.datasource.hikari")
-  HikariDataSource dataSource(Database database) {
+  HikariDataSource dataSource(
+      Database database, VarveProperties properties, ConfigurableListableBeanFactory beans) {
+    boolean ownStore = !EmbeddedDefaults.isDefinedBy(beans, "varveStore", getClass().getName());
     HikariDataSource pool = new HikariDataSource();
-    pool.setDataSource(new VarveDataSource(database));
+    pool.setDataSource(
+        properties.reportsPostgreSql(ownStore, beans.getBeanClassLoader())
+            ? VarveDataSource.asPostgreSql(database)
+            : new VarveDataSource(database));
     return pool;
   }
 
@@ -100,10 +123,17 @@ public final class VarveAutoConfiguration {
     }
   }
 
+  /// An application that only replaces its embedded database keeps its caches, whose values need
+  /// not be serializable.
   static final class NoOtherCache implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return !context.getEnvironment().containsProperty("spring.cache.type");
+      ConfigurableListableBeanFactory beans = requireNonNull(context.getBeanFactory());
+      boolean configured =
+          Binder.get(context.getEnvironment()).bind("varve", VarveProperties.class).isBound()
+              || !EmbeddedDefaults.isDefinedBy(
+                  beans, "varveStore", VarveAutoConfiguration.class.getName());
+      return configured && !context.getEnvironment().containsProperty("spring.cache.type");
     }
   }
 

@@ -19,8 +19,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jdbc.autoconfigure.DataJdbcRepositoriesAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.JdbcClientAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.DuplicateKeyException;
@@ -35,6 +40,7 @@ import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
 import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
 import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
+import org.springframework.data.relational.core.mapping.Table;
 import org.springframework.data.relational.core.sql.LockMode;
 import org.springframework.data.relational.repository.Lock;
 import org.springframework.data.repository.ListCrudRepository;
@@ -62,7 +68,10 @@ class DataAccessTest {
 
   record Part(String name, int count) {}
 
+  @Table
   record Robot(@Id Long id, @Version Integer version, String name, State state, List<Part> parts) {}
+
+  record Route(@Id Long id, List<String> stops) {}
 
   record Sample(
       @Id UUID id,
@@ -92,7 +101,15 @@ class DataAccessTest {
     int assign(State state, @Nullable String name);
   }
 
-  @EnableAutoConfiguration
+  /// Leaves out the libraries that are on the class path for other tests.
+  @ImportAutoConfiguration({
+    VarveAutoConfiguration.class,
+    DataSourceTransactionManagerAutoConfiguration.class,
+    TransactionAutoConfiguration.class,
+    JdbcTemplateAutoConfiguration.class,
+    JdbcClientAutoConfiguration.class,
+    DataJdbcRepositoriesAutoConfiguration.class
+  })
   @EnableJdbcRepositories(considerNestedRepositories = true)
   static class Application {}
 
@@ -101,7 +118,10 @@ class DataAccessTest {
     context =
         new SpringApplicationBuilder(Application.class)
             .properties(
-                "varve.in-memory=true", "logging.level.root=warn", "spring.main.banner-mode=off")
+                "varve.in-memory=true",
+                "varve.product=varve",
+                "logging.level.root=warn",
+                "spring.main.banner-mode=off")
             .run();
   }
 
@@ -126,6 +146,14 @@ class DataAccessTest {
 
   private static Robot robot(String name) {
     return new Robot(null, null, name, State.IDLE, List.of(new Part("arm", 2), new Part("eye", 1)));
+  }
+
+  @Test
+  void a_list_is_an_array_column() {
+    jdbc.execute("CREATE TABLE route (id BIGSERIAL PRIMARY KEY, stops TEXT[])");
+    JdbcAggregateTemplate template = context.getBean(JdbcAggregateTemplate.class);
+    Route saved = template.save(new Route(null, List.of("dock", "bay")));
+    assertThat(template.findById(saved.id(), Route.class)).isEqualTo(saved);
   }
 
   @Test

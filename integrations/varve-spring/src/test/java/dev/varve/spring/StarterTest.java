@@ -16,7 +16,11 @@ import dev.varve.kv.Store;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -30,9 +34,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 class StarterTest {
+  private static final String DDL_AUTO = "spring.jpa.hibernate.ddl-auto";
+
   private final ApplicationContextRunner plain =
       new ApplicationContextRunner()
           .withConfiguration(
@@ -97,8 +105,10 @@ class StarterTest {
 
   @Test
   void bad_properties_stop_the_application_and_are_named() {
-    plain.run(
-        context -> assertThat(context).getFailure().hasStackTraceContaining("varve.directory"));
+    plain
+        .withPropertyValues("varve.key-provider=env:KEY")
+        .run(
+            context -> assertThat(context).getFailure().hasStackTraceContaining("varve.directory"));
     for (String bad :
         new String[] {"directroy=x", "options.memroy=1GiB", "cache.time-to-live=0s"}) {
       memory
@@ -120,13 +130,67 @@ class StarterTest {
         .withUserConfiguration(Squares.class)
         .withPropertyValues(
             "spring.datasource.url=jdbc:varve:mem:other", "spring.cache.type=simple")
-        .withPropertyValues("spring.datasource.driver-class-name=dev.varve.sql.jdbc.VarveDriver")
         .run(
             context -> {
               assertThat(context.getBean(Store.class)).isSameAs(own);
               assertThat(context).doesNotHaveBean(VarveCacheManager.class);
               assertThat(context.getBean(HikariDataSource.class).getJdbcUrl()).endsWith("other");
             });
+  }
+
+  @Test
+  void without_properties_the_store_is_in_memory_and_caches_stay_as_they_are() {
+    plain
+        .withUserConfiguration(Squares.class)
+        .run(
+            context -> {
+              assertThat(context).doesNotHaveBean(VarveCacheManager.class);
+              assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
+              assertThat(product(context)).isEqualTo("PostgreSQL");
+            });
+  }
+
+  @Test
+  void only_a_database_in_memory_is_recreated(@TempDir Path directory) {
+    DataSource own = new DriverManagerDataSource("jdbc:varve:" + directory);
+    for (ApplicationContextRunner application :
+        List.of(
+            plain.withPropertyValues("varve.directory=" + directory),
+            plain.withPropertyValues("spring.datasource.url=jdbc:varve:" + directory),
+            plain.withBean(Store.class, () -> Varve.open(directory)),
+            memory.withBean(DataSource.class, () -> own),
+            plain
+                .withPropertyValues("spring.datasource.url=jdbc:varve:mem:unused")
+                .withBean(DataSource.class, () -> own))) {
+      application.run(
+          context -> assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isNull());
+    }
+    plain
+        .withPropertyValues("spring.datasource.url=jdbc:varve:mem:a")
+        .run(context -> assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isNotNull());
+  }
+
+  @Test
+  void an_application_of_the_release_keeps_its_product_name() {
+    ApplicationContextRunner released =
+        memory.withClassLoader(
+            new FilteredClassLoader(
+                "jakarta.persistence",
+                "liquibase",
+                "org.flywaydb",
+                "org.quartz",
+                "org.springframework.batch"));
+    released.run(context -> assertThat(product(context)).isEqualTo("Varve"));
+    released
+        .withPropertyValues("varve.product=postgresql")
+        .run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
+    memory.run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
+  }
+
+  private static String product(ApplicationContext context) throws SQLException {
+    try (Connection db = context.getBean(DataSource.class).getConnection()) {
+      return db.getMetaData().getDatabaseProductName();
+    }
   }
 
   @Test

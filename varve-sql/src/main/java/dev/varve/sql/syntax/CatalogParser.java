@@ -171,8 +171,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
       in.next();
     }
     boolean ifExists = in.accept("if", "exists");
-    return new Ddl.Drop(
-        kind, in.list(in::tableName), ifExists, !in.accept("restrict") && in.accept("cascade"));
+    List<Name> names = in.list(in::tableName);
+    ifExists |= in.accept("if", "exists"); // H2 and HSQLDB also allow it after the names.
+    return new Ddl.Drop(kind, names, ifExists, !in.accept("restrict") && in.accept("cascade"));
   }
 
   private @Nullable Ddl alter() {

@@ -224,6 +224,9 @@ final class TableParser {
       type = new TypeName(serial, type.arguments(), type.position());
       generator = new Ddl.Serial();
     }
+    if (type.name().equals("varchar_ignorecase") && type.schema() == null && !type.array()) {
+      type = caseless(name, type, keys);
+    }
     Ddl.Source defaultValue = null;
     while (true) {
       Name constraint = in.accept("constraint") ? in.name() : null;
@@ -243,6 +246,15 @@ final class TableParser {
         return new Ddl.ColumnSpec(name, type, defaultValue, generator);
       }
     }
+  }
+
+  /// H2's `varchar_ignorecase(n)` is `citext` with a check of its length.
+  private static TypeName caseless(Name column, TypeName type, List<Ddl.Constraint> keys) {
+    for (int length : type.arguments()) {
+      String check = "length(" + Parser.quote(column.text()) + ") <= " + length;
+      keys.add(new Ddl.Check(null, new Ddl.Source(check, type.position()), Ddl.Checking.NONE));
+    }
+    return new TypeName("citext", List.of(), type.position());
   }
 
   /// `SERIAL AUTO_INCREMENT` and the like say the same thing twice, and the later clause counts.

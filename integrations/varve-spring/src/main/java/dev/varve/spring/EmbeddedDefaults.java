@@ -1,0 +1,79 @@
+package dev.varve.spring;
+
+import dev.varve.sql.jdbc.VarveDriver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.jdbc.SchemaManagementProvider;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/// Supplies the defaults that Spring Boot has only for the databases that it knows: the driver for
+/// a URL, and schema creation for a database in memory. The application's properties win.
+final class EmbeddedDefaults implements BeanFactoryPostProcessor {
+  private static final List<String> INITIALIZATION_MODES =
+      List.of(
+          "spring.sql.init.mode",
+          "spring.batch.jdbc.initialize-schema",
+          "spring.integration.jdbc.initialize-schema",
+          "spring.quartz.jdbc.initialize-schema",
+          "spring.session.jdbc.initialize-schema");
+
+  private static final String JPA_ACTION =
+      "spring.jpa.properties.jakarta.persistence.schema-generation.database.action";
+
+  private final ConfigurableEnvironment environment;
+
+  EmbeddedDefaults(ConfigurableEnvironment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    Map<String, Object> defaults = new HashMap<>();
+    String url = environment.getProperty("spring.datasource.url", "");
+    if (url.startsWith("jdbc:varve:")) {
+      defaults.put("spring.datasource.driver-class-name", VarveDriver.class.getName());
+    }
+    boolean replaced = TestDatabase.replace(beans, environment);
+    if (replaced || isInMemory(beans, url)) {
+      for (String mode : INITIALIZATION_MODES) {
+        defaults.put(mode, "always");
+      }
+      boolean migrated =
+          beans.getBeanNamesForType(SchemaManagementProvider.class, true, false).length > 0;
+      if (!migrated && !environment.containsProperty(JPA_ACTION)) {
+        defaults.put("spring.jpa.hibernate.ddl-auto", "create-drop");
+      }
+    }
+    environment.getPropertySources().addLast(new MapPropertySource("varveDefaults", defaults));
+  }
+
+  /// Returns true only if the data source is certainly in memory, since `create-drop` deletes data.
+  private boolean isInMemory(ConfigurableListableBeanFactory beans, String url) {
+    String[] sources = beans.getBeanNamesForType(DataSource.class, true, false);
+    if (sources.length != 1) {
+      return false;
+    }
+    if (!isDefinedBy(beans, sources[0], VarveAutoConfiguration.class.getName())) {
+      return url.matches("jdbc:varve:(postgresql:)?mem:.*")
+          && isDefinedBy(beans, sources[0], "org.springframework.boot.jdbc.autoconfigure.")
+          && beans.containsBeanDefinition("jdbcConnectionDetails");
+    }
+    return isDefinedBy(beans, "varveStore", VarveAutoConfiguration.class.getName())
+        && isDefinedBy(beans, "varveDatabase", VarveAutoConfiguration.class.getName())
+        && Binder.get(environment).bindOrCreate("varve", VarveProperties.class).isInMemory();
+  }
+
+  /// Returns whether a bean comes from a configuration class whose name starts with the prefix.
+  static boolean isDefinedBy(ConfigurableListableBeanFactory beans, String name, String prefix) {
+    return beans.containsBeanDefinition(name)
+        && beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition definition
+        && definition.getMetadata().getClassName().startsWith(prefix);
+  }
+}

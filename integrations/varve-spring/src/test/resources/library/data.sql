@@ -1,0 +1,1 @@
+INSERT INTO title (name) VALUES ('Ice ages');
