@@ -166,6 +166,7 @@ final class Backend {
   private void report() {
     Settings settings = client.settings();
     reportedSettings = settings.mark();
+    in.encoding = out.encoding = settings.get(SettingTable.CLIENT_ENCODING).charset();
     boolean follower = !client.isLeader();
     for (var setting : SettingTable.all()) {
       if (setting.is(Trait.REPORTED)) {
@@ -208,7 +209,7 @@ final class Backend {
   }
 
   private void simpleQuery() throws IOException {
-    text = in.string();
+    text = client.standard(in.string());
     in.finish();
     in.release();
     holdText();
@@ -386,7 +387,7 @@ final class Backend {
 
   private void parse() {
     String name = in.string();
-    text = in.string();
+    text = client.standard(in.string());
     offset = 0;
     if (name.isEmpty()) {
       forget(name);

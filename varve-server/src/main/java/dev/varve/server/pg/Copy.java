@@ -58,7 +58,7 @@ record Copy(
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "the statement of a COPY must have RETURNING");
     }
-    CopyOptions options = CopyOptions.of(copy, client.describe(query, List.of()).columns());
+    CopyOptions options = CopyOptions.of(copy, client.describe(query, List.of()).columns(), out.encoding);
     try (SqlResult result = client.execute(query, new Object[0])) {
       respond('H', options, result.columns().size());
       return new CopyWriter(out, options, client.settings()).write(result);
@@ -67,7 +67,7 @@ record Copy(
 
   private long load(Statement.Copy copy) throws IOException {
     List<ResultColumn> columns = client.describe(query(copy), List.of()).columns();
-    CopyOptions options = CopyOptions.of(copy, columns);
+    CopyOptions options = CopyOptions.of(copy, columns, out.encoding);
     CopyLoad rows = new CopyLoad(client, copy, columns);
     client.suspendChecks(true);
     respond('G', options, columns.size());

@@ -1,10 +1,14 @@
 package dev.varve.server.pg;
 
+import java.util.Arrays;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.server.sql.Utf8;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.charset.Charset;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +38,9 @@ final class MessageReader {
 
   private int end;
   private int filled;
+
+  /// The client's encoding.
+  Charset encoding = UTF_8;
 
   private boolean loggedIn;
   private @Nullable SqlException refusal;
@@ -188,14 +195,20 @@ final class MessageReader {
     return buffer.getInt(take(4));
   }
 
-  /// Reads UTF-8 text that ends in a zero byte.
+  /// Reads text that ends in a zero byte.
   String string() {
     int length = 0;
     byte[] bytes = buffer.array();
     while (length < remaining() && bytes[at + length] != 0) {
       length++;
     }
-    return Utf8.decode(bytes, take(length + 1), length);
+    int start = take(length + 1);
+    return encoding.equals(UTF_8) ? Utf8.decode(bytes, start, length) : new String(recoded(start, length), UTF_8);
+  }
+
+  /// Converts a field from the client's encoding to UTF-8.
+  byte[] recoded(int offset, int length) {
+    return CopyOptions.recode(Arrays.copyOfRange(array(), offset, offset + length), length, encoding, UTF_8);
   }
 
   /// Reads bytes as one character each.

@@ -6,6 +6,7 @@ import dev.varve.server.sql.TextSize;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.nio.charset.Charset;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -32,6 +33,9 @@ final class MessageWriter {
 
   /// The end of the last complete message.
   private int complete;
+
+  /// The client's encoding.
+  Charset encoding = UTF_8;
 
   MessageWriter(OutputStream output) {
     this.output = output;
@@ -99,7 +103,12 @@ final class MessageWriter {
 
   /// Adds text and a zero byte, which the text itself therefore cannot contain.
   MessageWriter string(String value) {
-    return bytes(value.replace('\0', ' ').getBytes(UTF_8)).int8(0);
+    return bytes(value.replace('\0', ' ').getBytes(encoding)).int8(0);
+  }
+
+  /// Converts a field from UTF-8 to the client's encoding.
+  byte[] recoded(byte[] text) {
+    return encoding.equals(UTF_8) ? text : CopyOptions.recode(text, text.length, UTF_8, encoding);
   }
 
   /// Adds a value with its length.

@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Description;
@@ -47,10 +48,13 @@ final class Portal implements AutoCloseable {
       int offset = length == -1 ? 0 : in.take(length);
       if (length != -1 && i < values.length) {
         PgType type = query.parameters().get(i);
-        values[i] =
-            binary[i]
-                ? BinaryFormat.decode(in.array(), offset, length, type, context)
-                : TextFormat.decode(in.array(), offset, length, type.type(), context);
+        byte[] field = in.array();
+        if (!in.encoding.equals(UTF_8) && (!binary[i] || type.type().isString())) {
+          field = in.recoded(offset, length);
+          offset = 0;
+          length = field.length;
+        }
+        values[i] = binary[i] ? BinaryFormat.decode(field, offset, length, type, context) : TextFormat.decode(field, offset, length, type.type(), context);
       }
     }
     List<ResultColumn> columns = query.description().columns();

@@ -72,7 +72,7 @@ public final class ScriptSession implements AutoCloseable {
     return reply(
         open -> {
           closeResult();
-          String text = Utf8.decode(script, 0, script.length);
+          String text = open.standard(Utf8.decode(script, 0, script.length));
           offset = 0;
           if (Splitter.isSingle(text)) {
             execute(open, text, true);

@@ -1,5 +1,7 @@
 package dev.varve.server.sql;
 
+import dev.varve.sql.syntax.Spelling;
+
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Accounts;
@@ -147,6 +149,11 @@ public final class SqlClient implements Caller, AutoCloseable {
     return session == null && sql.length() <= UNCHARGED_LENGTH && !isLeader()
         ? Command.parse(sql)
         : session().prepare(sql);
+  }
+
+  /// Rewrites a client's text so that its strings mean what `standard_conforming_strings` says.
+  public String standard(String sql) {
+    return settings().get(SettingTable.STANDARD_STRINGS) ? sql : Spelling.withEscapeStrings(sql);
   }
 
   /// Returns the types of a statement's parameters and result.

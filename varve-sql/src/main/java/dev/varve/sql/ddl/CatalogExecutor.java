@@ -1,5 +1,7 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.setting.Notice;
+
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.sql.catalog.Catalog;
@@ -40,6 +42,9 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.SetSchema set -> setSchema(set);
       case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);
       case CatalogCommand.Access access -> new AccessExecutor(ddl).execute(access.command());
+      case CatalogCommand.UseEmptyDatabase use -> new AlterDatabase(ddl).requireEmpty(use);
+      case CatalogCommand.CommentOnDatabase comment -> new AlterDatabase(ddl).comment(comment);
+      case CatalogCommand.Ignored ignored -> ddl.statement().notice(Notice.of(ignored.reason() + "; skipping"));
       case CatalogCommand.SetLogged set -> setLogged(set);
       case CatalogCommand.SetOwner set -> {
         Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());

@@ -117,11 +117,18 @@ public final class SettingTable {
   public static final Setting<Boolean> IS_SUPERUSER =
       add("is_superuser", false, FLAG, READ_ONLY, REPORTED);
 
+  /// The encoding of the text that a PostgreSQL client sends and receives.
+  public static final Setting<ClientEncoding> CLIENT_ENCODING =
+      add("client_encoding", ClientEncoding.UTF8, ClientEncoding.FORMAT, REPORTED, SERVER);
+
+  /// If off, a backslash starts an escape in every string, as in dumps of PostgreSQL 8 and 9.0.
+  public static final Setting<Boolean> STANDARD_STRINGS =
+      add("standard_conforming_strings", true, FLAG, REPORTED, SERVER);
+
   static {
     add("application_name", "", TEXT, REPORTED);
 
-    fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?", REPORTED);
-    fixed("standard_conforming_strings", "on", "on|true", REPORTED);
+    
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
     fixed("default_with_oids", "off", "off|f|false");

@@ -30,6 +30,9 @@ final class AlterTableParser {
       in.optionValue();
       return new Ddl.IndexStatistics(part);
     }
+    if (in.at("attach")) {
+      throw in.unsupported("table partitioning");
+    }
     if (!in.acceptAny("set", "reset")) {
       throw in.expected("RENAME, SET or RESET");
     }

@@ -30,6 +30,10 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (extension != null) {
       return new Ddl.OfCatalog(extension);
     }
+    CatalogCommand ofDump = new DumpParser(in).statement();
+    if (ofDump != null) {
+      return new Ddl.OfCatalog(ofDump);
+    }
     if (in.at("create")) {
       return create();
     }

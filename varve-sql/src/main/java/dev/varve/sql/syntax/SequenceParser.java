@@ -110,9 +110,17 @@ final class SequenceParser {
       }
       return List.of();
     }
-    Name table = in.peek(3).is(".") ? in.tableName() : in.name();
+    Name first = in.name();
+    if (in.peek(2).is(".") && in.peek(4).is(".")) {
+      Tokens.requireDatabase(first);
+      in.expect(".");
+      first = in.label();
+    }
     in.expect(".");
-    return List.of(table, in.label());
+    Name second = in.label();
+    return in.accept(".")
+        ? List.of(new Name(first.text(), second.text(), first.position()), in.label())
+        : List.of(first, second);
   }
 
   private void requireFirst(@Nullable Object earlier) {

@@ -1,0 +1,93 @@
+package dev.varve.sql.syntax;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+
+/// Parses the statements of dump files about objects that Varve has only once or not at all:
+/// databases, languages and planner statistics.
+record DumpParser(Tokens in) {
+  private static final Set<String> VERBS = Tokens.words("create alter drop");
+  private static final Set<String> LANGUAGES = Tokens.words("plpgsql sql");
+  private static final Set<String> DATABASE_OPTIONS =
+      Tokens.words(
+          """
+          builtin_locale collation_version encoding icu_locale icu_rules lc_collate lc_ctype locale
+          locale_provider owner strategy\
+          """);
+
+  /// Returns null if the next statement is of another kind.
+  @Nullable CatalogCommand statement() {
+    int at = in.position();
+    boolean comment = in.at("comment") && in.peek(1).is("on");
+    if (in.at("security") && in.peek(1).is("label")) {
+      throw in.unsupported("SECURITY LABEL");
+    }
+    if (!comment && !(in.peek().kind() == Token.Kind.WORD && VERBS.contains(in.peek().text()))) {
+      return null;
+    }
+    String verb = in.peek().text();
+    int kind = comment ? 2 : in.peek(1).is("or") ? 3 : 1;
+    kind += in.peek(kind).is("trusted") ? 1 : 0;
+    kind += in.peek(kind).is("procedural") ? 1 : 0;
+    String noun = in.peek(kind).kind() == Token.Kind.WORD ? in.peek(kind).text() : "";
+    if (noun.matches("event|access|transform")) {
+      throw in.unsupported(
+          "the kind of object "
+              + (noun.equals("event") ? "EVENT TRIGGER" : noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
+    }
+    if (!noun.matches("database|language|statistics") || (noun.equals("database") && verb.equals("alter"))) {
+      return null;
+    }
+    for (int i = 0; i <= kind; i++) {
+      in.next();
+    }
+    String tag = (comment ? verb : verb + " " + noun).toUpperCase(Locale.ROOT);
+    if (noun.equals("database")) {
+      return comment ? databaseComment() : database(tag, verb.equals("create"));
+    }
+    if (noun.equals("language") && (verb.equals("drop") || !LANGUAGES.contains(in.peek().text()))) {
+      throw in.unsupported("adding or dropping a language");
+    }
+    while (!in.at(";") && in.peek().kind() != Token.Kind.END) {
+      in.next();
+    }
+    return new CatalogCommand.Ignored(
+        tag,
+        new Name(noun, at),
+        noun.equals("language") ? "the language is built in" : "the planner uses no statistics objects");
+  }
+
+  private CatalogCommand databaseComment() {
+    Name name = in.name();
+    in.expect("is");
+    if (!in.at("null") && in.peek().kind() != Token.Kind.STRING) {
+      throw in.expected("a string or NULL");
+    }
+    Token text = in.next();
+    return new CatalogCommand.CommentOnDatabase(name, text.is("null") || text.text().isEmpty() ? null : text.text());
+  }
+
+  private CatalogCommand database(String tag, boolean create) {
+    if (!create) {
+      in.accept("if", "exists");
+    }
+    Name name = in.name();
+    in.accept("with");
+    if (!create && in.accept("(")) {
+      in.expect("force", ")");
+    }
+    while (create && in.peek().kind() == Token.Kind.WORD) {
+      String option = in.next().text();
+      in.accept(option.equals("connection") ? "limit" : "=");
+      in.accept("=");
+      String value = (in.accept("-") ? "-" : "") + in.optionValue();
+      String pair = option + " " + value.toLowerCase(Locale.ROOT);
+      if (!DATABASE_OPTIONS.contains(option)
+          && !pair.matches("template template[01]|tablespace pg_default|connection -1|is_template false")) {
+        throw in.unsupported("the database option " + pair);
+      }
+    }
+    return new CatalogCommand.UseEmptyDatabase(tag, name);
+  }
+}
