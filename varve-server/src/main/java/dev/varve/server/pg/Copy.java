@@ -58,7 +58,8 @@ record Copy(
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "the statement of a COPY must have RETURNING");
     }
-    CopyOptions options = CopyOptions.of(copy, client.describe(query, List.of()).columns(), out.encoding);
+    CopyOptions options =
+        CopyOptions.of(copy, client.describe(query, List.of()).columns(), out.encoding);
     try (SqlResult result = client.execute(query, new Object[0])) {
       respond('H', options, result.columns().size());
       return new CopyWriter(out, options, client.settings()).write(result);

@@ -66,7 +66,8 @@ record CopyOptions(
           "force_null",
           "force_not_null");
 
-  static CopyOptions of(Statement.Copy copy, List<ResultColumn> columns, Charset ofClient) { Map<String, String> options = copy.options();
+  static CopyOptions of(Statement.Copy copy, List<ResultColumn> columns, Charset ofClient) {
+    Map<String, String> options = copy.options();
     for (String name : Rels.concat(options.keySet(), copy.columnOptions().keySet())) {
       if (!NAMES.contains(name)) {
         throw new SqlException(
@@ -112,7 +113,8 @@ record CopyOptions(
     String header = options.getOrDefault("header", "false");
     boolean matches = header.equalsIgnoreCase("match");
     require(copy.in() || !(matches || defaultText != null), "DEFAULT and MATCH need COPY FROM");
-    Charset encoding = options.containsKey("encoding") ? encoding(options.get("encoding")) : ofClient;
+    Charset encoding =
+        options.containsKey("encoding") ? encoding(options.get("encoding")) : ofClient;
     require(format != Format.BINARY || encoding.equals(UTF_8), "the format binary needs UTF8");
     return new CopyOptions(
         format,

@@ -1,18 +1,17 @@
 package dev.varve.server.pg;
 
-import java.util.Arrays;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.sql.Utf8;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.nio.charset.Charset;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -203,12 +202,15 @@ final class MessageReader {
       length++;
     }
     int start = take(length + 1);
-    return encoding.equals(UTF_8) ? Utf8.decode(bytes, start, length) : new String(recoded(start, length), UTF_8);
+    return encoding.equals(UTF_8)
+        ? Utf8.decode(bytes, start, length)
+        : new String(recoded(start, length), UTF_8);
   }
 
   /// Converts a field from the client's encoding to UTF-8.
   byte[] recoded(int offset, int length) {
-    return CopyOptions.recode(Arrays.copyOfRange(array(), offset, offset + length), length, encoding, UTF_8);
+    return CopyOptions.recode(
+        Arrays.copyOfRange(array(), offset, offset + length), length, encoding, UTF_8);
   }
 
   /// Reads bytes as one character each.

@@ -1,6 +1,7 @@
 package dev.varve.server.pg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Description;
@@ -54,7 +55,10 @@ final class Portal implements AutoCloseable {
           offset = 0;
           length = field.length;
         }
-        values[i] = binary[i] ? BinaryFormat.decode(field, offset, length, type, context) : TextFormat.decode(field, offset, length, type.type(), context);
+        values[i] =
+            binary[i]
+                ? BinaryFormat.decode(field, offset, length, type, context)
+                : TextFormat.decode(field, offset, length, type.type(), context);
       }
     }
     List<ResultColumn> columns = query.description().columns();

@@ -61,7 +61,12 @@ record RowFormat(List<ResultColumn> columns, boolean[] binary) {
       out.field(
           value == null
               ? null
-              : binary[i] && !type.isString() ? BinaryFormat.encode(value, type, context) : out.recoded(binary[i] ? BinaryFormat.encode(value, type, context) : TextFormat.encode(value, type, context)));
+              : binary[i] && !type.isString()
+                  ? BinaryFormat.encode(value, type, context)
+                  : out.recoded(
+                      binary[i]
+                          ? BinaryFormat.encode(value, type, context)
+                          : TextFormat.encode(value, type, context)));
     }
   }
 }

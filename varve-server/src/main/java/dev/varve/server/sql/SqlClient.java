@@ -1,7 +1,5 @@
 package dev.varve.server.sql;
 
-import dev.varve.sql.syntax.Spelling;
-
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Accounts;
@@ -23,6 +21,7 @@ import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;

@@ -56,6 +56,25 @@ public enum ExtensionKind {
     return null;
   }
 
+  /// Returns the extension that has a function or operator class of this name, or null.
+  public static @Nullable ExtensionKind owning(String name) {
+    return Stream.of(values()).filter(kind -> name.matches(kind.members())).findAny().orElse(null);
+  }
+
+  private String members() {
+    return switch (this) {
+      case CITEXT -> "citext_\\w+";
+      case PG_TRGM ->
+          "(strict_word_|word_)?similarity|show_trgm|(show|set)_limit|gi(n|st)_trgm_ops";
+      case PGCRYPTO -> "digest|hmac|crypt|gen_salt|gen_random_bytes";
+      case PLPGSQL -> "";
+      case UUID_OSSP -> "uuid_(generate_\\w+|nil|ns_\\w+)";
+      case VECTOR ->
+          "(vector|halfvec|sparsevec)_\\w+|bit_(hamming|jaccard)_ops|l2_norm(alize)?|inner_product"
+              + "|(l1|l2|cosine|hamming|jaccard)_distance|binary_quantize|subvector";
+    };
+  }
+
   /// Returns the name in SQL.
   public String sqlName() {
     return sqlName;

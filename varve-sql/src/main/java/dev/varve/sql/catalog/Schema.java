@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -260,7 +261,7 @@ public final class Schema {
 
   /// Returns an entry's name as SQL text, with its schema if the search path would not find it.
   public String displayName(Entry entry) {
-    return isOnPath(entry) ? Parser.quote(entry.name()) : qualifiedName(entry);
+    return isOnPath(entry) ? Spelling.name(entry.name()) : qualifiedName(entry);
   }
 
   /// Returns an entry's name as it is written in [stored text][#forStoredText].
@@ -279,7 +280,7 @@ public final class Schema {
 
   /// Returns an entry's schema and name as SQL text.
   public String qualifiedName(Entry entry) {
-    return Parser.quote(namespace(entry).name()) + "." + Parser.quote(entry.name());
+    return Spelling.name(namespace(entry).name()) + "." + Spelling.name(entry.name());
   }
 
   /// Reads a relation's name as it is typed on a command line: exactly if a relation has it,

@@ -1,7 +1,6 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.syntax.Identifiers;
-import dev.varve.sql.syntax.Parser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -10,46 +9,49 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Writes indexes and constraints as SQL text, in the layout of PostgreSQL's catalog functions.
-public final class TableSql {
-  private TableSql() {}
+public record TableSql(SqlText text) {
+  /// Shows expressions as they were written.
+  public static final TableSql AS_WRITTEN = new TableSql(SqlText.AS_WRITTEN);
 
   /// Returns `CREATE INDEX`. `tableName` is SQL text.
-  public static String index(Table table, Index index, String tableName) {
+  public String index(Table table, Index index, String tableName) {
     StringJoiner parts = new StringJoiner(", ", " (", ")");
     for (int i = 0; i < index.columns().size(); i++) {
       String nulls = index.nullsFirst(i) ? " NULLS FIRST" : " NULLS LAST";
       parts.add(
           part(table, index, i)
-              + (index.shape().classes().containsKey(i) ? " " + index.shape().classes().get(i) : "")
+              + (index.shape().classes().containsKey(i)
+                  ? " " + text.operatorClass(index.shape().classes().get(i))
+                  : "")
               + (index.descending().get(i) ? " DESC" : "")
               + (index.shape().nullsLow().contains(i) ? nulls : ""));
     }
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(index.options())
         .forEach(
-            (name, value) ->
-                options.add(Parser.quote(name) + "='" + value.replace("'", "''") + "'"));
+            (name, value) -> options.add(text.name(name) + "='" + value.replace("'", "''") + "'"));
     String predicate = index.shape().predicate();
     return (index.unique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
-        + Parser.quote(index.name())
+        + text.name(index.name())
         + " ON "
         + tableName
         + " USING "
-        + Parser.quote(index.method())
+        + text.name(index.method())
         + parts
         + included(table, index)
         + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
         + options
-        + (predicate == null ? "" : " WHERE " + Identifiers.parenthesize(predicate));
+        + (predicate == null ? "" : " WHERE " + text.predicate(predicate, table.columns()));
   }
 
   /// Returns a part of an index's key: a column, a call, or another expression in parentheses.
-  public static String part(Table table, Index index, int part) {
+  public String part(Table table, Index index, int part) {
     IndexShape.Expression computed = index.shape().expressions().get(part);
     if (computed == null) {
-      return Parser.quote(table.columns().get(index.columns().get(part)).name());
+      return text.name(table.columns().get(index.columns().get(part)).name());
     }
-    return Identifiers.isCall(computed.sql()) ? computed.sql() : "(" + computed.sql() + ")";
+    String sql = text.expression(computed.sql(), table.columns());
+    return Identifiers.isCall(sql) ? sql : "(" + sql + ")";
   }
 
   /// Returns the name of each column of a key, or the text of its expression.
@@ -58,7 +60,7 @@ public final class TableSql {
         .mapToObj(
             i ->
                 index.columns().get(i) == Index.EXPRESSION
-                    ? part(table, index, i)
+                    ? AS_WRITTEN.part(table, index, i)
                     : table.columns().get(index.columns().get(i)).name())
         .toList();
   }
@@ -82,7 +84,7 @@ public final class TableSql {
   }
 
   /// Returns a primary key or unique constraint.
-  public static String key(Table table, Index index) {
+  public String key(Table table, Index index) {
     return (index.origin() == Index.Origin.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ")
         + (index.shape().nullsNotDistinct() ? "NULLS NOT DISTINCT " : "")
         + names(table, index.columns())
@@ -91,17 +93,24 @@ public final class TableSql {
   }
 
   /// Returns a column's `NOT NULL` as a constraint of its table.
-  public static String notNull(Column column) {
-    return "NOT NULL " + Parser.quote(column.name()) + (column.notNull() ? "" : " NOT VALID");
+  public String notNull(Column column) {
+    return "NOT NULL " + text.name(column.name()) + (column.notNull() ? "" : " NOT VALID");
   }
 
   /// Returns a `CHECK` constraint.
-  public static String check(Check check) {
-    return "CHECK (" + check.sql() + ")" + check.validity().sql();
+  public String check(Definition owner, Check check) {
+    return "CHECK (" + condition(owner, check) + ")" + check.validity().sql();
+  }
+
+  /// Returns the condition of a table's or domain's `CHECK` constraint.
+  public String condition(Definition owner, Check check) {
+    return owner instanceof Domain domain
+        ? text.check(check.sql(), domain)
+        : text.expression(check.sql(), owner.columns());
   }
 
   /// Returns a foreign key. `parentName` is SQL text.
-  public static String foreignKey(Table table, ForeignKey key, Table parent, String parentName) {
+  public String foreignKey(Table table, ForeignKey key, Table parent, String parentName) {
     return "FOREIGN KEY "
         + names(table, key.columns())
         + " REFERENCES "
@@ -119,14 +128,14 @@ public final class TableSql {
     return action == ForeignKey.Action.NO_ACTION ? "" : event + action.sql();
   }
 
-  private static String included(Table table, Index index) {
+  private String included(Table table, Index index) {
     List<Integer> columns = index.shape().included();
     return columns.isEmpty() ? "" : " INCLUDE " + names(table, columns);
   }
 
-  private static String names(Table table, List<Integer> columns) {
+  private String names(Table table, List<Integer> columns) {
     return table.columnNames(columns).stream()
-        .map(Parser::quote)
+        .map(text::name)
         .collect(Collectors.joining(", ", "(", ")"));
   }
 }

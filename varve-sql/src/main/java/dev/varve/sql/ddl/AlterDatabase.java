@@ -1,16 +1,15 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.sql.type.Names;
-import dev.varve.sql.catalog.Namespace;
-import dev.varve.sql.setting.Notice;
-
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Locale;
@@ -45,14 +44,20 @@ record AlterDatabase(DdlContext ddl) {
   void requireEmpty(CatalogCommand.UseEmptyDatabase command) {
     Privileges.requireAdministrator(ddl.statement(), "create or drop a database");
     if (ddl.schema().entries().stream()
-        .anyMatch(entry -> entry.namespace() != Namespace.ROOT && !ddl.schema().isTemporary(entry))) {
+        .anyMatch(
+            entry -> entry.namespace() != Namespace.ROOT && !ddl.schema().isTemporary(entry))) {
       throw new SqlException(
               SqlState.FEATURE_NOT_SUPPORTED,
-              command.tag() + " is not supported, because a store has one database and this one is in use")
+              command.tag()
+                  + " is not supported, because a store has one database and this one is in use")
           .withHint("Use a schema or another directory.");
     }
     ddl.statement()
-        .notice(Notice.of("a store has one database, and " + Names.quote(command.name().text()) + " means that one"));
+        .notice(
+            Notice.of(
+                "a store has one database, and "
+                    + Names.quote(command.name().text())
+                    + " means that one"));
   }
 
   void comment(CatalogCommand.CommentOnDatabase command) {

@@ -1,7 +1,5 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.sql.setting.Notice;
-
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.sql.catalog.Catalog;
@@ -10,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -44,7 +43,8 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.Access access -> new AccessExecutor(ddl).execute(access.command());
       case CatalogCommand.UseEmptyDatabase use -> new AlterDatabase(ddl).requireEmpty(use);
       case CatalogCommand.CommentOnDatabase comment -> new AlterDatabase(ddl).comment(comment);
-      case CatalogCommand.Ignored ignored -> ddl.statement().notice(Notice.of(ignored.reason() + "; skipping"));
+      case CatalogCommand.Ignored ignored ->
+          ddl.statement().notice(Notice.of(ignored.reason() + "; skipping"));
       case CatalogCommand.SetLogged set -> setLogged(set);
       case CatalogCommand.SetOwner set -> {
         Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());

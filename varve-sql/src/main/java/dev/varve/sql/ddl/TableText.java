@@ -32,28 +32,31 @@ public final class TableText {
     StringBuilder after = new StringBuilder();
     for (Index index : table.finishedIndexes()) {
       if (index.isConstraint() && !index.descending().contains(true)) {
-        parts.add(constraint(index.name()) + TableSql.key(table, index));
+        parts.add(constraint(index.name()) + TableSql.AS_WRITTEN.key(table, index));
       } else {
-        after.append('\n').append(TableSql.index(table, index, name(schema, table))).append(';');
+        after
+            .append('\n')
+            .append(TableSql.AS_WRITTEN.index(table, index, name(schema, table)))
+            .append(';');
       }
     }
     // Within CREATE TABLE, NOT VALID has no effect.
     List<String> added = new ArrayList<>();
     for (Column column : table.columns()) {
       if (column.notNullName() != null && !column.notNull()) {
-        added.add(constraint(column.notNullName()) + TableSql.notNull(column));
+        added.add(constraint(column.notNullName()) + TableSql.AS_WRITTEN.notNull(column));
       }
     }
     for (Check check : table.checks()) {
       (check.validity() == Validity.NOT_VALID ? added : parts)
-          .add(constraint(check.name()) + TableSql.check(check));
+          .add(constraint(check.name()) + TableSql.AS_WRITTEN.check(table, check));
     }
     for (ForeignKey key : table.foreignKeys()) {
       Table parent = schema.table(key.parentId());
       (key.validity() == Validity.NOT_VALID ? added : parts)
           .add(
               constraint(key.name())
-                  + TableSql.foreignKey(table, key, parent, name(schema, parent)));
+                  + TableSql.AS_WRITTEN.foreignKey(table, key, parent, name(schema, parent)));
     }
     added.forEach(
         each -> after.append("\nALTER TABLE " + name(schema, table) + " ADD " + each + ";"));

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
@@ -68,6 +69,16 @@ public interface FunctionContext extends TypeContext {
   /// changed.
   default @Nullable List<Boolean> assignableColumns(Entry relation) {
     return null;
+  }
+
+  /// Returns what writes stored SQL for this session, with fewer parentheses if `pretty`.
+  default SqlText deparser(boolean pretty) {
+    return SqlText.AS_WRITTEN;
+  }
+
+  /// Returns the last value of a table's own counter, or 0.
+  default long lastAutoIncrement(Table table) {
+    return 0;
   }
 
   /// Estimates the size of the committed keys and values in a space.

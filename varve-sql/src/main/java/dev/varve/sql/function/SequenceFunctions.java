@@ -3,6 +3,7 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
+import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Oids;
@@ -37,7 +38,7 @@ final class SequenceFunctions {
           "setval(%s, bigint, boolean?) bigint".formatted(type), SequenceFunctions::set, VOLATILE);
       table.add(
           "pg_sequence_last_value(%s) bigint".formatted(type),
-          a -> access(a).lastValue(entry(a).id()),
+          SequenceFunctions::lastValue,
           VOLATILE);
       table.add(
           "pg_get_sequence_data(%s) bigint".formatted(type),
@@ -130,7 +131,32 @@ final class SequenceFunctions {
     };
   }
 
-  private static Object[] data(Arguments a) {
+  private static @Nullable CounterSequence counter(Arguments a) {
+    return a.get(0) instanceof Long oid ? CounterSequence.find(a.context().schema(), oid) : null;
+  }
+
+  /// Returns 0 before the first value, and null if the user may not read the table.
+  private static @Nullable Long lastValue(Arguments a, CounterSequence counter) {
+    return access(a).allows(counter.table().id(), Privilege.SELECT)
+        ? a.context().lastAutoIncrement(counter.table())
+        : null;
+  }
+
+  private static @Nullable Object lastValue(Arguments a) {
+    CounterSequence counter = counter(a);
+    if (counter == null) {
+      return access(a).lastValue(entry(a).id());
+    }
+    Long last = lastValue(a, counter);
+    return last == null || last == 0 ? null : last;
+  }
+
+  private static @Nullable Object[] data(Arguments a) {
+    CounterSequence counter = counter(a);
+    if (counter != null) {
+      Long last = lastValue(a, counter);
+      return last == null ? new Object[2] : new Object[] {Math.max(1, last), last > 0};
+    }
     SequenceAccess.Position position = access(a).position(find(a, Privilege.SELECT).id());
     return new Object[] {position.last(), position.called()};
   }

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Composite;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.PgType;
@@ -108,7 +109,9 @@ final class AttributeRows {
             Oids.ofDefault(entry.id(), columns.get(i)),
             Oids.of(entry.id()),
             Oids.attnum(entry.definition(), i),
-            sql);
+            new NodeTree(
+                    NodeTree.Kind.DEFAULT, Oids.of(entry.id()), Oids.attnum(entry.definition(), i))
+                .text(sql));
       }
     }
   }

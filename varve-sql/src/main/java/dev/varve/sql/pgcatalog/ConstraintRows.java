@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgConstraint;
 import dev.varve.sql.catalog.SystemRow;
@@ -50,7 +51,9 @@ final class ConstraintRows {
     }
     switch (constraint.source()) {
       case Index index -> row.set("conindid", Oids.of(index));
-      case Check check -> row.set("conbin", check.sql());
+      case Check check ->
+          row.set(
+              "conbin", new NodeTree(NodeTree.Kind.CHECK, constraint.oid(), 0).text(check.sql()));
       case ForeignKey key -> foreignKey(rows, row, entry.definition(), key);
       default -> {}
     }

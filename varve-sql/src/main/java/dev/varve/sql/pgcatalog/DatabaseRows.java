@@ -1,9 +1,12 @@
 package dev.varve.sql.pgcatalog;
 
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.SystemRow;
+import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Zone;
 import java.time.Instant;
@@ -46,6 +49,19 @@ final class DatabaseRows {
           collation(rows, TypeTraits.C_COLLATION, "C", "c", "C");
           collation(rows, 951, "POSIX", "c", "POSIX");
           collation(rows, 962, "ucs_basic", "b", null).set("colllocale", "C");
+        });
+    catalog.live(
+        "pg_shdescription",
+        rows -> {
+          Entry database = rows.schema().catalog().find(DatabaseSettings.ID);
+          String text = database == null ? null : database.comments().get(Entry.SELF);
+          if (text != null) {
+            rows.add(
+                "objoid classoid description",
+                Oids.DATABASE,
+                SystemTable.named("pg_database").oid(),
+                text);
+          }
         });
     catalog.live(
         "pg_settings",

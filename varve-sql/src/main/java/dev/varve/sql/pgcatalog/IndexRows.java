@@ -5,11 +5,11 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
-import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.PseudoType;
@@ -18,8 +18,6 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The rows of `pg_index`, `pg_am`, `pg_opclass` and `information_schema.indexes`.
@@ -80,11 +78,11 @@ final class IndexRows {
         options,
         shape.expressions().isEmpty()
             ? null
-            : new TreeMap<>(shape.expressions())
-                .values().stream()
-                    .map(IndexShape.Expression::sql)
-                    .collect(Collectors.joining(", ")),
-        shape.predicate() == null ? null : Identifiers.parenthesize(shape.predicate()));
+            : new NodeTree(NodeTree.Kind.KEYS, Oids.of(index), 0)
+                .text(String.join(", ", TableSql.partNames(table, index))),
+        shape.predicate() == null
+            ? null
+            : new NodeTree(NodeTree.Kind.PREDICATE, Oids.of(index), 0).text(shape.predicate()));
   }
 
   private static long operatorClass(SqlType type) {

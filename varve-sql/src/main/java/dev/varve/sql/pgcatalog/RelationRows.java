@@ -1,5 +1,6 @@
 package dev.varve.sql.pgcatalog;
 
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -15,6 +16,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.View;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,9 +122,21 @@ final class RelationRows {
         .set("relchecks", table.checks().size())
         .set("relhasindex", !table.indexes().isEmpty())
         .set("relispopulated", !entry.flags().contains(Entry.Flag.UNPOPULATED));
-    if (engine != EngineKind.BTREE && table.series() == null) {
-      row.set("reloptions", List.of("engine=" + engine.name().toLowerCase(Locale.ROOT)));
+    Map<String, String> options = new LinkedHashMap<>();
+    TimeSeries series = table.series();
+    if (series != null) {
+      options.put("timeseries", table.columns().get(table.timeColumn()).name());
+      if (series.ttlSeconds() != 0) {
+        options.put("ttl", series.ttlSeconds() + " seconds");
+      }
+      if (series.maxBytes() != 0) {
+        options.put("max_size", new ByteSize(series.maxBytes()).toString());
+      }
     }
+    if (engine != EngineKind.BTREE) {
+      options.put("engine", engine.name().toLowerCase(Locale.ROOT));
+    }
+    row.set("reloptions", options(options));
     if (rows.needs("relhastriggers")) {
       // PostgreSQL enforces foreign keys with triggers, so clients look for keys only if this is
       // set.

@@ -2,10 +2,12 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.bind.Updatability;
+import dev.varve.sql.plan.deparse.Deparser;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.SystemRows;
 import java.util.Collections;
@@ -41,6 +43,7 @@ public final class SystemCatalog implements SystemRows {
     DependencyRows.addTo(this);
     FunctionRows.addTo(this, functions);
     DatabaseRows.addTo(this);
+    CounterRows.addTo(this);
   }
 
   /// Adds rows that never change. They are computed once.
@@ -57,6 +60,11 @@ public final class SystemCatalog implements SystemRows {
   /// Adds a source that is called whenever the table is read.
   public void live(String table, Consumer<Rows> source) {
     sources(table).live.add(source);
+  }
+
+  @Override
+  public SqlText deparser(StatementContext context, boolean pretty) {
+    return new Deparser(context.schema(), functions, context, pretty);
   }
 
   private Sources sources(String table) {

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
@@ -15,6 +16,7 @@ import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
+import java.util.List;
 import java.util.Set;
 
 /// The rows of `pg_type`, `pg_enum` and `pg_cast`.
@@ -82,9 +84,15 @@ final class TypeRows {
           .set("typtypmod", PgType.modifier(domain.base()))
           .set("typndims", domain.base().isArray() ? 1 : 0)
           .set("typelem", 0)
-          .set("typnotnull", domain.notNull() != null)
-          .set("typdefault", domain.defaultSql())
-          .set("typdefaultbin", domain.defaultSql());
+          .set("typnotnull", domain.notNull() != null);
+      String sql = domain.defaultSql();
+      if (sql != null) {
+        row.set("typdefaultbin", new NodeTree(NodeTree.Kind.DOMAIN, oid, 0).text(sql));
+        if (rows.needs("typdefault")) {
+          row.set(
+              "typdefault", rows.context().deparser(false).value(sql, List.of(), domain.base()));
+        }
+      }
     }
     PgType array = new PgType(oid + 1, "_" + entry.name(), -1, type.array());
     add(rows, array, type.array(), schema, owner, "array_").set("typtype", "b");

@@ -1,9 +1,8 @@
 package dev.varve.sql.setting;
 
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Locale;
-
-import java.nio.charset.Charset;
 
 /// The values of `client_encoding`. In all of them a byte below 128 is an ASCII character.
 public enum ClientEncoding {
@@ -16,7 +15,8 @@ public enum ClientEncoding {
   WIN1251("windows-1251"),
   WIN1252("windows-1252");
 
-  static final Setting.Format<ClientEncoding> FORMAT = Setting.Format.of(ClientEncoding::named, ClientEncoding::name);
+  static final Setting.Format<ClientEncoding> FORMAT =
+      Setting.Format.of(ClientEncoding::named, ClientEncoding::name);
 
   private final String charset;
 

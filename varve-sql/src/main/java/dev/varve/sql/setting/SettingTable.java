@@ -128,7 +128,6 @@ public final class SettingTable {
   static {
     add("application_name", "", TEXT, REPORTED);
 
-    
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
     fixed("default_with_oids", "off", "off|f|false");

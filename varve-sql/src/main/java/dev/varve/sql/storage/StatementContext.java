@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
@@ -273,6 +274,16 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   @Override
   public @Nullable List<Boolean> assignableColumns(Entry relation) {
     return systemRows().assignableColumns(schema, relation);
+  }
+
+  @Override
+  public SqlText deparser(boolean pretty) {
+    return systemRows().deparser(this, pretty);
+  }
+
+  @Override
+  public long lastAutoIncrement(Table table) {
+    return transaction.state(table.space()).lastAutoIncrement.get();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import java.util.Iterator;
@@ -23,6 +24,9 @@ public interface SystemRows {
   /// Returns for each column of a relation whether it can be assigned, or null if no row can be
   /// changed.
   @Nullable List<Boolean> assignableColumns(Schema schema, Entry relation);
+
+  /// Returns what writes stored SQL for a statement.
+  SqlText deparser(StatementContext context, boolean pretty);
 
   /// Guesses the number of rows.
   long estimate(Schema schema, SystemTable table);

@@ -72,7 +72,9 @@ record Violations(StatementContext context, Table table) {
       return existing ? error.withDetail("Duplicate keys exist.") : error;
     }
     List<String> parts =
-        IntStream.range(0, values.length).mapToObj(i -> TableSql.part(table, index, i)).toList();
+        IntStream.range(0, values.length)
+            .mapToObj(i -> TableSql.AS_WRITTEN.part(table, index, i))
+            .toList();
     List<SqlType> types =
         IntStream.range(0, values.length).mapToObj(i -> index.type(table, i)).toList();
     return error.withDetail(

@@ -95,7 +95,8 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /// `CREATE DATABASE` or `DROP DATABASE`. Both leave the only database empty if it is empty already.
+  /// `CREATE DATABASE` or `DROP DATABASE`. Both leave the only database empty if it is empty
+  /// already.
   record UseEmptyDatabase(String tag, Name name) implements CatalogCommand {}
 
   /// `COMMENT ON DATABASE`.

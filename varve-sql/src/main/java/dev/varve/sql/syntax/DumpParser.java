@@ -1,8 +1,8 @@
 package dev.varve.sql.syntax;
 
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Parses the statements of dump files about objects that Varve has only once or not at all:
 /// databases, languages and planner statistics.
@@ -34,9 +34,12 @@ record DumpParser(Tokens in) {
     if (noun.matches("event|access|transform")) {
       throw in.unsupported(
           "the kind of object "
-              + (noun.equals("event") ? "EVENT TRIGGER" : noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
+              + (noun.equals("event")
+                  ? "EVENT TRIGGER"
+                  : noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
     }
-    if (!noun.matches("database|language|statistics") || (noun.equals("database") && verb.equals("alter"))) {
+    if (!noun.matches("database|language|statistics")
+        || (noun.equals("database") && verb.equals("alter"))) {
       return null;
     }
     for (int i = 0; i <= kind; i++) {
@@ -55,7 +58,9 @@ record DumpParser(Tokens in) {
     return new CatalogCommand.Ignored(
         tag,
         new Name(noun, at),
-        noun.equals("language") ? "the language is built in" : "the planner uses no statistics objects");
+        noun.equals("language")
+            ? "the language is built in"
+            : "the planner uses no statistics objects");
   }
 
   private CatalogCommand databaseComment() {
@@ -65,7 +70,8 @@ record DumpParser(Tokens in) {
       throw in.expected("a string or NULL");
     }
     Token text = in.next();
-    return new CatalogCommand.CommentOnDatabase(name, text.is("null") || text.text().isEmpty() ? null : text.text());
+    return new CatalogCommand.CommentOnDatabase(
+        name, text.is("null") || text.text().isEmpty() ? null : text.text());
   }
 
   private CatalogCommand database(String tag, boolean create) {
@@ -84,7 +90,8 @@ record DumpParser(Tokens in) {
       String value = (in.accept("-") ? "-" : "") + in.optionValue();
       String pair = option + " " + value.toLowerCase(Locale.ROOT);
       if (!DATABASE_OPTIONS.contains(option)
-          && !pair.matches("template template[01]|tablespace pg_default|connection -1|is_template false")) {
+          && !pair.matches(
+              "template template[01]|tablespace pg_default|connection -1|is_template false")) {
         throw in.unsupported("the database option " + pair);
       }
     }

@@ -15,7 +15,7 @@ final class Lexer {
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =
-      Pattern.compile(" ?\\((?:pg_catalog\\.)?([-+*/<>=~!|@#%^&]{1,4})\\)");
+      Pattern.compile(" ?\\((?:\\w{1,63}\\.)?([-+*/<>=~!|@#%^&]{1,5})\\)");
 
   private final String sql;
   private int at;
@@ -79,7 +79,7 @@ final class Lexer {
     return c == '$' ? dollarQuoted(start) : symbol(start);
   }
 
-  /// Reads `OPERATOR(pg_catalog.=)` as the plain operator.
+  /// Reads `OPERATOR(schema.=)` as the plain operator, since all operators are built in.
   private Token qualifiedOperator(int start) {
     Matcher rest = QUALIFIED.matcher(sql).region(at, sql.length());
     if (!rest.lookingAt()) {

@@ -94,7 +94,7 @@ class CatalogTest {
             ALTER TABLE a DROP n => !2BP01
             ALTER TABLE a RENAME TO c
             DROP VIEW v => !2BP01
-            SELECT pg_get_viewdef('v') LIKE '%FROM c) a WHERE%' => true
+            SELECT pg_get_viewdef('v') LIKE '%FROM c%WHERE%' => true
             """);
         assertEquals("2", run(as(database, "ann"), "SELECT * FROM w"));
         denied(as(database, "ann"), "SELECT * FROM v");

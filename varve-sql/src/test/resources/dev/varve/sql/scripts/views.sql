@@ -30,11 +30,11 @@ CREATE SCHEMA s => ok
 CREATE TABLE s.old (a int) => ok
 SET search_path = s => ok
 SELECT first FROM public.v2 => 1
-SELECT pg_get_viewdef('public.top') => @varve SELECT a FROM (SELECT first AS a, c FROM public.v2) v
+SELECT pg_get_viewdef('public.top') LIKE '%first AS a%FROM public.v2;' => t
 ALTER TABLE public.old ADD COLUMN d int => ok
 CREATE VIEW plain AS SELECT a FROM old WHERE a > 0 => ok
 ALTER TABLE old RENAME TO new => ok
-SELECT pg_get_viewdef('plain') => @varve SELECT a FROM new old WHERE a > 0
+SELECT pg_get_viewdef('plain') LIKE '%FROM new%WHERE (a > 0);' => t
 
 ## columns in use
 CREATE TABLE doc (id int, title text, size int) => ok

@@ -95,7 +95,14 @@ record CallWriter(ExprWriter exprs) {
     if (special != null) {
       return new Term(special, type, Form.CALL);
     }
-    String order = call.order().isEmpty() ? "" : "ORDER BY " + order(call.order());
+    StringJoiner keys = new StringJoiner(", ", "ORDER BY ", "").setEmptyValue("");
+    for (Query.Order key : call.order()) {
+      // A key that is also an argument is converted with it.
+      Term term = exprs.write(key.expr());
+      int argument = arguments.indexOf(term);
+      keys.add(key(argument < 0 ? term : converted.get(argument)) + direction(key));
+    }
+    String order = keys.toString();
     boolean within = !order.isEmpty() && ORDERED_SETS.contains(name);
     return new Term(
         name(call)
@@ -113,7 +120,7 @@ record CallWriter(ExprWriter exprs) {
   }
 
   private String name(Expr.Call call) {
-    return Spelling.name(call.name());
+    return Conversions.member(types().schema(), call.name());
   }
 
   /// The value of an aggregate or set-returning call is a column, so its overload is found again.

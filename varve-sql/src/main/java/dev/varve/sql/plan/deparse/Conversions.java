@@ -1,9 +1,12 @@
 package dev.varve.sql.plan.deparse;
 
+import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.deparse.Term.Form;
+import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.NameType;
@@ -33,7 +36,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   }
 
   String name(SqlType type) {
-    if (UserTypes.id(type) != 0) {
+    if (UserTypes.id(type) != 0 || ExtensionKind.of(type) != null) {
       return UserTypes.declaration(schema, type);
     }
     String name = PgType.of(type).format(PgType.modifier(type));
@@ -41,6 +44,26 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     return bare && name.matches("character(\\[])?")
         ? name.replace("character", "bpchar")
         : bare && name.matches("bit(\\[])?") ? name.replace("bit", "\"bit\"") : name;
+  }
+
+  /// Returns the name of a function or operator class, with the schema of its extension if needed.
+  static String member(Schema schema, String name) {
+    return prefix(schema, ExtensionKind.owning(name)) + Spelling.name(name);
+  }
+
+  /// Returns an operator, with the schema of its extension if needed.
+  String operator(String symbol, SqlType left, SqlType right) {
+    ExtensionKind owner = left.isSame(right) || left.isString() ? ExtensionKind.of(left) : null;
+    if (owner == null && left.isString() && right.isString() && symbol.matches("<*%>*|<+->+")) {
+      owner = ExtensionKind.PG_TRGM;
+    }
+    String prefix = symbol.startsWith("IS") || left.isArray() ? "" : prefix(schema, owner);
+    return prefix.isEmpty() ? symbol : "OPERATOR(" + prefix + symbol + ")";
+  }
+
+  private static String prefix(Schema schema, @Nullable ExtensionKind owner) {
+    Namespace home = owner == null ? Namespace.PG_CATALOG : owner.home(schema);
+    return schema.searchedSchemas(true).contains(home) ? "" : Spelling.name(home.name()) + ".";
   }
 
   Term constant(Object value, SqlType type) {
@@ -71,19 +94,17 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   /// Writes `CAST`, unless the value has the type already.
   Term cast(Term term, SqlType type) {
     if (term.isUntyped() && type.domain() == null) {
-      Term value = read(term, type.unconstrained());
+      Term value = read(term, plain(type));
       return type.equals(value.type()) ? value : cast(value, type);
     }
     if (term.isUntyped()) {
-      return cast(read(term, type.unconstrained()), type);
+      return cast(read(term, plain(type)), type);
     }
     if (term.type().equals(type)) {
       return term;
     }
     String text = term.text();
-    if (term.form() == Form.CONSTANT
-        && term.type().equals(type.unconstrained())
-        && type.domain() == null) {
+    if (term.form() == Form.CONSTANT && term.type().equals(plain(type)) && type.domain() == null) {
       String label = "::" + name(term.type());
       text = text.endsWith(label) ? text.substring(0, text.length() - label.length()) : text;
     } else if (!layout.pretty || !term.isClosed()) {
@@ -100,12 +121,21 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     }
     return term.type().equals(type) || (term.type().domain() == null && same(term.type(), type))
         ? term
-        : cast(term, type.domain() == null ? type.unconstrained() : type);
+        : cast(term, type.domain() == null ? plain(type) : type);
   }
 
   /// Gives an untyped value a type, and leaves other values alone.
   Term adopt(Term term, SqlType type) {
-    return term.isUntyped() && type.kind() != Kind.NULL ? read(term, type.unconstrained()) : term;
+    return term.isUntyped() && type.kind() != Kind.NULL ? read(term, plain(type)) : term;
+  }
+
+  /// Removes modifiers and domains. Unlike [SqlType#unconstrained] it keeps `varchar`.
+  static SqlType plain(SqlType type) {
+    SqlType bare = type.unconstrained();
+    boolean varchar =
+        (type.isArray() ? type.element() : type).kind() == Kind.TEXT
+            && (type.precision() > 0 || type.scale() > 0);
+    return !varchar ? bare : type.isArray() ? SqlType.VARCHAR.array() : SqlType.VARCHAR;
   }
 
   private static boolean same(SqlType a, SqlType b) {
@@ -126,12 +156,12 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
                 && !parameter.isInteger()
                 && !own.isFloat())
             || (own.kind() == Kind.DATE && parameter.kind() == Kind.TIMESTAMPTZ);
-    return converts ? implicit(term, parameter.unconstrained()) : based(term);
+    return converts ? implicit(term, plain(parameter)) : based(term);
   }
 
   /// Converts a value of a domain to the base type.
   Term based(Term term) {
-    return term.type().domain() == null ? term : cast(term, term.type().unconstrained());
+    return term.type().domain() == null ? term : cast(term, plain(term.type()));
   }
 
   /// Converts an operand of a comparison or of arithmetic to what the operator for both takes.
@@ -141,7 +171,9 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     if (own.kind() == Kind.NULL) {
       return adopt(term, SqlType.TEXT);
     }
-    if (own.isString() && partner.isString()) {
+    if (own.isString()
+        && partner.isString()
+        && (ExtensionKind.of(own) == null || !own.isSame(partner))) {
       boolean padded =
           (own.isSame(CharType.CHAR) || partner.isSame(CharType.CHAR))
               && !same(own, SqlType.TEXT)
@@ -149,7 +181,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
       return implicit(
           term,
           own.definition() instanceof NameType
-              ? own.unconstrained()
+              ? plain(own)
               : padded ? CharType.CHAR : SqlType.TEXT);
     }
     if (own.isNumeric() && !own.isFloat() && partner.isFloat()) {
@@ -166,7 +198,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     if (bound.isString() && bound.domain() == null) {
       for (Term term : terms) {
         if (term.type().isString()) {
-          return term.type().unconstrained();
+          return plain(term.type());
         }
       }
     }

@@ -7,13 +7,13 @@ import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.QueryText;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.Meanings;
 import dev.varve.sql.syntax.Expr;
-import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Spelling;
@@ -33,26 +33,21 @@ import java.util.stream.Collectors;
 /// @param session decides the text of dates and times
 /// @param pretty whether to leave out redundant parentheses
 public record Deparser(
-    Schema schema, FunctionRegistry functions, TypeContext session, boolean pretty) {
-  /// Writes a check, an index predicate or another expression over the given columns.
+    Schema schema, FunctionRegistry functions, TypeContext session, boolean pretty)
+    implements SqlText {
+  @Override
+  public String name(String name) {
+    return Spelling.name(name);
+  }
+
+  @Override
+  public String operatorClass(String name) {
+    return Conversions.member(schema, name);
+  }
+
+  @Override
   public String expression(String sql, List<Column> columns) {
     return expression(sql, columns, SqlType.NULL, false);
-  }
-
-  /// Writes a default or a generated value for a column of the given type.
-  public String value(String sql, List<Column> columns, SqlType target) {
-    return expression(sql, columns, target, false);
-  }
-
-  /// Writes a check of a domain.
-  public String check(String sql, Domain domain) {
-    return expression(sql, domain.value(), SqlType.NULL, true);
-  }
-
-  /// Writes an expression in an index's key, where anything but a call needs parentheses.
-  public String key(String sql, List<Column> columns) {
-    String text = expression(sql, columns);
-    return Identifiers.isCall(text) ? text : "(" + text + ")";
   }
 
   private String expression(String sql, List<Column> columns, SqlType target, boolean ofDomain) {
@@ -69,6 +64,21 @@ public record Deparser(
     }
   }
 
+  @Override
+  public String predicate(String sql, List<Column> columns) {
+    return expression(sql, columns, SqlType.BOOLEAN, false);
+  }
+
+  @Override
+  public String value(String sql, List<Column> columns, SqlType target) {
+    return expression(sql, columns, target, false);
+  }
+
+  @Override
+  public String check(String sql, Domain domain) {
+    return expression(sql, domain.value(), SqlType.BOOLEAN, true);
+  }
+
   private String asWritten(String sql, List<Column> columns) {
     try {
       return QueryText.of(
@@ -79,7 +89,7 @@ public record Deparser(
     }
   }
 
-  /// Writes the query of a view or materialized view, with a semicolon.
+  @Override
   public String view(Entry view) {
     StoredQuery stored = requireNonNull(view.query());
     List<String> names = view.definition().columns().stream().map(Column::name).toList();

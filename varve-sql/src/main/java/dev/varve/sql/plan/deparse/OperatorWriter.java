@@ -156,7 +156,7 @@ record OperatorWriter(ExprWriter exprs) {
         .operation(
             layout().operand(left, form, true)
                 + " "
-                + symbol
+                + types().operator(symbol, left.type(), right.type())
                 + " "
                 + layout().operand(right, form, false),
             type,
@@ -176,6 +176,9 @@ record OperatorWriter(ExprWriter exprs) {
     }
     if (symbol.equals("||") && type.isString()) {
       return infix(asText(left), symbol, asText(right), SqlType.TEXT);
+    }
+    if (left.type().isJson() && symbol.matches("->>?|-")) {
+      return infix(left, symbol, asText(right), type);
     }
     if (bound == null || bound.args().size() != 2) {
       return infix(left, symbol, right, type);
@@ -295,7 +298,7 @@ record OperatorWriter(ExprWriter exprs) {
         .operation(
             layout().operand(types().operand(left, element), Form.QUANTIFIED, true)
                 + " "
-                + symbol
+                + types().operator(symbol, left.type(), element.type())
                 + (all ? " ALL (" : " ANY (")
                 + types().implicit(array, wanted.array()).text()
                 + ")",

@@ -1,0 +1,103 @@
+# The canonical text of defaults, constraints, indexes and views.
+## defaults
+CREATE TYPE mood AS ENUM ('sad', 'ok') => ok
+CREATE TABLE d0 (c1 text DEFAULT 'it''s', c2 varchar(9) DEFAULT 'x', c3 char(2) DEFAULT 'x', c4 int DEFAULT -1, c5 int DEFAULT '5', c6 bigint DEFAULT 0, c7 bigint DEFAULT '7', c8 bigint DEFAULT 5000000000, c9 numeric(5, 2) DEFAULT 0.50, c10 numeric DEFAULT '3') => ok
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'd0'::regclass ORDER BY adnum => 'it''s'::text; 'x'::character varying; 'x'::bpchar; '-1'::integer; 5; 0; '7'::bigint; '5000000000'::bigint; 0.50; '3'::numeric
+CREATE TABLE d10 (c1 float8 DEFAULT 1.5, c2 float8 DEFAULT '2', c3 boolean DEFAULT 'f', c4 date DEFAULT current_date, c5 date DEFAULT '2024-1-2', c6 timestamp DEFAULT current_timestamp, c7 timestamp(3) DEFAULT current_timestamp(3), c8 timestamptz DEFAULT NOW() + interval '1 day', c9 timestamp DEFAULT (now() AT TIME ZONE 'utc'), c10 timestamptz DEFAULT '2024-01-02 03:00+02') => ok
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'd10'::regclass ORDER BY adnum => 1.5; '2'::double precision; false; CURRENT_DATE; '2024-01-02'::date; CURRENT_TIMESTAMP; CURRENT_TIMESTAMP(3); (now() + '1 day'::interval); (now() AT TIME ZONE 'utc'::text); '2024-01-02 01:00:00+00'::timestamp with time zone
+CREATE TABLE d20 (c1 interval DEFAULT '90 minutes', c2 jsonb DEFAULT '{"b":1,"a":[]}', c3 text[] DEFAULT '{}', c4 varchar[] DEFAULT ARRAY[]::varchar[], c5 int[] DEFAULT ARRAY[1,2], c6 uuid DEFAULT gen_random_uuid(), c7 mood DEFAULT 'ok', c8 bytea DEFAULT 'a', c9 text DEFAULT md5(random()::text), c10 varchar(5) DEFAULT NULL::varchar) => ok
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'd20'::regclass ORDER BY adnum => '01:30:00'::interval; '{"a": [], "b": 1}'::jsonb; '{}'::text[]; ARRAY[]::character varying[]; ARRAY[1, 2]; gen_random_uuid(); 'ok'::mood; '\x61'::bytea; md5((random())::text); NULL::character varying
+CREATE TABLE d30 (c1 int DEFAULT 60*60, c2 serial, c3 text DEFAULT current_user, c4 bigint DEFAULT extract(epoch from now())::bigint, c5 numeric DEFAULT 0::numeric, c6 bit(2) DEFAULT B'10', c7 text GENERATED ALWAYS AS (upper(c3) || 'x') STORED) => ok
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'd30'::regclass ORDER BY adnum => (60 * 60); nextval('d30_c2_seq'::regclass); CURRENT_USER; (EXTRACT(epoch FROM now()))::bigint; (0)::numeric; '10'::"bit"; (upper(c3) || 'x'::text)
+SET search_path = '' => ok
+SELECT column_default FROM information_schema.columns WHERE column_default LIKE '%public%' ORDER BY 1 => 'ok'::public.mood; nextval('public.d30_c2_seq'::regclass)
+## checks
+CREATE TYPE mood AS ENUM ('sad', 'ok') => ok
+CREATE TABLE t (id serial PRIMARY KEY, i int, l bigint, n numeric(8, 2), r real, f float8, s text, v varchar(10), c char(3), b boolean, d date, ts timestamp, tz timestamptz, j jsonb, a int[], "user" text, m mood) => ok
+ALTER TABLE t ADD CONSTRAINT k0 CHECK (i>0 AND l<>-1 OR NOT b) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k0' => CHECK ((((i > 0) AND (l <> '-1'::integer)) OR (NOT b)))|CHECK (i > 0 AND l <> '-1'::integer OR NOT b)
+ALTER TABLE t ADD CONSTRAINT k1 CHECK (n >= 0 AND f < 1 AND r > 0.5 AND i < 2.5) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k1' => CHECK (((n >= (0)::numeric) AND (f < (1)::double precision) AND (r > (0.5)::double precision) AND ((i)::numeric < 2.5)))|CHECK (n >= 0::numeric AND f < 1::double precision AND r > 0.5::double precision AND i::numeric < 2.5)
+ALTER TABLE t ADD CONSTRAINT k2 CHECK (v <> '' AND c = 'a' AND s = v AND c = s) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k2' => CHECK ((((v)::text <> ''::text) AND (c = 'a'::bpchar) AND (s = (v)::text) AND ((c)::text = s)))|CHECK (v::text <> ''::text AND c = 'a'::bpchar AND s = v::text AND c::text = s)
+ALTER TABLE t ADD CONSTRAINT k3 CHECK (v IN ('a', 'b')) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k3' => CHECK (((v)::text = ANY ((ARRAY['a'::character varying, 'b'::character varying])::text[])))|CHECK (v::text = ANY (ARRAY['a'::character varying, 'b'::character varying]::text[]))
+ALTER TABLE t ADD CONSTRAINT k4 CHECK (s NOT IN ('a', 'b') AND l IN (1, 2) AND i IN (1) AND i IN (1, 2, l)) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k4' => CHECK (((s <> ALL (ARRAY['a'::text, 'b'::text])) AND (l = ANY (ARRAY[(1)::bigint, (2)::bigint])) AND (i = 1) AND ((i = ANY (ARRAY[1, 2])) OR (i = l))))|CHECK ((s <> ALL (ARRAY['a'::text, 'b'::text])) AND (l = ANY (ARRAY[1::bigint, 2::bigint])) AND i = 1 AND ((i = ANY (ARRAY[1, 2])) OR i = l))
+ALTER TABLE t ADD CONSTRAINT k5 CHECK (i BETWEEN 1 AND 5 AND n NOT BETWEEN 1 AND 2) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k5' => CHECK ((((i >= 1) AND (i <= 5)) AND ((n < (1)::numeric) OR (n > (2)::numeric))))|CHECK (i >= 1 AND i <= 5 AND (n < 1::numeric OR n > 2::numeric))
+ALTER TABLE t ADD CONSTRAINT k6 CHECK (v LIKE 'a%' AND s NOT ILIKE '_' AND c ~ '^a' AND v !~* 'b') => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k6' => CHECK ((((v)::text ~~ 'a%'::text) AND (s !~~* '_'::text) AND (c ~ '^a'::text) AND ((v)::text !~* 'b'::text)))|CHECK (v::text ~~ 'a%'::text AND s !~~* '_'::text AND c ~ '^a'::text AND v::text !~* 'b'::text)
+ALTER TABLE t ADD CONSTRAINT k7 CHECK (length(v) > 2 AND char_length(trim(s)) > 0 AND lower(v) = v) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k7' => CHECK (((length((v)::text) > 2) AND (char_length(TRIM(BOTH FROM s)) > 0) AND (lower((v)::text) = (v)::text)))|CHECK (length(v::text) > 2 AND char_length(TRIM(BOTH FROM s)) > 0 AND lower(v::text) = v::text)
+ALTER TABLE t ADD CONSTRAINT k8 CHECK (b IS TRUE AND b IS NOT FALSE AND s IS NOT NULL AND i IS DISTINCT FROM l AND s IS NOT DISTINCT FROM 'a') => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k8' => CHECK (((b IS TRUE) AND (b IS NOT FALSE) AND (s IS NOT NULL) AND (i IS DISTINCT FROM l) AND (NOT (s IS DISTINCT FROM 'a'::text))))|CHECK (b IS TRUE AND b IS NOT FALSE AND s IS NOT NULL AND i IS DISTINCT FROM l AND NOT s IS DISTINCT FROM 'a'::text)
+ALTER TABLE t ADD CONSTRAINT k9 CHECK ((i + 1) * 2 - (l - 3) / 4 % 5 > -i) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k9' => CHECK (((((i + 1) * 2) - (((l - 3) / 4) % (5)::bigint)) > (- i)))|CHECK (((i + 1) * 2 - (l - 3) / 4 % 5::bigint) > (- i))
+ALTER TABLE t ADD CONSTRAINT k10 CHECK (coalesce(v, '') || s || i <> nullif(v, 'x')) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k10' => CHECK (((((COALESCE(v, ''::character varying))::text || s) || i) <> NULLIF((v)::text, 'x'::text)))|CHECK (((COALESCE(v, ''::character varying)::text || s) || i) <> NULLIF(v::text, 'x'::text))
+ALTER TABLE t ADD CONSTRAINT k11 CHECK (greatest(i, l, 0) < least(n, 1)) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k11' => CHECK (((GREATEST((i)::bigint, l, (0)::bigint))::numeric < LEAST(n, (1)::numeric)))|CHECK (GREATEST(i::bigint, l, 0::bigint)::numeric < LEAST(n, 1::numeric))
+ALTER TABLE t ADD CONSTRAINT k12 CHECK (CASE WHEN b THEN i ELSE n END > CASE v WHEN 'a' THEN 1 END) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k12' => CHECK ((~CASE~    WHEN b THEN (i)::numeric~    ELSE n~END > (~CASE v~    WHEN 'a'::text THEN 1~    ELSE NULL::integer~END)::numeric))|CHECK (~CASE~    WHEN b THEN i::numeric~    ELSE n~END >~CASE v~    WHEN 'a'::text THEN 1~    ELSE NULL::integer~END::numeric)
+ALTER TABLE t ADD CONSTRAINT k13 CHECK (d > '2020-01-01' AND ts < tz AND tz - interval '1 hour' > ts AND d + 1 > d) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k13' => CHECK (((d > '2020-01-01'::date) AND (ts < tz) AND ((tz - '01:00:00'::interval) > ts) AND ((d + 1) > d)))|CHECK (d > '2020-01-01'::date AND ts < tz AND (tz - '01:00:00'::interval) > ts AND (d + 1) > d)
+ALTER TABLE t ADD CONSTRAINT k14 CHECK (j ->> 'a' = 'b' AND j ? 'k' AND j @> '{}' AND jsonb_typeof(j -> 0) = 'array') => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k14' => CHECK ((((j ->> 'a'::text) = 'b'::text) AND (j ? 'k'::text) AND (j @> '{}'::jsonb) AND (jsonb_typeof((j -> 0)) = 'array'::text)))|CHECK ((j ->> 'a'::text) = 'b'::text AND j ? 'k'::text AND j @> '{}'::jsonb AND jsonb_typeof(j -> 0) = 'array'::text)
+ALTER TABLE t ADD CONSTRAINT k15 CHECK (a[1] = ANY (a) AND cardinality(a) < 3 AND a <@ '{1}' AND i <> ALL (ARRAY[1, 2])) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k15' => CHECK (((a[1] = ANY (a)) AND (cardinality(a) < 3) AND (a <@ '{1}'::integer[]) AND (i <> ALL (ARRAY[1, 2]))))|CHECK ((a[1] = ANY (a)) AND cardinality(a) < 3 AND a <@ '{1}'::integer[] AND (i <> ALL (ARRAY[1, 2])))
+ALTER TABLE t ADD CONSTRAINT k16 CHECK (m IN ('sad', 'ok') AND m > 'sad' AND "user" > '') => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k16' => CHECK (((m = ANY (ARRAY['sad'::mood, 'ok'::mood])) AND (m > 'sad'::mood) AND ("user" > ''::text)))|CHECK ((m = ANY (ARRAY['sad'::mood, 'ok'::mood])) AND m > 'sad'::mood AND "user" > ''::text)
+ALTER TABLE t ADD CONSTRAINT k17 CHECK (i::text = s AND s::int > 0 AND v::text = 'a' AND n::numeric(4, 1) > 1) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k17' => CHECK ((((i)::text = s) AND ((s)::integer > 0) AND ((v)::text = 'a'::text) AND ((n)::numeric(4,1) > (1)::numeric)))|CHECK (i::text = s AND s::integer > 0 AND v::text = 'a'::text AND n::numeric(4,1) > 1::numeric)
+ALTER TABLE t ADD CONSTRAINT k18 CHECK (substring(s from 1 for 2) = substr(v, 1, 2) AND position('a' in s) > 0 AND extract(year from d) > 2000) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k18' => CHECK (((SUBSTRING(s FROM 1 FOR 2) = substr((v)::text, 1, 2)) AND (POSITION(('a'::text) IN (s)) > 0) AND (EXTRACT(year FROM d) > (2000)::numeric)))|CHECK (SUBSTRING(s FROM 1 FOR 2) = substr(v::text, 1, 2) AND POSITION(('a'::text) IN (s)) > 0 AND EXTRACT(year FROM d) > 2000::numeric)
+ALTER TABLE t ADD CONSTRAINT k19 CHECK (v = ANY (ARRAY['a'::varchar, 'b'::varchar]::text[])) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k19' => CHECK (((v)::text = ANY (ARRAY[('a'::character varying)::text, ('b'::character varying)::text])))|CHECK (v::text = ANY (ARRAY['a'::character varying::text, 'b'::character varying::text]))
+ALTER TABLE t ADD CONSTRAINT k20 CHECK (num_nonnulls(i, s) = 1 AND round(n, 1) > abs(i) AND (i IS NULL) = (s IS NULL)) => ok
+SELECT translate(pg_get_constraintdef(oid), E'\n', '~'), translate(pg_get_constraintdef(oid, true), E'\n', '~') FROM pg_constraint WHERE conname = 'k20' => CHECK (((num_nonnulls(i, s) = 1) AND (round(n, 1) > (abs(i))::numeric) AND ((i IS NULL) = (s IS NULL))))|CHECK (num_nonnulls(i, s) = 1 AND round(n, 1) > abs(i)::numeric AND (i IS NULL) = (s IS NULL))
+CREATE DOMAIN code AS varchar(5) DEFAULT 'a' CONSTRAINT upper_case CHECK (value = upper(value)) => ok
+SELECT pg_get_constraintdef(oid), pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conname = 'upper_case' => CHECK (((VALUE)::text = upper((VALUE)::text)))|((VALUE)::text = upper((VALUE)::text))
+SELECT typdefault, pg_get_expr(typdefaultbin, 0) FROM pg_type WHERE typname = 'code' => 'a'::character varying|'a'::character varying
+## indexes and keys
+CREATE TYPE mood AS ENUM ('sad', 'ok') => ok
+CREATE TABLE t (id serial PRIMARY KEY, i int, l bigint, n numeric(8, 2), r real, f float8, s text, v varchar(10), c char(3), b boolean, d date, ts timestamp, tz timestamptz, j jsonb, a int[], "user" text, m mood) => ok
+CREATE UNIQUE INDEX x ON t (lower(v), (i + 1) DESC, "user" text_pattern_ops, (j ->> 'a'), (s::int)) INCLUDE (l) WHERE v IN ('a', 'b') AND b => ok
+SELECT pg_get_indexdef('x'::regclass), pg_get_indexdef('x'::regclass, 0, true) => CREATE UNIQUE INDEX x ON public.t USING btree (lower((v)::text), ((i + 1)) DESC, "user" text_pattern_ops, ((j ->> 'a'::text)), ((s)::integer)) INCLUDE (l) WHERE (((v)::text = ANY ((ARRAY['a'::character varying, 'b'::character varying])::text[])) AND b)|CREATE UNIQUE INDEX x ON t USING btree (lower(v::text), (i + 1) DESC, "user" text_pattern_ops, (j ->> 'a'::text), (s::integer)) INCLUDE (l) WHERE (v::text = ANY (ARRAY['a'::character varying, 'b'::character varying]::text[])) AND b
+SELECT pg_get_indexdef('x'::regclass, n, false), pg_get_indexdef('x'::regclass, n, true) FROM generate_series(1, 6) n => lower((v)::text)|lower(v::text); ((i + 1))|(i + 1); "user"|"user"; ((j ->> 'a'::text))|(j ->> 'a'::text); ((s)::integer)|(s::integer); l|l
+SELECT pg_get_expr(indexprs, indrelid), pg_get_expr(indpred, indrelid, true) FROM pg_index WHERE indexrelid = 'x'::regclass => lower((v)::text), (i + 1), (j ->> 'a'::text), (s)::integer|(v::text = ANY (ARRAY['a'::character varying, 'b'::character varying]::text[])) AND b
+CREATE TABLE "order" ("position" int CONSTRAINT up REFERENCES t ON DELETE CASCADE, "time" time, CONSTRAINT one UNIQUE ("time")) => ok
+SET search_path = '' => ok
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname IN ('up', 'one') ORDER BY 1 => FOREIGN KEY ("position") REFERENCES public.t(id) ON DELETE CASCADE; UNIQUE ("time")
+## views
+CREATE TYPE mood AS ENUM ('sad', 'ok') => ok
+CREATE TABLE t (id serial PRIMARY KEY, i int, l bigint, n numeric(8, 2), r real, f float8, s text, v varchar(10), c char(3), b boolean, d date, ts timestamp, tz timestamptz, j jsonb, a int[], "user" text, m mood) => ok
+CREATE TABLE u (id int, t_id int, name varchar(20)) => ok
+CREATE VIEW v0 AS SELECT * FROM u WHERE name = 'a' ORDER BY 2 DESC LIMIT 3 OFFSET 1 => ok
+SELECT translate(pg_get_viewdef('v0'::regclass), E'\n', '~') => ' SELECT id,~    t_id,~    name~   FROM u~  WHERE ((name)::text = 'a'::text)~  ORDER BY t_id DESC~ OFFSET 1~ LIMIT 3;'
+CREATE VIEW v1 AS SELECT t.id, name AS label, count(*), sum(n) FILTER (WHERE b) FROM t JOIN u ON u.t_id = t.id LEFT JOIN u x USING (name) WHERE i > 0 GROUP BY 1, label HAVING count(*) > 1 => ok
+SELECT translate(pg_get_viewdef('v1'::regclass), E'\n', '~') => ' SELECT t.id,~    u.name AS label,~    count(*) AS count,~    sum(t.n) FILTER (WHERE t.b) AS sum~   FROM ((t~     JOIN u ON ((u.t_id = t.id)))~     LEFT JOIN u x USING (name))~  WHERE (t.i > 0)~  GROUP BY t.id, u.name~ HAVING (count(*) > 1);'
+CREATE VIEW v2 AS SELECT 1 AS one, 'a' AS letter UNION ALL SELECT id, NULL FROM u EXCEPT SELECT i, s FROM t ORDER BY letter => ok
+SELECT translate(pg_get_viewdef('v2'::regclass), E'\n', '~') => (~         SELECT 1 AS one,~            'a'::text AS letter~        UNION ALL~         SELECT u.id AS one,~            NULL::text AS letter~           FROM u~) EXCEPT~ SELECT t.i AS one,~    t.s AS letter~   FROM t~  ORDER BY 2;
+CREATE VIEW v3 AS WITH w AS (SELECT id FROM u) SELECT id, (SELECT max(i) FROM t WHERE t.id = w.id) FROM w WHERE EXISTS (SELECT 1 FROM u WHERE u.id = w.id) AND id NOT IN (SELECT id FROM u) => ok
+SELECT translate(pg_get_viewdef('v3'::regclass), E'\n', '~') => ' WITH w AS (~         SELECT u.id~           FROM u~        )~ SELECT id,~    ( SELECT max(t.i) AS max~           FROM t~          WHERE (t.id = w.id)) AS max~   FROM w~  WHERE ((EXISTS ( SELECT 1~           FROM u~          WHERE (u.id = w.id))) AND (NOT (id IN ( SELECT u.id~           FROM u))));'
+CREATE VIEW v4 AS WITH RECURSIVE r(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM r WHERE n < 3) SELECT n FROM r => ok
+SELECT translate(pg_get_viewdef('v4'::regclass), E'\n', '~') => ' WITH RECURSIVE r(n) AS (~         VALUES (1)~        UNION ALL~         SELECT (r_1.n + 1)~           FROM r r_1~          WHERE (r_1.n < 3)~        )~ SELECT n~   FROM r;'
+CREATE VIEW v5 AS SELECT DISTINCT ON (lower(s)) s, CASE WHEN b THEN 'y' ELSE v END AS v, rank() OVER (PARTITION BY i ORDER BY d DESC NULLS LAST), sum(i) OVER w FROM t WINDOW w AS (ORDER BY id ROWS BETWEEN 1 PRECEDING AND CURRENT ROW) ORDER BY lower(s) => ok
+SELECT translate(pg_get_viewdef('v5'::regclass), E'\n', '~') => ' SELECT DISTINCT ON ((lower(s))) s,~        CASE~            WHEN b THEN 'y'::character varying~            ELSE v~        END AS v,~    rank() OVER (PARTITION BY i ORDER BY d DESC NULLS LAST) AS rank,~    sum(i) OVER w AS sum~   FROM t~  WINDOW w AS (ORDER BY id ROWS BETWEEN 1 PRECEDING AND CURRENT ROW)~  ORDER BY (lower(s));'
+CREATE VIEW v6 AS SELECT q.id, e, g.k FROM (SELECT id, a FROM t) q, unnest(q.a) e CROSS JOIN generate_series(1, 2) g(k) => ok
+SELECT translate(pg_get_viewdef('v6'::regclass), E'\n', '~') => ' SELECT q.id,~    e.e,~    g.k~   FROM ( SELECT t.id,~            t.a~           FROM t) q,~    (LATERAL unnest(q.a) e(e)~     CROSS JOIN generate_series(1, 2) g(k));'
+CREATE VIEW v7 AS SELECT i, string_agg(v, ',' ORDER BY v), percentile_cont(0.5) WITHIN GROUP (ORDER BY f), json_build_object('a', i) FROM t GROUP BY ROLLUP (i) => ok
+SELECT translate(pg_get_viewdef('v7'::regclass), E'\n', '~') => ' SELECT i,~    string_agg((v)::text, ','::text ORDER BY (v)::text) AS string_agg,~    percentile_cont((0.5)::double precision) WITHIN GROUP (ORDER BY f) AS percentile_cont,~    json_build_object('a', i) AS json_build_object~   FROM t~  GROUP BY ROLLUP(i);'
+CREATE VIEW v8 AS SELECT name AS id FROM u ORDER BY u.id => ok
+SELECT translate(pg_get_viewdef('v8'::regclass), E'\n', '~') => ' SELECT name AS id~   FROM u~  ORDER BY u.id;'
+CREATE VIEW v9 AS SELECT row_to_json(u), ARRAY(SELECT id FROM u), m = 'ok' AS fine FROM u, t => ok
+SELECT translate(pg_get_viewdef('v9'::regclass), E'\n', '~') => ' SELECT row_to_json(u.*) AS row_to_json,~    ARRAY( SELECT u_1.id~           FROM u u_1) AS "array",~    (t.m = 'ok'::mood) AS fine~   FROM u,~    t;'
+SELECT translate(pg_get_viewdef('v1'::regclass, true), E'\n', '~') => ' SELECT t.id,~    u.name AS label,~    count(*) AS count,~    sum(t.n) FILTER (WHERE t.b) AS sum~   FROM t~     JOIN u ON u.t_id = t.id~     LEFT JOIN u x USING (name)~  WHERE t.i > 0~  GROUP BY t.id, u.name~ HAVING count(*) > 1;'
+SELECT translate(pg_get_viewdef('v3'::regclass, true), E'\n', '~') => ' WITH w AS (~         SELECT u.id~           FROM u~        )~ SELECT id,~    ( SELECT max(t.i) AS max~           FROM t~          WHERE t.id = w.id) AS max~   FROM w~  WHERE (EXISTS ( SELECT 1~           FROM u~          WHERE u.id = w.id)) AND NOT (id IN ( SELECT u.id~           FROM u));'
+ALTER TABLE u RENAME TO w2 => ok
+ALTER TABLE w2 RENAME t_id TO parent => ok
+ALTER VIEW v0 RENAME name TO title => ok
+SET search_path = '' => ok
+SELECT translate(pg_get_viewdef('public.v0'::regclass), E'\n', '~') => ' SELECT id,~    parent AS t_id,~    name AS title~   FROM public.w2~  WHERE ((name)::text = 'a'::text)~  ORDER BY parent DESC~ OFFSET 1~ LIMIT 3;'
+SELECT translate(pg_get_viewdef('public.v9'::regclass), E'\n', '~') => ' SELECT row_to_json(w2.*) AS row_to_json,~    ARRAY( SELECT w2_1.id~           FROM public.w2 w2_1) AS "array",~    (t.m = 'ok'::public.mood) AS fine~   FROM public.w2,~    public.t;'
