@@ -106,6 +106,9 @@ public record Entry(
     if (kind().isRelation() || kind() == EntryKind.SCHEMA) {
       names.add(new Catalog.Key(namespace, false, name()));
     }
+    if (kind() == EntryKind.COLLATION) {
+      names.add(UserCollation.key(namespace, name()));
+    }
     if (kind() == EntryKind.EXTENSION) {
       names.add(InstalledExtension.key(name()));
     }

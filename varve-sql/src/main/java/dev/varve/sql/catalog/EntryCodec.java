@@ -104,6 +104,8 @@ public final class EntryCodec {
       case DatabaseSettings settings -> settings.write(out);
       case Role role -> role.write(out);
       case Sequence sequence -> sequence.write(out);
+      case UserCollation user ->
+          out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
       case InstalledExtension extension -> out.number(1, extension.id()).text(2, extension.name());
       case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
       case View view ->
@@ -147,6 +149,7 @@ public final class EntryCodec {
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
       case SEQUENCE -> Sequence.read(in);
+      case COLLATION -> new UserCollation(in.record(1, UserCollation::read), in.text(2));
       case EXTENSION -> new InstalledExtension(in.integer(1), in.text(2));
       case SCHEMA -> new Namespace(in.integer(1), in.text(2));
       case VIEW ->

@@ -13,6 +13,7 @@ public enum EntryKind {
   COMPOSITE,
   DOMAIN,
   EXTENSION,
+  COLLATION,
   DATABASE,
   ROLE;
 

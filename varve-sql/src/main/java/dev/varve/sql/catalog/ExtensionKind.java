@@ -75,6 +75,14 @@ public enum ExtensionKind {
     };
   }
 
+  /// Returns the schema in which a built-in type is listed: that of its extension if that is
+  /// installed, and otherwise `pg_catalog`.
+  public static Namespace schemaOf(Schema schema, SqlType type) {
+    ExtensionKind kind = of(type);
+    Entry entry = kind == null ? null : kind.find(schema.catalog());
+    return entry == null ? Namespace.PG_CATALOG : schema.namespace(entry);
+  }
+
   /// Returns the name in SQL.
   public String sqlName() {
     return sqlName;

@@ -61,6 +61,7 @@ public final class Oids {
   public static @Nullable String catalogOf(EntryKind kind) {
     return switch (kind) {
       case SCHEMA -> "pg_namespace";
+      case COLLATION -> "pg_collation";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, COMPOSITE, DOMAIN -> "pg_type";
       default -> null;

@@ -1,5 +1,6 @@
 package dev.varve.sql.catalog;
 
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.SqlType;
@@ -113,6 +114,9 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
     DomainType domain = type.domain();
     if (domain != null) {
       return new PgType(domain.oid(), domain.name(), type.definition().identity().length(), type);
+    }
+    if (CollatedType.plain(type) != type) {
+      return of(CollatedType.plain(type));
     }
     PgType known = find(type.definition().oid(type));
     return known != null && known.type.isSame(type)

@@ -2,6 +2,8 @@ package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.type.CollatedType;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -173,9 +175,10 @@ public final class TaggedRecord {
 
     /// Writes a type.
     public Writer type(int tag, SqlType type) {
+      Collation collation = CollatedType.plain(type) == type ? null : Collation.of(type);
       return record(
           tag,
-          type,
+          CollatedType.plain(type),
           (out, t) -> {
             SqlType named =
                 t.domain() == null && t.isArray() && !(t.definition() instanceof NumberListType)
@@ -186,7 +189,8 @@ public final class TaggedRecord {
                 .number(2, t.precision())
                 .number(3, t.scale())
                 .number(4, hasKind ? 0 : PgType.of(named).oid())
-                .flag(5, named != t);
+                .flag(5, named != t)
+                .record(6, collation, UserCollation::write);
           });
     }
   }
@@ -340,6 +344,8 @@ public final class TaggedRecord {
             }
             SqlType modified = named.with(in.integer(2), in.integer(3));
             named = named.domain() == null ? modified : named;
+            Collation collation = in.optionalRecord(6, UserCollation::read);
+            named = collation == null ? named : collation.apply(named);
             return in.flag(5) ? named.array() : named;
           });
     }

@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.RowType;
@@ -107,8 +108,12 @@ public final class UserTypes {
   }
 
   /// Returns what a column of a type depends on.
-  static List<Dependency> dependencies(SqlType type) {
+  public static List<Dependency> dependencies(SqlType type) {
     int id = id(type);
+    Collation collation = id == 0 ? Collation.of(type) : null;
+    if (collation != null && collation.id() != 0) {
+      return List.of(Dependency.on(collation.id()));
+    }
     return id == 0 ? List.of() : List.of(Dependency.onType(id));
   }
 
@@ -144,6 +149,13 @@ public final class UserTypes {
 
   /// Resolves a type's name, given the entry that it means, if any.
   public static SqlType resolve(Schema schema, TypeName name, @Nullable Entry entry) {
+    SqlType type = withoutCollation(schema, name, entry);
+    return name.collation() == null
+        ? type
+        : UserCollation.resolve(schema, name.collation()).apply(type);
+  }
+
+  private static SqlType withoutCollation(Schema schema, TypeName name, @Nullable Entry entry) {
     if (entry == null && name.schema() != null) {
       SqlType builtIn = Types.find(name.name());
       ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);

@@ -32,6 +32,7 @@ record CatalogExecutor(DdlContext ddl) {
       }
       case CatalogCommand.Refresh refresh -> new QueryTables(ddl).refresh(refresh);
       case CatalogCommand.CreateSchema create -> createSchema(create);
+      case CatalogCommand.CreateCollation create -> new Collations(ddl).create(create);
       case CatalogCommand.CreateExtension create -> new Extensions(ddl).create(create);
       case CatalogCommand.AlterExtension alter -> new Extensions(ddl).alter(alter);
       case CatalogCommand.DropExtension drop -> new Extensions(ddl).drop(drop);

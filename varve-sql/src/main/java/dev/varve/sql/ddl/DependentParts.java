@@ -27,7 +27,8 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   /// Returns whether an entry loses only some of its parts with another.
   static boolean canOutlive(Entry dependent, Entry target) {
     return dependent.definition() instanceof Domain domain
-        ? UserTypes.id(domain.base()) != target.id() && target.kind() != EntryKind.EXTENSION
+        ? UserTypes.dependencies(domain.base()).stream().noneMatch(each -> each.on() == target.id())
+            && target.kind() != EntryKind.EXTENSION
         : dependent.kind() == EntryKind.TABLE || dependent.kind() == EntryKind.COMPOSITE;
   }
 
@@ -40,7 +41,8 @@ record DependentParts(DdlContext ddl, int id, Set<Integer> doomed) {
   }
 
   private boolean goes(Column column) {
-    return doomed.contains(UserTypes.id(column.type()))
+    return UserTypes.dependencies(column.type()).stream()
+            .anyMatch(each -> doomed.contains(each.on()))
         || doomed.contains(Extensions.providing(ddl.schema(), column.type()))
         || names(column.generatedSql());
   }

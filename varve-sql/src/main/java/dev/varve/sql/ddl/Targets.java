@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
@@ -31,7 +32,12 @@ record Targets(DdlContext ddl) {
     String noun = kind.sql().toLowerCase(Locale.ROOT);
     boolean type = kind == Ddl.ObjectKind.TYPE || kind == Ddl.ObjectKind.DOMAIN;
     Schema schema = ddl.schema();
-    Entry entry = kind == Ddl.ObjectKind.SCHEMA ? schema(name) : schema.findOccupant(type, name);
+    Entry entry =
+        switch (kind) {
+          case SCHEMA -> schema(name);
+          case COLLATION -> UserCollation.find(schema, name);
+          default -> schema.findOccupant(type, name);
+        };
     if (entry == null && ifExists) {
       ddl.skipMissing(noun, name);
       return null;
@@ -48,7 +54,9 @@ record Targets(DdlContext ddl) {
       throw error(
           kind == Ddl.ObjectKind.SCHEMA
               ? SqlState.INVALID_SCHEMA_NAME
-              : type ? SqlState.UNDEFINED_OBJECT : SqlState.UNDEFINED_TABLE,
+              : type || kind == Ddl.ObjectKind.COLLATION
+                  ? SqlState.UNDEFINED_OBJECT
+                  : SqlState.UNDEFINED_TABLE,
           noun,
           name,
           "does not exist" + Names.suggest(name.text(), known));

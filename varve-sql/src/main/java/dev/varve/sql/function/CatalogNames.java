@@ -6,6 +6,7 @@ import static dev.varve.sql.type.ObjectIdType.REGROLE;
 import static dev.varve.sql.type.ObjectIdType.REGTYPE;
 
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
@@ -114,7 +115,9 @@ public record CatalogNames(Schema schema) implements ObjectNames {
   public @Nullable String typeName(long oid, long modifier) {
     PgType builtIn = PgType.find(oid);
     if (builtIn != null) {
-      return builtIn.format(modifier);
+      Namespace home = ExtensionKind.schemaOf(schema, builtIn.type());
+      boolean visible = home.isSystem() || schema.searchedSchemas(true).contains(home);
+      return (visible ? "" : Parser.quote(home.name()) + ".") + builtIn.format(modifier);
     }
     if (PgType.PSEUDO.containsKey(oid)) {
       return oid == PgType.ANY ? "\"any\"" : PgType.PSEUDO.get(oid);

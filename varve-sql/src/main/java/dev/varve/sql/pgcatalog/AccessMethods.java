@@ -1,7 +1,6 @@
 package dev.varve.sql.pgcatalog;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Index;
 import java.util.Map;
@@ -26,15 +25,19 @@ final class AccessMethods {
               Map.entry("vector", 9902L),
               Map.entry("spatial", 9903L),
               Map.entry("geographic", 9904L),
-              Map.entry("other", 9905L)));
+              Map.entry("other", 9905L),
+              Map.entry("hnsw", 9906L),
+              Map.entry("ivfflat", 9907L)));
 
   private AccessMethods() {}
 
   /// The kinds that an application registers share the method `other`.
   static long oid(Index index) {
-    return INDEX_METHODS.getOrDefault(
-        requireNonNullElse(index.shape().method(), index.kind()),
-        requireNonNull(INDEX_METHODS.get("other")));
+    return oid(index.method());
+  }
+
+  static long oid(String method) {
+    return INDEX_METHODS.getOrDefault(method, requireNonNull(INDEX_METHODS.get("other")));
   }
 
   static void rows(Rows rows) {

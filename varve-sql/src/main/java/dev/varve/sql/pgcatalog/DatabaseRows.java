@@ -2,17 +2,14 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
-import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Zone;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The rows that describe the database as a whole.
 final class DatabaseRows {
@@ -42,14 +39,7 @@ final class DatabaseRows {
         "pg_tablespace",
         rows ->
             rows.add("oid spcname spcowner", DEFAULT_TABLESPACE, "pg_default", PgRoles.DEFAULT));
-    catalog.fixed(
-        "pg_collation",
-        rows -> {
-          collation(rows, TypeTraits.DEFAULT_COLLATION, "default", "d", null);
-          collation(rows, TypeTraits.C_COLLATION, "C", "c", "C");
-          collation(rows, 951, "POSIX", "c", "POSIX");
-          collation(rows, 962, "ucs_basic", "b", null).set("colllocale", "C");
-        });
+
     catalog.live(
         "pg_shdescription",
         rows -> {
@@ -71,19 +61,6 @@ final class DatabaseRows {
                 .showAll()
                 .forEach((name, value) -> rows.add("name setting", name, value)));
     catalog.live("pg_timezone_names", DatabaseRows::zones);
-  }
-
-  private static SystemRow collation(
-      Rows rows, long oid, String name, String provider, @Nullable String locale) {
-    return rows.add(
-        "oid collname collnamespace collowner collprovider collcollate collctype",
-        oid,
-        name,
-        Oids.of(Namespace.PG_CATALOG.id()),
-        PgRoles.DEFAULT,
-        provider,
-        locale,
-        locale);
   }
 
   private static void zones(Rows rows) {

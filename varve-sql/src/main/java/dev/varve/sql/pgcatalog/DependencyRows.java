@@ -18,6 +18,7 @@ import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -220,6 +221,10 @@ final class DependencyRows {
   }
 
   private void onType(Address object, SqlType type) {
+    Collation collation = UserTypes.id(type) == 0 ? Collation.of(type) : null;
+    if (collation != null && collation.id() != 0) {
+      on(object, Dependency.on(collation.id()), NORMAL);
+    }
     if (UserTypes.id(type) != 0) {
       add(object, new Address("pg_type", PgType.of(type).oid()), NORMAL);
     }

@@ -40,6 +40,8 @@ public final class SystemCatalog implements SystemRows {
     ConstraintRows.addTo(this);
     IndexRows.addTo(this);
     TypeRows.addTo(this);
+    CollationRows.addTo(this);
+    ExtensionRows.addTo(this);
     DependencyRows.addTo(this);
     FunctionRows.addTo(this, functions);
     DatabaseRows.addTo(this);

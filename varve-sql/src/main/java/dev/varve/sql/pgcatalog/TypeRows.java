@@ -3,6 +3,7 @@ package dev.varve.sql.pgcatalog;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Enumeration;
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
@@ -25,10 +26,19 @@ final class TypeRows {
   private static final Set<String> PREFERRED =
       Set.of("bool", "text", "oid", "float8", "inet", "timestamptz", "interval", "varbit");
 
+  /// The types whose schema is that of their extension, once it is installed.
+  static final List<PgType> OF_EXTENSIONS =
+      PgType.values().stream().filter(pg -> ExtensionKind.of(pg.type()) != null).toList();
+
   private TypeRows() {}
 
   static void addTo(SystemCatalog catalog) {
     catalog.fixed("pg_type", TypeRows::builtIn);
+    catalog.live(
+        "pg_type",
+        rows ->
+            OF_EXTENSIONS.forEach(
+                pg -> builtIn(rows, pg, ExtensionKind.schemaOf(rows.schema(), pg.type()))));
     catalog.perEntry("pg_type", TypeRows::defined);
     catalog.perEntry("pg_enum", TypeRows::labels);
     catalog.fixed("pg_cast", TypeRows::casts);
@@ -36,14 +46,9 @@ final class TypeRows {
 
   private static void builtIn(Rows rows) {
     long schema = Oids.of(Namespace.PG_CATALOG.id());
-    for (PgType pg : PgType.values()) {
-      SqlType type = pg.declared();
-      boolean pseudo = UserTypes.anyPart(type, part -> part.isSame(RowType.RECORD));
-      add(rows, pg, type, schema, PgRoles.DEFAULT, pg.functionPrefix())
-          .set("typtype", pseudo ? "p" : "b")
-          .set("typispreferred", PREFERRED.contains(pg.typeName()))
-          .set("typarray", type.isArray() ? 0 : type.definition().arrayOid(type));
-    }
+    PgType.values().stream()
+        .filter(pg -> !OF_EXTENSIONS.contains(pg))
+        .forEach(pg -> builtIn(rows, pg, Namespace.PG_CATALOG));
     PgType.PSEUDO.forEach(
         (oid, name) ->
             rows.add(
@@ -57,6 +62,15 @@ final class TypeRows {
                 "p",
                 name.equals("unknown") ? "X" : "P",
                 "p"));
+  }
+
+  private static void builtIn(Rows rows, PgType pg, Namespace schema) {
+    SqlType type = pg.declared();
+    boolean pseudo = UserTypes.anyPart(type, part -> part.isSame(RowType.RECORD));
+    add(rows, pg, type, Oids.of(schema.id()), PgRoles.DEFAULT, pg.functionPrefix())
+        .set("typtype", pseudo ? "p" : "b")
+        .set("typispreferred", PREFERRED.contains(pg.typeName()))
+        .set("typarray", type.isArray() ? 0 : type.definition().arrayOid(type));
   }
 
   private static void defined(Rows rows, Entry entry) {

@@ -1,5 +1,9 @@
 package dev.varve.sql.pgcatalog;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.UserCollation;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.NumberListType;
@@ -12,8 +16,7 @@ import dev.varve.sql.type.SqlType;
 /// `pg_dump` only compare them.
 record TypeTraits(
     String category, boolean byValue, String alignment, String storage, long collation) {
-  static final long DEFAULT_COLLATION = 100;
-  static final long C_COLLATION = 950;
+  private static final long C_COLLATION = 950;
 
   static TypeTraits of(SqlType type) {
     int length = type.definition().identity().length();
@@ -32,7 +35,9 @@ record TypeTraits(
         length > 0 || list
             ? "p"
             : type.kind() == SqlType.Kind.DECIMAL || category.equals("I") ? "m" : "x",
-        type.isSame(NameType.NAME) ? C_COLLATION : text ? DEFAULT_COLLATION : 0);
+        type.isSame(NameType.NAME)
+            ? C_COLLATION
+            : text ? UserCollation.oid(requireNonNull(Collation.of(type))) : 0);
   }
 
   private static String alignment(SqlType type, int length) {

@@ -128,8 +128,7 @@ final class AlterTableParser {
   private Ddl.Change alterColumn(Name column) {
     if (in.at("type") || in.accept("set", "data")) {
       in.expect("type");
-      TypeName type = exprs.type();
-      tables.collation();
+      TypeName type = new CollationParser(in).collated(exprs.type());
       return new Ddl.SetType(
           column, type, in.accept("using") ? in.source(exprs::expression) : null);
     }

@@ -62,6 +62,16 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// `CREATE COLLATION`, as a copy of another or from options.
+  record CreateCollation(
+      Name name, boolean ifNotExists, @Nullable Name source, Map<String, String> options)
+      implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "CREATE COLLATION";
+    }
+  }
+
   /// `CREATE EXTENSION`.
   record CreateExtension(
       Name name, boolean ifNotExists, @Nullable Name schema, @Nullable String version)

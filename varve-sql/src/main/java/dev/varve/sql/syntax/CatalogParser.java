@@ -19,7 +19,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
   private static final Set<String> ABSENT =
       Tokens.words(
           """
-          aggregate cast collation conversion database foreign function language operator
+          aggregate cast conversion database foreign function language operator
           policy procedure publication role routine rule server statistics subscription tablespace
           trigger user\
           """);
@@ -62,6 +62,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     in.expect("create");
     if (in.accept("schema")) {
       return new Ddl.OfCatalog(createSchema());
+    }
+    if (in.accept("collation")) {
+      return new Ddl.OfCatalog(new CollationParser(in).create(queries));
     }
     if (in.at("type") || in.at("domain")) {
       return new Ddl.OfCatalog(new UserTypeParser(in, queries.exprs).create());
@@ -188,6 +191,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     int end = afterName(only ? start + 1 : start);
     String action = in.peek(end).text() + " " + in.peek(end + 1).text();
     boolean single = in.peek(end + 2).kind() == Token.Kind.END || in.peek(end + 2).is(";");
+    if (kind == ObjectKind.COLLATION && !action.equals("owner to")) {
+      throw in.unsupported("changing a collation");
+    }
     boolean type = kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN;
     boolean common =
         (type && action.equals("rename to"))

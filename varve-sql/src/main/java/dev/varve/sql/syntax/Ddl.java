@@ -167,6 +167,7 @@ public sealed interface Ddl extends Statement {
     MATERIALIZED_VIEW,
     SEQUENCE,
     EXTENSION,
+    COLLATION,
     TYPE,
     DOMAIN;
 

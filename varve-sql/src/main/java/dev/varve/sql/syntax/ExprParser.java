@@ -44,6 +44,7 @@ final class ExprParser {
               + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~");
 
   private final Tokens in;
+  private boolean inDefault;
   private final QueryParser queries;
   final CallParser calls;
   final CompositeParser composites;
@@ -60,8 +61,21 @@ final class ExprParser {
     return expression(OTHER);
   }
 
+  /// Parses a default, after which `COLLATE` belongs to the column.
+  Expr defaultValue() {
+    return expression(OTHER, true);
+  }
+
   Expr expression() {
-    return expression(OR);
+    return expression(OR, false);
+  }
+
+  private Expr expression(int minimum, boolean isDefault) {
+    boolean outer = inDefault;
+    inDefault = isDefault;
+    Expr value = expression(minimum);
+    inDefault = outer;
+    return value;
   }
 
   private Expr expression(int minimum) {
@@ -111,7 +125,8 @@ final class ExprParser {
               : 0;
       case "overlaps" -> in.peek(ahead + 1).is("(") ? ZONE : 0;
       case "::" -> CAST;
-      case "collate" -> in.isName(ahead + 1) || in.peek(ahead + 1).is("default") ? CAST : 0;
+      case "collate" ->
+          !inDefault && (in.isName(ahead + 1) || in.peek(ahead + 1).is("default")) ? CAST : 0;
       default -> token.kind() == Kind.SYMBOL && OPERATORS.contains(token.text()) ? OTHER : 0;
     };
   }
@@ -165,7 +180,10 @@ final class ExprParser {
         in.expect("time", "zone");
         yield new Expr.Call("timezone", List.of(expression(CAST), left), at);
       }
-      case CAST -> operator.equals("collate") ? collate(left) : new Expr.Cast(left, type(), at);
+      case CAST ->
+          operator.equals("collate")
+              ? new CollationParser(in).collate(left)
+              : new Expr.Cast(left, type(), at);
       default ->
           composites.atQuantifier()
               ? quantified(left, operator, at)
@@ -175,16 +193,6 @@ final class ExprParser {
 
   private Expr quantified(Expr left, String operator, int at) {
     return composites.quantified(left, operator, in.next().is("all"), at);
-  }
-
-  /// Accepts the names of the only collation, which orders by code point.
-  private Expr collate(Expr text) {
-    in.accept("pg_catalog", ".");
-    if (!in.peek().text().matches("default|C|POSIX|ucs_basic")) {
-      throw in.unsupported("a collation other than \"C\"");
-    }
-    in.next();
-    return text;
   }
 
   private Expr is(Expr left, int at) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.syntax;
 
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.SqlException;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,17 @@ final class IndexParser {
         && Parser.parseExpression(expression.text()) instanceof Expr.ColumnName) {
       expression = null;
     }
-    tables.collation();
+    if (in.accept("collate")) {
+      Name collation = new CollationParser(in).name();
+      if (!Collation.BY_CODE_POINT.containsKey(collation.text())) {
+        String value =
+            expression == null ? Parser.quote(name.text()) : "(" + expression.text() + ")";
+        String schema = collation.schema() == null ? "" : Parser.quote(collation.schema()) + ".";
+        expression =
+            new Ddl.Source(
+                value + " COLLATE " + schema + Parser.quote(collation.text()), name.position());
+      }
+    }
     Name operatorClass = null;
     if (in.atName() && !in.at("nulls")) {
       operatorClass = in.tableName();

@@ -25,9 +25,6 @@ final class TableParser {
           "comments compression constraints defaults generated identity indexes statistics"
               + " storage");
 
-  /// The collations that order text by code point, as Varve does.
-  private static final Set<String> COLLATIONS = Tokens.words("C POSIX default ucs_basic");
-
   final ConstraintParser constraints;
   private final Tokens in;
 
@@ -184,19 +181,6 @@ final class TableParser {
     options.put(name, bare ? "true" : in.optionValue());
   }
 
-  /// Accepts `COLLATE` with a collation that changes nothing.
-  boolean collation() {
-    if (!in.accept("collate")) {
-      return false;
-    }
-    in.accept("pg_catalog", ".");
-    if (!COLLATIONS.contains(in.peek().text())) {
-      throw in.unsupported("a collation other than \"C\"");
-    }
-    in.next();
-    return true;
-  }
-
   /// Accepts `STORAGE` and `COMPRESSION`, which are hints.
   boolean storageHint() {
     if (in.accept("storage")) {
@@ -231,7 +215,7 @@ final class TableParser {
     while (true) {
       Name constraint = in.accept("constraint") ? in.name() : null;
       if (in.accept("default")) {
-        defaultValue = in.source(exprs::operand);
+        defaultValue = in.source(exprs::defaultValue);
       } else if (in.acceptAny("auto_increment", "autoincrement")) {
         generator =
             only(generator, new Ddl.AutoIncrement(in.accept("=") ? in.integer(Long.MAX_VALUE) : 1));
@@ -239,7 +223,9 @@ final class TableParser {
         generator = only(generator, generated());
       } else if (constraints.atColumnConstraint()) {
         keys.add(constraints.constraint(constraint, name));
-      } else if (!in.accept("null") && !collation() && !storageHint()) {
+      } else if (in.at("collate")) {
+        type = new CollationParser(in).collated(type);
+      } else if (!in.accept("null") && !storageHint()) {
         if (constraint != null) {
           throw in.expected("a constraint");
         }

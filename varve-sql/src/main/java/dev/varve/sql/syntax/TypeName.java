@@ -11,7 +11,18 @@ import org.jspecify.annotations.Nullable;
 /// @param schema null if the name has none, or if that is `pg_catalog`
 /// @param array whether brackets or `ARRAY` follow
 public record TypeName(
-    @Nullable String schema, String name, List<Integer> arguments, boolean array, int position) {
+    @Nullable String schema,
+    String name,
+    List<Integer> arguments,
+    boolean array,
+    int position,
+    @Nullable Name collation) {
+  /// Creates a name without `COLLATE`.
+  public TypeName(
+      @Nullable String schema, String name, List<Integer> arguments, boolean array, int position) {
+    this(schema, name, arguments, array, position, null);
+  }
+
   /// Creates the name of a built-in type that is no array.
   public TypeName(String name, List<Integer> arguments, int position) {
     this(null, name, arguments, false, position);

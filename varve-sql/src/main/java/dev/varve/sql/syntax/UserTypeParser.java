@@ -42,14 +42,7 @@ record UserTypeParser(Tokens in, ExprParser exprs) {
   }
 
   private TypeName collated(TypeName type) {
-    if (in.accept("collate")) {
-      in.accept("pg_catalog", ".");
-      if (!in.peek().text().matches("default|C|POSIX|ucs_basic")) {
-        throw in.unsupported("a collation other than \"C\"");
-      }
-      in.next();
-    }
-    return type;
+    return new CollationParser(in).collated(type);
   }
 
   private TypeCommand domain() {

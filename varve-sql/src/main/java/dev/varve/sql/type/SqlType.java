@@ -255,7 +255,10 @@ public record SqlType(
       Kind wider = a.kind.compareTo(b.kind) > 0 ? a.kind : b.kind;
       return wider == Kind.REAL ? DOUBLE : of(wider);
     }
-    SqlType third = a.definition.commonWith(b);
+    SqlType third =
+        b.definition instanceof CollatedType
+            ? b.definition.commonWith(a)
+            : a.definition.commonWith(b);
     if (third != null) {
       return third;
     }
@@ -286,7 +289,8 @@ public record SqlType(
     return kind == Kind.TEXT
         || definition instanceof CharType
         || definition instanceof NameType
-        || definition instanceof CitextType;
+        || definition instanceof CitextType
+        || definition instanceof CollatedType;
   }
 
   /// Returns whether this is `json` or `jsonb`.

@@ -60,3 +60,14 @@ SELECT 'ANN@x'::address = 'ann@X' => t
 DROP EXTENSION citext CASCADE => ok
 SELECT * FROM accounts ORDER BY id => 1; 2; 3
 SELECT 'a@'::address => error 42704
+
+## The catalog
+CREATE SCHEMA addons => ok
+CREATE EXTENSION citext SCHEMA addons => ok
+CREATE EXTENSION pgcrypto => ok
+SELECT extname, extnamespace::regnamespace, extrelocatable, obj_description(oid, 'pg_extension') FROM pg_extension ORDER BY 1 => citext|addons|t|data type for case-insensitive character strings; pgcrypto|public|t|cryptographic functions; plpgsql|pg_catalog|f|PL/pgSQL procedural language
+SELECT name, installed_version IS NULL FROM pg_available_extensions WHERE name IN ('citext', 'uuid-ossp') ORDER BY 1 => citext|f; uuid-ossp|t
+SELECT typname, typnamespace::regnamespace, format_type(oid, NULL), typcategory FROM pg_type WHERE typname IN ('citext', '_citext') ORDER BY 1 => _citext|addons|addons.citext[]|A; citext|addons|addons.citext|S
+SELECT e.extname FROM pg_depend d JOIN pg_extension e ON e.oid = d.refobjid WHERE d.deptype = 'e' AND d.objid = 'addons.citext'::regtype => citext
+SET search_path = addons => ok
+SELECT format_type(to_regtype('citext'), NULL) => citext

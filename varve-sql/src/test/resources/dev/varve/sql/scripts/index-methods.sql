@@ -9,6 +9,7 @@ CREATE INDEX by_host ON events USING gist (host inet_ops) => ok
 CREATE INDEX by_trie ON events USING spgist (name) => ok
 CREATE INDEX by_tags ON events USING gin (tags, body jsonb_path_ops) WHERE id > 0 => ok
 SELECT pg_get_indexdef('by_host'::regclass), pg_get_indexdef('by_name'::regclass), pg_get_indexdef('by_prefix'::regclass) => CREATE INDEX by_host ON public.events USING gist (host inet_ops)|CREATE INDEX by_name ON public.events USING hash (name)|CREATE INDEX by_prefix ON public.events USING btree (name text_pattern_ops DESC)
+SELECT c.relname, a.amname, o.opcname, o.opcdefault FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am a ON a.oid = c.relam JOIN pg_opclass o ON o.oid = ANY (i.indclass) WHERE i.indrelid = 'events'::regclass ORDER BY 1, 3 => by_host|gist|inet_ops|f; by_id|brin|int4_minmax_multi_ops|f; by_name|hash|text_ops|t; by_prefix|btree|text_pattern_ops|f; by_tags|gin|array_ops|t; by_tags|gin|jsonb_path_ops|f; by_time|brin|timestamptz_minmax_ops|t; by_trie|spgist|text_ops|t; events_pkey|btree|int4_ops|t
 SELECT id FROM events WHERE at > '2024-01-15' => 2
 SELECT id FROM events WHERE name = 'a' AND host << '10.0.0.0/16' => 1
 SELECT id FROM events WHERE id > 0 AND tags @> '{}' ORDER BY id => 1; 2

@@ -29,7 +29,8 @@ record Comparisons(Binder binder, Scope scope) {
   Scalar compare(Op op, Expr left, Expr right) {
     boolean leftRow = Composites.is(left, "row");
     if (!leftRow || !(Composites.is(right, "row") || right instanceof Expr.Subquery)) {
-      return test(op, exprs().bind(left), exprs().bind(right));
+      Collating collating = new Collating(binder, scope);
+      return test(op, collating.operand(left, right), collating.operand(right, left));
     }
     List<Scalar> a = elements(left);
     List<Scalar> b =

@@ -99,6 +99,8 @@ final class ExprBinder {
             SessionTime.isClock(e) && !scope.has(e)
                 ? function(e.name(), new ArrayList<>())
                 : column(e);
+        case Expr.Operation e when e.operator().equals("collate") ->
+            new Collating(binder, scope).bind(e);
         case Expr.Operation e -> operation(e.operator(), e.operands());
         case Expr.Parameter e -> binder.parameter(e.index());
         case Expr.Call e -> call(e);
@@ -253,7 +255,12 @@ final class ExprBinder {
               SqlType.TEXT,
               "an operand of LIKE");
     }
-    return Scalars.test(TextOperands.ignoresCase(operands.getFirst()) ? Op.ILIKE : op, texts);
+    return Scalars.test(
+        TextOperands.likeIgnoresCase(operands.getFirst())
+                || TextOperands.likeIgnoresCase(operands.get(1))
+            ? Op.ILIKE
+            : op,
+        texts);
   }
 
   private Scalar signed(String sign, Scalar operand) {
@@ -406,7 +413,8 @@ final class ExprBinder {
           SqlState.UNDEFINED_FUNCTION,
           "function " + Names.quote(name) + " does not exist" + Names.suggest(name, known));
     }
-    return RoundedIntegers.apply(args, operands -> resolved(name, operands));
+    return Collating.derived(
+        RoundedIntegers.apply(args, operands -> resolved(name, operands)), args);
   }
 
   private Scalar resolved(String name, List<Scalar> args) {

@@ -9,12 +9,14 @@ import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
 import dev.varve.sql.catalog.StoredQuery.Form;
 import dev.varve.sql.catalog.StoredQuery.Mention;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
@@ -95,6 +97,19 @@ final class Resolver {
       note(written, Form.TYPE, entry, List.of());
     }
     return UserTypes.resolve(binder.schema(), name, entry);
+  }
+
+  Collation collation(Name name) {
+    Binding binding = binding(true, name);
+    Collation collation =
+        binding != null
+                && binder.schema().entry(binding.id()).definition() instanceof UserCollation bound
+            ? bound.collation()
+            : UserCollation.resolve(schema(), name);
+    if (collation.id() != 0) {
+      note(name, Form.TYPE, binder.schema().entry(collation.id()), List.of());
+    }
+    return collation;
   }
 
   /// Binds a string that is cast to `regclass` or `regtype`, so that a stored text depends on the

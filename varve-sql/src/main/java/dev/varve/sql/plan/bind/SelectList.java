@@ -57,6 +57,8 @@ record SelectList(List<Scalar> values, List<String> names) {
       case Expr.Cast e -> nameOf(withoutCasts(e), e.type().name());
       case Expr.Operation e when e.operator().startsWith("array") -> "array";
       case Expr.Operation e when e.operator().equals("row") -> "row";
+      case Expr.Operation e when e.operator().equals("collate") ->
+          nameOf(e.operands().getFirst(), otherwise);
       case Expr.Operation e when e.operator().equals("path") ->
           e.operands().reversed().stream()
               .filter(step -> Composites.is(step, "field"))

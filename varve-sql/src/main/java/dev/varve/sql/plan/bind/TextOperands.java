@@ -8,6 +8,7 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CitextType;
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.SqlException;
@@ -54,15 +55,16 @@ final class TextOperands {
         : value;
   }
 
-  /// Returns whether patterns match a value regardless of case.
-  static boolean ignoresCase(Scalar value) {
-    return value.type().isSame(CitextType.CITEXT);
+  /// Returns whether an operand makes `LIKE` ignore case.
+  static boolean likeIgnoresCase(Scalar value) {
+    return value.type().isSame(CitextType.CITEXT)
+        || (value.type().definition() instanceof CollatedType type && type.ignoresCase());
   }
 
   /// Starts the flags of a regular expression function on `citext` with `i`.
   static void addCaseFlag(String function, List<Scalar> args, ExprBinder exprs) {
     if (args.isEmpty()
-        || !ignoresCase(args.getFirst())
+        || !args.getFirst().type().isSame(CitextType.CITEXT)
         || !function.matches("regexp_(match|matches|replace|split_to_.*)")) {
       return;
     }

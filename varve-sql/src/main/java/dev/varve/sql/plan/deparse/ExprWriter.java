@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.deparse;
 
 import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -10,6 +11,7 @@ import dev.varve.sql.plan.deparse.Term.Form;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
@@ -196,6 +198,16 @@ final class ExprWriter {
       case "row" ->
           new Term("ROW(" + Term.list(writeAll(operands)) + ")", type(operation), Form.CLOSED);
       case "path" -> path(operation);
+      case "collate" -> {
+        Term value = types.adopt(write(operands.getFirst()), SqlType.TEXT);
+        Collation named = Collation.of(type(operation));
+        String name =
+            named == null || named.isByCodePoint()
+                ? Spelling.name(
+                    Collation.named(word(operands.get(2))) == null ? "C" : word(operands.get(2)))
+                : UserCollation.displayName(types.schema(), named);
+        yield new Term("(" + value.text() + " COLLATE " + name + ")", value.type(), Form.OPERATOR);
+      }
       case "variadic" -> prefixed("VARIADIC ", write(operands.getFirst()));
       case "=>" ->
           prefixed(Spelling.name(word(operands.getFirst())) + " => ", write(operands.get(1)));
