@@ -67,7 +67,7 @@ public final class SystemTable {
     }
   }
 
-  private record Layout(Table table, List<Key> keys, List<@Nullable Object> defaults) {}
+  private record Layout(Table table, List<Key> keys, List<@Nullable Object> defaults, int shown) {}
 
   private final Namespace namespace;
   private final String name;
@@ -149,10 +149,10 @@ public final class SystemTable {
     return layout().table;
   }
 
-  /// Returns the columns without [#TABLE_OID].
+  /// Returns the columns of `*`. The others follow them: those that only older versions of
+  /// PostgreSQL have, and [#TABLE_OID].
   public List<Column> columns() {
-    List<Column> all = table().columns();
-    return view ? all : all.subList(0, all.size() - 1);
+    return table().columns().subList(0, layout().shown);
   }
 
   /// Returns how rows are found by the column at a position.
@@ -177,10 +177,12 @@ public final class SystemTable {
     List<Column> columns = new ArrayList<>();
     List<Key> keys = new ArrayList<>();
     List<@Nullable Object> defaults = new ArrayList<>();
-    String all = view ? columnText : columnText + " " + TABLE_OID + ":oid=" + oid;
+    String all = view ? columnText : columnText + " " + TABLE_OID + ":oid~=" + oid;
+    int shown = 0;
     for (String column : all.split("\\s+", -1)) {
       String[] parts = column.split("[:=]", -1);
-      SqlType type = type(parts[1].replaceAll("[?*^]", ""));
+      SqlType type = type(parts[1].replaceAll("[?*^~]", ""));
+      shown += parts[1].contains("~") ? 0 : 1;
       boolean notNull = !view && !parts[1].contains("?");
       columns.add(new Column(parts[0], type, columns.size()).withNotNull(notNull));
       keys.add(
@@ -197,7 +199,7 @@ public final class SystemTable {
             List.of(),
             List.of(),
             List.of());
-    return new Layout(table, keys, defaults);
+    return new Layout(table, keys, defaults, shown);
   }
 
   private static SqlType type(String name) {

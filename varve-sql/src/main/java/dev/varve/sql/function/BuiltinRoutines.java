@@ -3,6 +3,8 @@ package dev.varve.sql.function;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.TypeRoutines;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
+import dev.varve.sql.type.UnsignedType;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -29,13 +31,27 @@ public final class BuiltinRoutines {
 
   static {
     TypeRoutines.all().forEach((name, oid) -> BY_OID.put(oid, new Routine(oid, name, null)));
-    long oid = FIRST;
     for (Map.Entry<String, List<ScalarFunction>> named : new TreeMap<>(Builtins.ALL).entrySet()) {
       for (ScalarFunction function : named.getValue()) {
-        BY_OID.put(oid, new Routine(oid, named.getKey(), function));
-        oid++;
+        add(named.getKey(), function);
       }
     }
+    // The executor has the comparisons and the arithmetic of numbers, so they have no body.
+    for (SqlType type : Types.all()) {
+      for (String symbol : List.of("=", "<>", "<", "<=", ">", ">=")) {
+        add(symbol, ScalarFunction.of(SqlType.BOOLEAN, List.of(type, type), _ -> null));
+      }
+      if (type.isNumeric() && !(type.definition() instanceof UnsignedType)) {
+        for (String symbol : List.of("+", "-", "*", "/", "%")) {
+          add(symbol, ScalarFunction.of(type, List.of(type, type), _ -> null));
+        }
+      }
+    }
+  }
+
+  private static void add(String name, ScalarFunction function) {
+    long oid = FIRST + BY_OID.size();
+    BY_OID.put(oid, new Routine(oid, name, function));
   }
 
   private BuiltinRoutines() {}

@@ -36,6 +36,7 @@ final class Builtins {
     SchemaFunctions.addTo(this);
     TypeFunctions.addTo(this);
     RelationFunctions.addTo(this);
+    ObjectFunctions.addTo(this);
     TypeModifierFunctions.addTo(this);
     SizeFunctions.addTo(this);
     SequenceFunctions.addTo(this);

@@ -3,6 +3,12 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
 import dev.varve.sql.catalog.PgRoles;
+import dev.varve.sql.catalog.QueryText;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.type.ArrayValue;
@@ -16,7 +22,10 @@ final class CatalogFunctions {
   private CatalogFunctions() {}
 
   static void addTo(Builtins table) {
-    table.add("version() text", _ -> "PostgreSQL 18.0 (Varve)");
+    table.add(
+        "version() text",
+        a -> "PostgreSQL " + a.context().settings().show(SettingTable.SERVER_VERSION) + " (Varve)",
+        STABLE);
     table.add("current_user current_role() text", a -> a.context().caller().user(), STABLE);
     table.add("session_user() text", a -> a.context().sessionUser(), STABLE);
 

@@ -2,7 +2,6 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.type.ObjectIdType.REGCLASS;
 import static dev.varve.sql.type.ObjectIdType.REGNAMESPACE;
-import static dev.varve.sql.type.ObjectIdType.REGROLE;
 import static dev.varve.sql.type.ObjectIdType.REGTYPE;
 
 import dev.varve.sql.catalog.Entry;
@@ -38,6 +37,9 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (kind.equals(REGTYPE)) {
       return type(text);
     }
+    if (RoutineNames.reads(kind)) {
+      return new RoutineNames(schema).oid(kind, text);
+    }
     Name name = Name.parse(text);
     if (kind.equals(REGCLASS)) {
       return relation(name);
@@ -45,7 +47,7 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (kind.equals(REGNAMESPACE)) {
       return Oids.of(schema.namespace(name.qualified(), -1).id());
     }
-    return kind.equals(REGROLE) ? role(name.qualified()) : function(name);
+    return role(name.qualified());
   }
 
   private long type(String text) {
@@ -77,17 +79,6 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     return entry.id() == 0 ? Oids.of(entry) : Oids.of(entry.id());
   }
 
-  private static long function(Name name) {
-    boolean system = name.schema() == null || name.schema().equals(Namespace.PG_CATALOG.name());
-    List<BuiltinRoutines.Routine> found = system ? BuiltinRoutines.named(name.text()) : List.of();
-    if (found.isEmpty()) {
-      throw new SqlException(
-          SqlState.UNDEFINED_FUNCTION,
-          "function " + Names.quote(name.qualified()) + " does not exist");
-    }
-    return found.getFirst().oid();
-  }
-
   @Override
   public @Nullable String name(ObjectIdType kind, long oid) {
     if (oid == 0) {
@@ -99,16 +90,11 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (kind.equals(REGTYPE)) {
       return typeName(oid, -2);
     }
-    String name =
-        kind.equals(REGNAMESPACE)
-            ? schemaName(oid)
-            : kind.equals(REGROLE) ? PgRoles.name(schema, oid) : functionName(oid);
+    if (RoutineNames.reads(kind)) {
+      return new RoutineNames(schema).name(kind, oid);
+    }
+    String name = kind.equals(REGNAMESPACE) ? schemaName(oid) : PgRoles.name(schema, oid);
     return name == null ? null : Parser.quote(name);
-  }
-
-  private static @Nullable String functionName(long oid) {
-    BuiltinRoutines.Routine routine = BuiltinRoutines.find(oid);
-    return routine == null ? null : routine.name();
   }
 
   /// Returns a type's name as `format_type` writes it, or null.

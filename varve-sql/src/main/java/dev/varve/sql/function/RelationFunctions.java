@@ -3,12 +3,15 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ObjectId;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Functions that system views and clients call on the identifier of a relation.
@@ -37,6 +40,21 @@ final class RelationFunctions {
         "_pg_identity_sequence(bigint, bigint) oid", RelationFunctions::identitySequence, STABLE);
     table.add(
         "_pg_index_position(bigint, bigint) integer", RelationFunctions::indexPosition, STABLE);
+    table.add(
+        "pg_index_column_has_property(regclass, bigint, text) boolean",
+        RelationFunctions::partProperty,
+        STABLE);
+    table.add(
+        "pg_relation_filenode(regclass) oid",
+        a ->
+            a.context().findSystemRows("pg_class", "oid", oid(a)).stream()
+                .map(row -> row.get("relfilenode"))
+                .filter(node -> !Objects.equals(node, 0L))
+                .findAny()
+                .orElse(null),
+        STABLE);
+    // Relations share their files.
+    table.add("pg_relation_filepath(regclass) text", _ -> null);
     // No relation is a partition or has any, and none has extended statistics or a publication.
     table.add(
         "pg_partition_ancestors(regclass) regclass",
@@ -90,6 +108,31 @@ final class RelationFunctions {
     return column != null && column.isIdentity() && column.sequenceId() != 0
         ? Oids.of(column.sequenceId())
         : null;
+  }
+
+  private static @Nullable Object partProperty(Arguments a) {
+    PgRelation relation = find(a);
+    Index index = relation == null ? null : relation.index();
+    if (relation == null
+        || index == null
+        || a.integer(1) < 1
+        || a.integer(1) > relation.columns().size()) {
+      return null;
+    }
+    int part = (int) a.integer(1) - 1;
+    boolean key = part < index.columns().size();
+    boolean btree = index.isOrdered() && index.shape().method() == null;
+    return switch (a.text(2).toLowerCase(Locale.ROOT)) {
+      case "asc" -> key ? btree && !index.descending().get(part) : null;
+      case "desc" -> key ? btree && index.descending().get(part) : null;
+      case "nulls_first" -> key ? btree && index.nullsFirst(part) : null;
+      case "nulls_last" -> key ? btree && !index.nullsFirst(part) : null;
+      case "orderable" -> key && btree;
+      case "returnable" -> btree;
+      case "search_array", "search_nulls" -> key ? btree : null;
+      case "distance_orderable" -> key && index.kind().equals("vector");
+      default -> null;
+    };
   }
 
   private static @Nullable Object indexPosition(Arguments a) {

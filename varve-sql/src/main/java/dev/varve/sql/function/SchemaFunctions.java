@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlType;
 import java.util.Objects;
@@ -50,7 +51,11 @@ final class SchemaFunctions {
         "pg_type_is_visible(bigint) boolean",
         a -> {
           Entry entry = schema(a).catalog().find(Oids.id(a.integer(0)));
-          return entry == null || schema(a).isOnPath(entry);
+          if (entry == null || !entry.kind().isType()) {
+            return a.context().findSystemRows("pg_type", "oid", a.get(0)).isEmpty() ? null : true;
+          }
+          Entry found = schema(a).findOccupant(true, new Name(entry.name(), 0));
+          return found != null && found.id() == entry.id();
         },
         STABLE);
     table.add(

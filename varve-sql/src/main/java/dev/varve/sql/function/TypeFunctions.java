@@ -38,7 +38,10 @@ final class TypeFunctions {
         List.of(
             ObjectIdType.REGCLASS,
             ObjectIdType.REGNAMESPACE,
+            ObjectIdType.REGOPER,
+            ObjectIdType.REGOPERATOR,
             ObjectIdType.REGPROC,
+            ObjectIdType.REGPROCEDURE,
             ObjectIdType.REGROLE,
             ObjectIdType.REGTYPE)) {
       String name = kind.identity().name();

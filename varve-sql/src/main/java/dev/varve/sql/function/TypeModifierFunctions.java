@@ -3,13 +3,23 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.TypeName;
 import dev.varve.sql.type.BitType;
 import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.ObjectId;
+import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.RowValue;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.UnsignedType;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +39,18 @@ final class TypeModifierFunctions {
     add(table, "_pg_numeric_scale", "integer", TypeModifierFunctions::scale);
     add(table, "_pg_datetime_precision", "integer", TypeModifierFunctions::fraction);
     add(table, "_pg_interval_type", "text", TypeModifierFunctions::fields);
+    table.add("_pg_truetypid(record, record) oid", a -> declared(a, "typbasetype", "atttypid"));
+    table.add("_pg_truetypmod(record, record) integer", a -> declared(a, "typtypmod", "atttypmod"));
+    table.add("to_regtypemod(text) integer", TypeModifierFunctions::modifier, STABLE);
+    table.add(
+        "pg_basetype(regtype) regtype",
+        a -> {
+          SqlType type = a.context().schema().findType(((ObjectId) a.get(0)).oid());
+          return type == null
+              ? null
+              : ObjectIdType.REGTYPE.of(PgType.of(type.base()).oid(), a.context());
+        },
+        STABLE);
     table.add("_pg_data_type(bigint) text", TypeModifierFunctions::dataType, STABLE);
     table.add(
         "_pg_column_type(bigint, bigint) text",
@@ -62,6 +84,37 @@ final class TypeModifierFunctions {
     return type == null || modifier < 0 || type.domain() != null
         ? type
         : type.definition().withModifier((int) modifier);
+  }
+
+  /// Reads a row of `pg_attribute`, or the row of `pg_type` after it if that is a domain's.
+  private static @Nullable Object declared(Arguments a, String ofDomain, String ofColumn) {
+    return "d".equals(field(a.get(1), "typtype"))
+        ? field(a.get(1), ofDomain)
+        : field(a.get(0), ofColumn);
+  }
+
+  private static @Nullable Object field(Object value, String name) {
+    RowValue row = (RowValue) value;
+    List<RowType.Field> fields = ((RowType) row.type().definition()).fields();
+    for (int i = 0; i < fields.size(); i++) {
+      if (fields.get(i).name().equals(name)
+          && (name.equals("typtype") || fields.get(i).type().isInteger())) {
+        return row.fields()[i];
+      }
+    }
+    throw Builtins.invalid("the arguments must be rows of pg_attribute and pg_type");
+  }
+
+  private static @Nullable Object modifier(Arguments a) {
+    TypeName name = Parser.parseType(a.text(0));
+    try {
+      return (long) PgType.modifier(a.context().schema().type(name));
+    } catch (SqlException e) {
+      if (e.state() != SqlState.UNDEFINED_OBJECT && e.state() != SqlState.INVALID_SCHEMA_NAME) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private static @Nullable Object dataType(Arguments a) {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The rows of `pg_attribute` and `pg_attrdef`.
 final class AttributeRows {
-  private static final int TABLE_OID = -6;
 
   private AttributeRows() {}
 
@@ -37,10 +36,7 @@ final class AttributeRows {
   }
 
   private static void systemTable(Rows rows, SystemTable table) {
-    for (Column column : table.table().columns()) {
-      boolean declared = column.slot() < table.columns().size();
-      add(rows, table.oid(), declared ? column.slot() + 1 : TABLE_OID, column);
-    }
+    table.columns().forEach(column -> add(rows, table.oid(), column.slot() + 1, column));
   }
 
   private static void relation(Rows rows, PgRelation relation) {

@@ -17,8 +17,6 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Types;
-import dev.varve.sql.type.UnsignedType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// Java.
 final class FunctionRows {
   private static final long INTERNAL = 12;
-  private static final long FIRST_OPERATOR = 10_500;
 
   /// The functions that an application registers are not dumped, so they count as built in.
   private static final long FIRST_REGISTERED = 14_000;
@@ -122,27 +119,15 @@ final class FunctionRows {
     }
   }
 
-  /// Comparisons and the arithmetic of numbers are not functions, so they are listed by type.
   private static void operators(Rows rows) {
     for (BuiltinRoutines.Routine routine : BuiltinRoutines.all()) {
       ScalarFunction function = routine.function();
       if (routine.isOperator() && function != null) {
         List<SqlType> operands = function.parameters();
         SqlType left = operands.size() == 2 ? operands.getFirst() : null;
-        operator(rows, routine.oid(), routine.name(), left, operands.getLast(), function.result());
-      }
-    }
-    long oid = FIRST_OPERATOR;
-    for (SqlType type : Types.all()) {
-      for (String symbol : List.of("=", "<>", "<", "<=", ">", ">=")) {
-        operator(rows, oid++, symbol, type, type, SqlType.BOOLEAN)
-            .set("oprcanmerge", symbol.equals("="))
-            .set("oprcanhash", symbol.equals("="));
-      }
-      if (type.isNumeric() && !(type.definition() instanceof UnsignedType)) {
-        for (String symbol : List.of("+", "-", "*", "/", "%")) {
-          operator(rows, oid++, symbol, type, type, type);
-        }
+        operator(rows, routine.oid(), routine.name(), left, operands.getLast(), function.result())
+            .set("oprcanmerge", routine.name().equals("="))
+            .set("oprcanhash", routine.name().equals("="));
       }
     }
   }

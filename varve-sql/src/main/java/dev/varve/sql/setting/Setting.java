@@ -28,6 +28,8 @@ public final class Setting<T> {
     IDENTITY,
     /// Only a server can apply it.
     SERVER,
+    /// Only a parameter of the login can set it.
+    LOGIN,
     /// It cannot be set.
     READ_ONLY
   }

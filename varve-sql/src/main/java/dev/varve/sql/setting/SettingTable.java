@@ -49,6 +49,21 @@ public final class SettingTable {
   /// The number of candidates that a vector search keeps; 0 leaves it to the index.
   public static final Setting<Integer> EF_SEARCH = add("ef_search", 0, integer(0, 10_000));
 
+  /// The major version of PostgreSQL that clients are told. The dialect is that of 18, but
+  /// `pg_dump` refuses a server that is newer than itself.
+  public static final Setting<Integer> SERVER_VERSION =
+      add(
+          "server_version",
+          15,
+          Format.of(
+              text -> integer(15, 18).parse().apply(text.replaceFirst("\\.0$", ""), 0),
+              major -> major + ".0"),
+          Trait.LOGIN,
+          REPORTED);
+
+  static final Setting<Integer> SERVER_VERSION_NUM =
+      add("server_version_num", 150_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
+
   /// The text forms of `bytea`.
   public enum ByteaOutput {
     HEX,
@@ -138,8 +153,6 @@ public final class SettingTable {
       fixed("lc_" + category, "C", "c(\\.utf-?8)?|posix");
     }
 
-    add("server_version", "18.0", TEXT, READ_ONLY, REPORTED);
-    add("server_version_num", 180_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
     add("server_encoding", "UTF8", TEXT, READ_ONLY, REPORTED);
     add("integer_datetimes", true, FLAG, READ_ONLY, REPORTED);
     add("max_identifier_length", Parser.MAX_NAME_LENGTH, integer(0, 1000), READ_ONLY);

@@ -124,6 +124,7 @@ public final class Settings implements TypeContext {
   private final Set<String> chosen = new HashSet<>();
 
   private boolean zoneOffered;
+  private boolean starting;
   private @Nullable RandomGenerator seeded;
   private boolean served;
   private BiConsumer<Setting<?>, Object> modeCheck = (_, _) -> {};
@@ -250,7 +251,7 @@ public final class Settings implements TypeContext {
   }
 
   private <T> void parseAndSet(Setting<T> setting, @Nullable String text, boolean local) {
-    if (setting.is(Trait.READ_ONLY)) {
+    if (setting.is(Trait.READ_ONLY) || (setting.is(Trait.LOGIN) && !starting)) {
       throw new SqlException(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, setting.name() + " cannot be changed");
     }
@@ -284,7 +285,13 @@ public final class Settings implements TypeContext {
 
   /// Applies a parameter of the login, which also becomes the value that `RESET` restores.
   public void start(String name, String text) {
-    set(name, text, false);
+    starting = true;
+    try {
+      set(name, text, false);
+    } finally {
+      starting = false;
+    }
+    set(SettingTable.SERVER_VERSION_NUM, get(SettingTable.SERVER_VERSION) * 10_000, false);
     commit();
     initial = state.current;
   }

@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.storage.Identity;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,9 @@ public final class ObjectIdType extends DataType {
   public static final ObjectIdType REGCLASS = new ObjectIdType("regclass", 2205, 2210);
   public static final ObjectIdType REGNAMESPACE = new ObjectIdType("regnamespace", 4089, 4090);
   public static final ObjectIdType REGPROC = new ObjectIdType("regproc", 24, 1008);
+  public static final ObjectIdType REGPROCEDURE = new ObjectIdType("regprocedure", 2202, 2207);
+  public static final ObjectIdType REGOPER = new ObjectIdType("regoper", 2203, 2208);
+  public static final ObjectIdType REGOPERATOR = new ObjectIdType("regoperator", 2204, 2209);
   public static final ObjectIdType REGROLE = new ObjectIdType("regrole", 4096, 4097);
   public static final ObjectIdType REGTYPE = new ObjectIdType("regtype", 2206, 2211);
 

@@ -32,14 +32,17 @@ public final class Types {
           NumberListType.OIDVECTOR,
           ObjectIdType.REGCLASS.type(),
           ObjectIdType.REGNAMESPACE.type(),
+          ObjectIdType.REGOPER.type(),
+          ObjectIdType.REGOPERATOR.type(),
           ObjectIdType.REGPROC.type(),
+          ObjectIdType.REGPROCEDURE.type(),
           ObjectIdType.REGROLE.type(),
           ObjectIdType.REGTYPE.type(),
           OpaqueType.ACLITEM,
           OpaqueType.LSN,
           OpaqueType.NODE_TREE,
           RowType.RECORD,
-TidType.TID,
+          TidType.TID,
           TimeTzType.TYPE,
           UnsignedType.CID,
           UnsignedType.OID,
@@ -47,7 +50,6 @@ TidType.TID,
 
   private static final Set<String> VARCHAR =
       Set.of("varchar", "character varying", "char varying", "nvarchar");
-
 
   private static final Map<String, DataType> BY_NAME = new TreeMap<>();
   private static final Map<Integer, DataType> BY_OID = new LinkedHashMap<>();

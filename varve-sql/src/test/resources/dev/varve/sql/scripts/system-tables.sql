@@ -79,3 +79,25 @@ INSERT INTO k VALUES (4000000000, '1 2', 'a', '{b}', '7') => ok 1
 SELECT * FROM k WHERE o = 4000000000 AND a = 'a'::text => 4000000000|1 2|a|{b}|7
 SELECT *, a || 'x', a::text, 'y'::varchar FROM k => @types o oid, v int2vector, a varchar, b _varchar, x xid, ?column? text, a text, varchar varchar
 SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'k'::regclass AND attnum > 0 ORDER BY attnum => oid; int2vector; character varying; character varying[]; xid
+
+## Functions on objects
+CREATE SCHEMA hidden => ok
+CREATE TYPE hidden.e AS ENUM ('a') => ok
+CREATE DOMAIN short AS varchar(4) => ok
+CREATE TABLE t (a int PRIMARY KEY DEFAULT 1, b short, c numeric(4, 1)) => ok
+CREATE INDEX i ON t (b DESC) INCLUDE (c) => ok
+SELECT pg_type_is_visible('hidden.e'::regtype), pg_type_is_visible('short[]'::regtype), pg_type_is_visible(23), pg_type_is_visible(0), pg_function_is_visible('pi'::regproc), pg_collation_is_visible(950), pg_operator_is_visible(0) => f|t|t|NULL|t|t|NULL
+SELECT 'pi'::regproc, 'pg_catalog.pi()'::regprocedure, 'md5 ( text )'::regprocedure, 'md5(text)'::regprocedure::oid::regproc, '+(int4, integer)'::regoperator => pi|pi()|md5(text)|pg_catalog.md5|+(integer,integer)
+SELECT 'md5'::regproc => error 42725
+SELECT 'md5'::regprocedure => error 22P02
+SELECT 'md5(date)'::regprocedure => error 42883
+SELECT to_regproc('md5'), to_regprocedure('nothing(int)'), to_regoperator('=(text,text)'), to_regtypemod('varchar(3)'), to_regtypemod('nothing'), pg_basetype('short'::regtype) => NULL|NULL|=(text,text)|7|NULL|character varying
+SELECT format_type(1042, NULL), format_type(1042, -1), format_type(1560, -1), format_type(1043, -1), format_type(1015, 8), format_type(2278, NULL), format_type(22, -1), oidvectortypes('23 25') => character|bpchar|"bit"|character varying|character varying(4)[]|void|int2vector|integer, text
+SELECT pg_describe_object(classid, objid, objsubid), pg_describe_object(refclassid, refobjid, refobjsubid), deptype FROM pg_depend WHERE refobjid IN ('t'::regclass::oid, 'short'::regtype::oid) AND (classid, deptype) <> ('pg_class'::regclass, 'i') ORDER BY 1, 2 => column b of table t|type short|n; constraint t_a_not_null on table t|column a of table t|a; constraint t_pkey on table t|column a of table t|a; default value for column a of table t|column a of table t|a; index i|column b of table t|a; index i|column c of table t|a; type short[]|type short|i; type t|table t|i
+SELECT information_schema._pg_truetypid(a.*, t.*), information_schema._pg_truetypmod(a.*, t.*) FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid WHERE attrelid = 't'::regclass AND attnum > 1 ORDER BY attnum => 1043|8; 1700|262149
+SELECT information_schema._pg_index_position('i'::regclass, 2::int2), pg_index_column_has_property('i', 1, 'desc'), pg_index_column_has_property('i', 1, 'nulls_last'), pg_index_column_has_property('i', 2, 'asc') => 1|t|f|NULL
+SELECT * FROM pg_options_to_table('{a=1=2,b}') => a|1=2; b|NULL
+SELECT pg_size_bytes('1.5 MB'), pg_size_bytes(' -2e3bytes'), pg_size_bytes('7'), pg_database_size(current_database()) >= 0, pg_relation_size('t', 'vm') => 1572864|-2000|7|t|0
+SELECT pg_size_bytes('1 mile') => error 22023
+SELECT pg_database_size('nowhere') => error 3D000
+SELECT count(*) FROM pg_partition_ancestors('t') => 0

@@ -16,9 +16,7 @@ record SystemViews(Binder binder) {
     String sql = table.query();
     if (sql == null) {
       Relation rows = RelationBinder.scan(table.table(), alias);
-      if (!table.isView()) {
-        rows.columns().getLast().markImplicit();
-      }
+      rows.columns().stream().skip(table.columns().size()).forEach(Var::markImplicit);
       return rows;
     }
     Query query = (Query) Parser.parse(sql, binder::charge).statement();
