@@ -30,7 +30,6 @@ final class Builtins {
     TextFunctions.addTo(this);
     NumberFunctions.addTo(this);
     TimeFunctions.addTo(this);
-    GeometryFunctions.addTo(this);
     JsonFunctions.addTo(this);
     CatalogFunctions.addTo(this);
     SchemaFunctions.addTo(this);
@@ -42,6 +41,8 @@ final class Builtins {
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
     Aggregates.addTo(this);
+    VectorFunctions.addTo(this);
+    GeometryFunctions.addTo(this);
     ArrayFunctions.addTo(this);
     ValueFunctions.addTo(this);
     UuidFunctions.addTo(this);
@@ -52,6 +53,9 @@ final class Builtins {
     BitFunctions.addTo(this);
     NetworkFunctions.addTo(this);
     MoneyFunctions.addTo(this);
+    TextSearchFunctions.addTo(this);
+    TsValueFunctions.addTo(this);
+    TrigramFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

@@ -6,6 +6,7 @@ import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.textsearch.Language;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +55,29 @@ final class Formats {
   static final Format<DateStyle> DATE_STYLE = new Format<>(Formats::dateStyle, DateStyle::toString);
 
   private Formats() {}
+
+  static final Format<Language> LANGUAGE =
+      Format.of(Formats::language, language -> "pg_catalog." + language.name());
+
+  private static Language language(String text) {
+    Language language = Language.find(text, false);
+    if (language == null) {
+      throw new IllegalArgumentException("a name from pg_ts_config");
+    }
+    return language;
+  }
+
+  static Format<Double> real(int min, int max) {
+    return Format.of(
+        text -> {
+          Double value = quantity(text, List.of());
+          if (value == null || value < min || value > max) {
+            throw new IllegalArgumentException("a number from " + min + " to " + max);
+          }
+          return value;
+        },
+        COST.show());
+  }
 
   private static Zone zone(String text) {
     Zone zone = Zone.ofSetting(text);

@@ -23,6 +23,7 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.DateStyle;
 import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.textsearch.Language;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -63,6 +64,35 @@ public final class SettingTable {
 
   static final Setting<Integer> SERVER_VERSION_NUM =
       add("server_version_num", 150_000, integer(0, Integer.MAX_VALUE), READ_ONLY);
+
+  /// pgvector's name for [#EF_SEARCH]. It takes precedence once it has been set.
+  public static final Setting<Integer> HNSW_EF_SEARCH =
+      add(
+          "hnsw.ef_search",
+          0,
+          Format.of(
+              text -> integer(1, 1000).parse().apply(text, 0),
+              value -> value == 0 ? "40" : value.toString()));
+
+  /// How much of its graph an `ivfflat` index searches.
+  public static final Setting<Integer> IVFFLAT_PROBES =
+      add("ivfflat.probes", 1, integer(1, 32_768));
+
+  /// The configuration of the full-text functions that are not given one.
+  public static final Setting<Language> TEXT_SEARCH_CONFIG =
+      add("default_text_search_config", Language.ENGLISH, Formats.LANGUAGE);
+
+  /// The least similarity for the operator `%`.
+  public static final Setting<Double> SIMILARITY_THRESHOLD =
+      add("pg_trgm.similarity_threshold", 0.3, Formats.real(0, 1));
+
+  /// The least similarity for `<%` and `%>`.
+  public static final Setting<Double> WORD_SIMILARITY_THRESHOLD =
+      add("pg_trgm.word_similarity_threshold", 0.6, Formats.real(0, 1));
+
+  /// The least similarity for `<<%` and `%>>`.
+  public static final Setting<Double> STRICT_WORD_SIMILARITY_THRESHOLD =
+      add("pg_trgm.strict_word_similarity_threshold", 0.5, Formats.real(0, 1));
 
   /// The text forms of `bytea`.
   public enum ByteaOutput {
@@ -169,6 +199,12 @@ public final class SettingTable {
         enable_seqscan enable_sort enable_tidscan geqo jit parallel_leader_participation
         check_function_bodies row_security escape_string_warning synchronize_seqscans\
         """);
+    // A vector search always continues until it has enough rows.
+    hints("off", oneOf("off", "relaxed_order", "strict_order"), "hnsw.iterative_scan");
+    hints("off", oneOf("off", "relaxed_order"), "ivfflat.iterative_scan");
+    hints(20_000, integer(1, Integer.MAX_VALUE), "hnsw.max_scan_tuples");
+    hints(1.0, Formats.real(1, 1000), "hnsw.scan_mem_multiplier");
+    hints(32_768, integer(1, 32_768), "ivfflat.max_probes");
     hints(1000L, MILLISECONDS, "deadlock_timeout");
     hints("on", oneOf("on", "off", "local"), "synchronous_commit");
     hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");

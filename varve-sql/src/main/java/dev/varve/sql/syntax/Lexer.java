@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 final class Lexer {
   /// No symbol follows one with which it starts.
   private static final String[] LONG_SYMBOLS =
-      ("!~~* !~~ !~* !~ != #>> #> #- && ->> -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >="
-              + " @> @@ @? ^@ ||/ || |/ ~~* ~~ ~* ~<=~ ~>=~ ~<~ ~>~")
+      ("!! %>> %> <%> <% <+> <~> <<% <<-> <<<-> <->>> <->> @@@ !~~* !~~ !~* !~ != #>> #> #- && ->>"
+              + " -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@ @? ^@ ||/ || |/ ~~* ~~ ~*"
+              + " ~<=~ ~>=~ ~<~ ~>~")
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =

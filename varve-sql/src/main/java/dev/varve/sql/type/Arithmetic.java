@@ -63,10 +63,23 @@ public final class Arithmetic {
           : Decimals.apply(op, Casts.decimal(x), Casts.decimal(y));
     }
     if (a instanceof float[] x && b instanceof float[] y) {
-      requireSameDimensions(x, y);
-      return Casts.vector(x.length, i -> doubles(op, x[i], y[i]));
+      return vectors(op, x, y);
     }
     return TimeArithmetic.apply(op, a, b, type, context);
+  }
+
+  /// Evaluates an operator on each pair of elements.
+  public static float[] vectors(char op, float[] a, float[] b) {
+    requireSameDimensions(a, b);
+    return Casts.vector(a.length, i -> element(doubles(op, a[i], b[i])));
+  }
+
+  /// Returns a calculated element of a vector, unless it overflows.
+  public static double element(double value) {
+    if (Float.isInfinite((float) value)) {
+      throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
+    }
+    return value;
   }
 
   /// Rejects vectors of different lengths.

@@ -150,7 +150,7 @@ public final class Casts {
   public static float[] vector(int dimensions, IntToDoubleFunction element) {
     if (dimensions < 1 || dimensions > SqlType.DIMENSIONS_MAX) {
       throw new SqlException(
-          SqlState.DATA_EXCEPTION,
+          dimensions < 1 ? SqlState.DATA_EXCEPTION : SqlState.PROGRAM_LIMIT_EXCEEDED,
           "a vector has 1 to " + SqlType.DIMENSIONS_MAX + " dimensions, not " + dimensions);
     }
     float[] vector = new float[dimensions];

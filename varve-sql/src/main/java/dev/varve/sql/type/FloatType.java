@@ -6,7 +6,6 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// `real` and `double precision`, with values of the class `Double`.
@@ -65,18 +64,6 @@ final class FloatType extends DataType {
   @Override
   public String text(Object value, TypeContext context) {
     return NumberText.ofFloat((Double) value, kind() == Kind.REAL, context.extraFloatDigits());
-  }
-
-  /// Converts Java's text of a float to PostgreSQL's.
-  static String floatText(String java) {
-    int e = java.indexOf('E');
-    if (e < 0) {
-      return java.endsWith(".0") ? java.substring(0, java.length() - 2) : java;
-    }
-    int exponent = Integer.parseInt(java.substring(e + 1));
-    return exponent >= -4 && exponent < 15
-        ? new BigDecimal(java).stripTrailingZeros().toPlainString()
-        : floatText(java.substring(0, e)) + String.format(Locale.ROOT, "e%+03d", exponent);
   }
 
   @Override

@@ -2,6 +2,9 @@ package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.jsonpath.JsonPathType;
+import dev.varve.sql.type.textsearch.LanguageType;
+import dev.varve.sql.type.textsearch.TsQueryType;
+import dev.varve.sql.type.textsearch.TsVectorType;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +23,7 @@ public final class Types {
           BitType.VARBIT,
           InetType.CIDR,
           CitextType.CITEXT,
+          HalfVectorType.HALFVEC,
           InetType.INET,
           MacAddressType.MACADDR,
           MoneyType.MONEY,
@@ -38,11 +42,16 @@ public final class Types {
           ObjectIdType.REGPROCEDURE.type(),
           ObjectIdType.REGROLE.type(),
           ObjectIdType.REGTYPE.type(),
+          LanguageType.REGCONFIG.type(),
+          LanguageType.REGDICTIONARY.type(),
           OpaqueType.ACLITEM,
           OpaqueType.LSN,
           OpaqueType.NODE_TREE,
           RowType.RECORD,
+          SparseVectorType.SPARSEVEC,
           TidType.TID,
+          TsQueryType.TSQUERY,
+          TsVectorType.TSVECTOR,
           TimeTzType.TYPE,
           UnsignedType.CID,
           UnsignedType.OID,

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +19,27 @@ final class VectorType extends DataType {
 
   @Override
   public SqlType modified(List<Integer> arguments) {
-    return type().with(onlyModifier(arguments, "dimensions", 1, SqlType.DIMENSIONS_MAX), 0);
+    return type().with(dimensions(arguments, SqlType.DIMENSIONS_MAX), 0);
+  }
+
+  static int dimensions(List<Integer> arguments, int max) {
+    if (arguments.size() > 1) {
+      throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "a vector type has one modifier");
+    }
+    return SqlType.within("dimensions", arguments.getFirst(), 1, max);
   }
 
   @Override
   public Object fit(Object value, SqlType type, boolean explicit, TypeContext context) {
-    int length = ((float[]) value).length;
+    requireDimensions(type, ((float[]) value).length);
+    return value;
+  }
+
+  static void requireDimensions(SqlType type, int length) {
     if (type.precision() > 0 && length != type.precision()) {
       throw new SqlException(
           SqlState.DATA_EXCEPTION, "expected " + type.precision() + " dimensions, not " + length);
     }
-    return value;
   }
 
   @Override
@@ -48,15 +59,19 @@ final class VectorType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
-    double[] numbers = FloatType.parseList(text.strip(), "[", "]");
-    return Casts.vector(numbers.length, i -> numbers[i]);
+    String list = text.strip();
+    expect(list.startsWith("[") && list.endsWith("]"));
+    String inner = list.substring(1, list.length() - 1);
+    String[] numbers =
+        inner.isBlank() ? new String[0] : inner.split(",", SqlType.DIMENSIONS_MAX + 1);
+    return Casts.vector(numbers.length, i -> NumberText.parseFloat(numbers[i], SqlType.REAL));
   }
 
   @Override
   public String text(Object value, TypeContext context) {
     float[] vector = (float[]) value;
     return IntStream.range(0, vector.length)
-        .mapToObj(i -> FloatType.floatText(Float.toString(vector[i])))
+        .mapToObj(i -> NumberText.ofFloat(vector[i], true, 1))
         .collect(Collectors.joining(",", "[", "]"));
   }
 
@@ -105,22 +120,21 @@ final class VectorType extends DataType {
   public @Nullable Conversion from(SqlType source) {
     return source.isArray()
             && (source.element().isNumeric() || source.element().kind() == Kind.TEXT)
-        ? Conversion.implicit((value, _) -> of((ArrayValue) value))
+        ? Conversion.implicit(
+            (value, _) -> Casts.vector(((ArrayValue) value).size(), elements((ArrayValue) value)))
         : null;
   }
 
-  private static float[] of(ArrayValue array) {
+  static IntToDoubleFunction elements(ArrayValue array) {
     if (array.dimensions() > 1) {
       throw new SqlException(SqlState.DATA_EXCEPTION, "a vector needs an array of one dimension");
     }
-    return Casts.vector(
-        array.size(),
-        i -> {
-          if (Casts.assign(array.get(i), SqlType.DOUBLE) instanceof Double number) {
-            return number;
-          }
-          throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "a vector cannot contain NULL");
-        });
+    return i -> {
+      if (Casts.assign(array.get(i), SqlType.DOUBLE) instanceof Double number) {
+        return number;
+      }
+      throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "a vector cannot contain NULL");
+    };
   }
 
   @Override

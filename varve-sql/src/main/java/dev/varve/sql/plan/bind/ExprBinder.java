@@ -199,7 +199,11 @@ final class ExprBinder {
               : arithmetic(operator, bindAll(operands));
       case "||" -> {
         List<Scalar> parts = bindAll(operands);
-        yield function(TextOperands.merges(parts) ? "jsonb_concat" : operator, parts);
+        yield function(
+            TextOperands.merges(parts)
+                ? "jsonb_concat"
+                : SearchOperators.function(binder.schema(), operator, parts),
+            parts);
       }
       case "fields" -> bind(first);
       case "=>", "variadic" ->
@@ -220,7 +224,10 @@ final class ExprBinder {
       case "~<~", "~<=~", "~>~", "~>=~" -> operator(symbol.replace("~", ""), left, right);
       case "!~", "!~*", "!~~", "!~~*" -> Scalars.not(operator(symbol.substring(1), left, right));
       case "~~", "~~*" -> like(symbol.endsWith("*") ? Op.ILIKE : Op.LIKE, List.of(left, right));
-      default -> function(symbol, new ArrayList<>(List.of(left, right)));
+      default ->
+          function(
+              SearchOperators.function(binder.schema(), symbol, List.of(left, right)),
+              new ArrayList<>(List.of(left, right)));
     };
   }
 
@@ -231,11 +238,12 @@ final class ExprBinder {
             each.type().isArray() && each.type().element().isNumeric()
                 ? types.cast(each, SqlType.VECTOR)
                 : each);
-    if (operands.stream()
-        .anyMatch(
-            operand ->
-                operand.type().kind() == SqlType.Kind.OTHER
-                    && !TimeArithmetic.isTime(operand.type()))) {
+    if ((operator.equals("%") && SearchOperators.areTexts(operands))
+        || operands.stream()
+            .anyMatch(
+                operand ->
+                    operand.type().kind() == SqlType.Kind.OTHER
+                        && !TimeArithmetic.isTime(operand.type()))) {
       return function(operator, operands);
     }
     return operator.equals("-") && TextOperands.isJson(operands.getFirst())
