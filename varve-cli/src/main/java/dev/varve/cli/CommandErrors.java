@@ -1,6 +1,7 @@
 package dev.varve.cli;
 
 import dev.varve.cli.text.Nearest;
+import dev.varve.kv.StoreLockedException;
 import dev.varve.kv.VarveException;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
@@ -68,6 +69,10 @@ final class CommandErrors {
   int onFailure(Throwable failure) {
     int code =
         switch (failure) {
+          case StoreLockedException e -> {
+            root.console().error(e.getMessage() + root.lockedHint());
+            yield ExitCode.LOCKED;
+          }
           case VarveException e -> said(e, ExitCode.of(e));
           case SqlException e -> {
             root.console().error(e.reasonAndDetail());

@@ -54,13 +54,19 @@ final class ExportCommand implements Callable<Integer> {
     Console console = root.console();
     String file = arguments.getLast();
     @Nullable Path store = arguments.size() == 1 ? null : Path.of(arguments.getFirst());
+    boolean parquet = table != null || ParquetLoad.hasParquetName(file);
+    if (!parquet && root.server().isGiven()) {
+      throw new UsageException(
+          "export writes only Parquet with --server; use backup, or stop the server and use -d"
+              + " DIR");
+    }
     if (table == null && RecordingImport.hasMcapName(Path.of(file))) {
       return recording.run(root.access(store), Path.of(file), console);
     }
     if (recording.isAsked()) {
       throw new UsageException("--start, --end and --topic need a FILE that ends in .mcap");
     }
-    if (table != null || ParquetLoad.isParquet(file, null)) {
+    if (parquet) {
       return ParquetOutput.table(root, store, table, file);
     }
     boolean standard = file.equals(STANDARD_STREAM);

@@ -5,17 +5,19 @@ import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.input.Inputs;
+import dev.varve.cli.input.Signature;
+import dev.varve.cli.load.InputFile;
+import dev.varve.cli.load.LoadFormat;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
-import dev.varve.server.migration.RdbImport;
+import dev.varve.mcap.file.McapReader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,13 +33,13 @@ import picocli.CommandLine.Parameters;
     name = "import",
     header = "Import an export, an RDB or MCAP file, or another database.",
     description =
-        "Import a Varve export (plain or gzipped), or a RocksDB, LMDB, MapDB, H2 MVStore or Xodus"
-            + " database. Missing keyspaces are created. Existing ones keep their engine and must"
-            + " be empty unless --overwrite is given. The source is never modified, and a failed"
-            + " import leaves the target as it was. An MCAP recording, or a directory of them,"
-            + " becomes one SQL table per topic; repeat an interrupted MCAP import to complete it."
-            + " A Redis or Valkey RDB file, or a directory of them, becomes the Redis data of a"
-            + " store that has none.")
+        "Import a Varve export (plain or compressed), or a RocksDB, LMDB, MapDB, H2 MVStore or"
+            + " Xodus database. Missing keyspaces are created. Existing ones keep their engine and"
+            + " must be empty unless --overwrite is given. The source is never modified, and a"
+            + " failed import leaves the target as it was. An MCAP recording, or a directory of"
+            + " them, becomes one SQL table per topic; repeat an interrupted MCAP import to"
+            + " complete it. A SQLite database, or its .dump, becomes SQL tables. A Redis or Valkey"
+            + " RDB file, or a directory of them, becomes the Redis data of a store that has none.")
 final class ImportCommand implements Callable<Integer> {
 
   private final VarveCommand root;
@@ -89,27 +91,21 @@ final class ImportCommand implements Callable<Integer> {
       return ExitCode.BRING;
     }
     StoreAccess access = root.access(store);
+    if (overwrite && root.server().isGiven()) {
+      throw new UsageException("--overwrite is not available with --server");
+    }
     if (product != null) {
-      return fromProduct(access, product, path);
+      return staged(access, target -> fromProduct(target, product, path));
     }
     List<Path> snapshots = standard ? List.of() : RedisImport.find(path);
     if (!snapshots.isEmpty()) {
-      checkRedisOptions();
-      return RedisImport.run(snapshots, access, root.console());
-    }
-    InputStream piped =
-        standard ? Inputs.decompress(root.console().streams().in()) : InputStream.nullInputStream();
-    if (standard && RdbImport.isRdb(piped)) {
-      checkRedisOptions();
-      return RedisImport.run(piped, "standard input", access, root.console());
+      checkNoOptions("RDB");
+      return staged(access, target -> RedisImport.run(snapshots, target, root.console()));
     }
     List<Path> recordings = standard ? List.of() : RecordingImport.find(path);
     if (!recordings.isEmpty()) {
-      if (overwrite || foreign.isAsked()) {
-        throw new UsageException(
-            "--overwrite, --only, --engine and --types do not apply to MCAP files");
-      }
-      return RecordingImport.run(recordings, access, root.console());
+      checkNoOptions("MCAP");
+      return fromRecordings(access, recordings);
     }
     if (foreign.isAsked() && (standard || Files.exists(path))) {
       throw new UsageException(
@@ -117,17 +113,105 @@ final class ImportCommand implements Callable<Integer> {
               + file
               + " was not recognized as one; name the product with --from");
     }
+    if (Files.isDirectory(path) && !standard) {
+      throw new UsageException(
+          path
+              + " is a directory, but not a recognized database; give an export file, or name the"
+              + " product with --from");
+    }
+    if (!standard) {
+      InputFile.requireFile(path);
+    }
+    try (BufferedInputStream in =
+        Inputs.decompress(standard ? root.console().streams().in() : Inputs.open(path))) {
+      return fromContent(access, in, !standard && Files.isRegularFile(path) ? path : null);
+    }
+  }
+
+  /// Chooses the reader by the first bytes. `regular` is the file, unless `in` is a pipe.
+  private int fromContent(StoreAccess access, BufferedInputStream in, @Nullable Path regular)
+      throws IOException {
+    String name = file.equals(ExportCommand.STANDARD_STREAM) ? InputFile.STANDARD_INPUT : file;
+    Signature signature = Signature.of(in);
+    if (signature == Signature.RDB) {
+      checkNoOptions("RDB");
+      return staged(access, target -> RedisImport.run(in, name, target, root.console()));
+    }
+    if (isSqlite(signature) || signature == Signature.MCAP) {
+      checkNoOptions(signature == Signature.MCAP ? "MCAP" : "SQLite");
+      TableLoading loading = TableLoading.withDefaults(root, access);
+      return regular == null ? loading.run(name, in) : loading.run(regular);
+    }
+    if (signature != null && signature != Signature.VARVE) {
+      throw signature.unsupported(name);
+    }
+    LoadFormat rows = signature == null && !Signature.isBinary(in) ? LoadFormat.find(name) : null;
+    if (rows != null) {
+      throw new UsageException(
+          name
+              + " seems to be a "
+              + rows.text()
+              + " file; load it with varve load FILE --table NAME");
+    }
+    return staged(access, target -> fromExport(target, in, regular, name));
+  }
+
+  /// Returns the format of a regular file, after decompression, or null.
+  static @Nullable Signature signatureOf(Path path) throws IOException {
+    if (!Files.isRegularFile(path)) {
+      return null;
+    }
+    try (InputStream raw = Inputs.open(path)) {
+      return Signature.of(Inputs.decompress(raw));
+    }
+  }
+
+  static boolean isSqlite(@Nullable Signature signature) {
+    return signature == Signature.SQLITE
+        || signature == Signature.SQLITE_DUMP
+        || signature == Signature.SQLITE_SCRIPT;
+  }
+
+  private interface Reader {
+    int into(StoreAccess target) throws IOException;
+  }
+
+  private int staged(StoreAccess access, Reader reader) throws IOException {
+    if (!root.server().isGiven()) {
+      return reader.into(access);
+    }
+    try (ServerImport staging = new ServerImport(access, root.console())) {
+      return reader.into(staging);
+    }
+  }
+
+  private int fromRecordings(StoreAccess access, List<Path> recordings) throws IOException {
+    if (!root.server().isGiven()) {
+      return RecordingImport.run(recordings, access, root.console());
+    }
+    int code = ExitCode.DONE;
+    for (Path recording : recordings) {
+      if (McapReader.isMcap(recording)) {
+        code = Math.max(code, TableLoading.withDefaults(root, access).run(recording));
+      } else {
+        root.console().error("skipped " + recording + ": it is empty or not an MCAP file");
+        code = ExitCode.DIFFERS;
+      }
+    }
+    return code;
+  }
+
+  private int fromExport(StoreAccess access, InputStream in, @Nullable Path regular, String name)
+      throws IOException {
     Console console = root.console();
     ExportReport report;
     try (Meter meter = console.meter()) {
-      report =
-          standard
-              ? take(access, piped, Path.of("standard input"), meter)
-              : fromFile(access, Path.of(file), meter);
+      report = take(access, in, Path.of(name), regular == null ? meter : check(regular, meter));
     } catch (CancellationException e) {
       console.note("nothing was imported");
       throw e;
     }
+    access.publish();
     if (console.isJson()) {
       console.json(ExportCommand.json(report));
     } else {
@@ -136,10 +220,10 @@ final class ImportCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private void checkRedisOptions() {
+  private void checkNoOptions(String format) {
     if (overwrite || foreign.isAsked()) {
       throw new UsageException(
-          "--overwrite, --only, --engine and --types do not apply to RDB files");
+          "--overwrite, --only, --engine and --types do not apply to " + format + " files");
     }
   }
 
@@ -153,6 +237,7 @@ final class ImportCommand implements Callable<Integer> {
       console.note("nothing was imported");
       throw e;
     }
+    access.publish();
     if (console.isJson()) {
       console.json(ExportCommand.json(report));
     } else {
@@ -164,26 +249,13 @@ final class ImportCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private ExportReport fromFile(StoreAccess access, Path path, Meter meter) throws IOException {
-    if (Files.isDirectory(path)) {
-      throw new UsageException(
-          path
-              + " is a directory, but not a recognized database; give an export file, or name the"
-              + " product with --from");
-    }
-    if (!Files.exists(path)) {
-      throw new NoSuchFileException(path.toString());
-    }
-    ProgressListener listener = meter;
-    // A pipe can be read only once, so it cannot be checked in advance.
-    if (Files.isRegularFile(path)) {
-      try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(path))) {
-        listener = Inputs.isGzip(raw) ? meter : ofFile(meter, Files.size(path));
-        ExportReport _ = Varve.checkExport(decrypt(Inputs.decompress(raw), path), path, listener);
-      }
-    }
-    try (InputStream raw = Inputs.open(path)) {
-      return take(access, Inputs.decompress(raw), path, listener);
+  /// Verifies an export before the store is changed, and returns the listener for its import.
+  private ProgressListener check(Path path, Meter meter) throws IOException {
+    try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(path))) {
+      ProgressListener listener =
+          Inputs.isCompressed(raw) ? meter : ofFile(meter, Files.size(path));
+      ExportReport _ = Varve.checkExport(decrypt(Inputs.decompress(raw), path), path, listener);
+      return listener;
     }
   }
 

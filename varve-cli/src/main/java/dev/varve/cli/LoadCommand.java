@@ -2,36 +2,33 @@ package dev.varve.cli;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
-import dev.varve.cli.console.Meter;
-import dev.varve.cli.input.InputRecord;
-import dev.varve.cli.load.LoadFormat;
+import dev.varve.cli.load.InputFile;
 import dev.varve.cli.load.LoadJob;
 import dev.varve.cli.load.LoadReport;
 import dev.varve.cli.load.LoadSource;
-import dev.varve.cli.load.Row;
-import dev.varve.cli.sql.TableLoad;
+import dev.varve.cli.load.RemoteLoad;
+import dev.varve.cli.sql.Rejections;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import dev.varve.sql.session.Database;
+import dev.varve.server.client.RemoteStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// Loads rows from a file.
 @Command(
     name = "load",
-    header = "Load rows from a CSV, TSV, JSON, Parquet or kv file.",
+    header = "Load rows from CSV, JSON, Excel, Parquet and other files.",
     description =
         "With --table, insert typed rows into a SQL table. With -k, store each row as a JSON object"
             + " under the value of its key column. If a key repeats, the last row wins. Run the"
@@ -39,59 +36,14 @@ import picocli.CommandLine.Spec;
             + " or more is loaded into an empty lsm keyspace in one commit. Exits with 1 if rows"
             + " were rejected.")
 final class LoadCommand implements Callable<Integer> {
-  private static final int SHOWN_MAX = 20;
-  private static final String STANDARD_INPUT = "-";
-
   private final VarveCommand root;
   @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = {"-k", "--keyspace"},
-      paramLabel = "KEYSPACE",
-      description = "The keyspace.")
-  private String keyspace = "";
-
-  @Mixin private TableChoice table = new TableChoice();
-  @Mixin private KeyspaceChoice.Writing writing = new KeyspaceChoice.Writing();
-  @Mixin private ReadChoice reading = new ReadChoice();
-
-  @Option(
-      names = "--format",
-      paramLabel = "FORMAT",
-      description = "csv, tsv, jsonl, json, parquet or kv. Default: from the file extension.")
-  private @Nullable String format;
-
-  @Option(
-      names = "--key",
-      paramLabel = "COLUMN",
-      description =
-          "The key column, or a comma-separated list of columns whose values are joined with"
-              + " slashes. Default: the first column.")
-  private @Nullable String key;
-
-  @Option(
-      names = "--batch",
-      paramLabel = "N",
-      description = "Rows per commit (default: ${DEFAULT-VALUE}).")
-  private int batchRows = 1000;
-
-  @Option(names = "--strict", description = "Stop at the first malformed row or duplicate key.")
-  private boolean strict;
-
-  @Option(
-      names = "--round",
-      description =
-          "For Parquet: drop nanoseconds and round numbers to their columns' types, instead of"
-              + " rejecting the row.")
-  private boolean round;
+  @Mixin private LoadChoice options = new LoadChoice();
 
   @Parameters(
       paramLabel = "FILE",
-      description = "A file or pipe, optionally gzipped; - is standard input.")
+      description = "A file or pipe, optionally in gzip, Zstandard or zip; - is standard input.")
   private String file = "";
-
-  private long rejectedShown;
-  private boolean suggestedOption;
 
   LoadCommand(VarveCommand root) {
     this.root = root;
@@ -99,127 +51,117 @@ final class LoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (batchRows < 1 || batchRows > 1_000_000) {
-      throw new UsageException("--batch must be 1 to 1,000,000, not " + batchRows);
+    if (options.batchRows < 1 || options.batchRows > 1_000_000) {
+      throw new UsageException("--batch must be 1 to 1,000,000, not " + options.batchRows);
     }
-    if (keyspace.equals(LoadJob.POSITIONS)) {
+    if (options.keyspace.equals(LoadJob.POSITIONS)) {
       throw new UsageException(
           "the keyspace "
               + LoadJob.POSITIONS
               + " is reserved for load progress; choose another name");
     }
-    writing.check();
-    TableLoad.Settings tableSettings = table.settings(spec.commandLine().getParseResult());
-    if (ParquetLoad.isParquet(file, format)) {
-      return ParquetLoad.run(root, file, tableSettings, spec.commandLine().getParseResult());
+    options.writing.check();
+    ParseResult given = spec.commandLine().getParseResult();
+    boolean standard = file.equals(ExportCommand.STANDARD_STREAM);
+    InputStream piped = root.console().streams().in();
+    if (options.table.isGiven() || (!given.hasMatchedOption("--keyspace") && hasTables())) {
+      TableLoading loading = new TableLoading(root, root.access(), options, given);
+      return standard ? loading.run(InputFile.STANDARD_INPUT, piped) : loading.run(Path.of(file));
     }
-    if (round) {
-      throw new UsageException("--round needs a Parquet file");
-    }
-    LoadFormat chosen = format();
-    Console console = root.console();
-    try (LoadSource source = source(chosen);
-        StoreAccess.Lease lease = root.access().existingOrNew();
-        Meter meter = console.meter()) {
-      if (tableSettings != null) {
-        return loadTable(tableSettings, lease.store(), source, meter);
+    TableChoice.checkForKeyspace(given);
+    Path path = Path.of(file);
+    try (LoadMessages messages = new LoadMessages(root.console());
+        InputFile input =
+            standard
+                ? InputFile.open(piped, InputFile.STANDARD_INPUT, options.input(), messages)
+                : InputFile.open(
+                    path, String.valueOf(path.getFileName()), options.input(), messages)) {
+      LoadSource source =
+          new LoadSource(input, options.key, options.reading.options(), messages::note);
+      FileLoad.check(given, input.format());
+      try (StoreAccess.Lease lease = root.access().existingOrNew()) {
+        return root.server().isGiven()
+            ? send(lease.store(), source, messages)
+            : load(lease.store(), source, messages);
       }
-      return loadKeyspace(lease.store(), source, meter);
     }
+  }
+
+  private boolean hasTables() throws IOException {
+    return ImportCommand.isSqlite(ImportCommand.signatureOf(Path.of(file)));
+  }
+
+  private int send(Store store, LoadSource source, LoadMessages messages) throws IOException {
+    RemoteStore.requireDurability(store, options.writing.durability(store));
+    RemoteLoad load =
+        new RemoteLoad(
+            store, () -> options.writing.existingOrNew(store, options.keyspace), options.batchRows);
+    boolean isNew = store.findKeyspace(options.keyspace).isEmpty();
+    return finish(load.run(source, options.strict, listener(messages)), isNew, source, messages);
   }
 
   /// Drops a keyspace that a failed load created and left empty, since its engine would bind a
   /// retry.
-  private int loadKeyspace(Store store, LoadSource source, Meter meter) throws IOException {
+  private int load(Store store, LoadSource source, LoadMessages messages) throws IOException {
+    String keyspace = options.keyspace;
     boolean isNew = store.findKeyspace(keyspace).isEmpty();
-    Keyspace target = writing.existingOrNew(store, keyspace);
+    Keyspace target = options.writing.existingOrNew(store, keyspace);
     boolean wasEmpty = target.isEmpty();
     LoadReport report;
     try {
-      report = run(store, target, source, meter);
-    } catch (IOException | CancellationException e) {
+      report = run(store, target, source, messages);
+    } catch (IOException | CancellationException | UsageException e) {
       if (isNew && target.isEmpty()) {
         store.dropKeyspace(keyspace);
       }
       throw e;
     }
-    meter.wipe();
     if (isNew && report.loaded() == 0 && report.rejected() > 0) {
       store.dropKeyspace(keyspace);
     }
-    if (wasEmpty && key == null && report.replaced() > 0 && source.hasColumns()) {
-      note(
+    return finish(report, wasEmpty, source, messages);
+  }
+
+  private int finish(
+      LoadReport report, boolean wasEmpty, LoadSource source, LoadMessages messages) {
+    messages.meter.wipe();
+    if (wasEmpty && options.key == null && report.replaced() > 0 && source.hasColumns()) {
+      messages.note(
           "warning: the first column is the key, and its values repeat; choose another with --key");
     }
-    if (report.loaded() > 0 && (suggestedOption || report.rejected() > 0)) {
-      note("these entries stay if another load gives the rows other keys; drop removes a keyspace");
+    if (report.loaded() > 0 && (messages.suggestedOption || report.rejected() > 0)) {
+      messages.note(
+          "these entries stay if another load gives the rows other keys; drop removes a keyspace");
     }
     show(report, source);
     return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
   }
 
-  private int loadTable(TableLoad.Settings settings, Store store, LoadSource source, Meter meter)
-      throws IOException {
-    long start = System.nanoTime();
-    Consumer<InputRecord.Malformed> onRejected =
-        row -> rejected(new Row.Malformed(row.line(), row.reason(), row.isFatal()), meter);
-    try (Database database = Database.on(store)) {
-      TableLoad.Report report =
-          new TableLoad(settings, meter, this::note, onRejected).run(database, source);
-      meter.wipe();
-      if (suggestedOption && report.rejected() == 0 && report.loaded() > 0) {
-        note("this load is complete; to repeat it with other options, first remove its rows");
-      }
-      return TableChoice.show(root.console(), report, System.nanoTime() - start);
-    }
+  private LoadJob.Listener listener(LoadMessages messages) {
+    Rejections rejections = new Rejections(messages, options.strict);
+    return new LoadJob.Listener(
+        messages.meter,
+        this::found,
+        row -> rejections.add("line", row.line(), row.reason(), row.isFatal()));
   }
 
-  private void note(String text) {
-    suggestedOption |=
-        text.contains(" --") && (text.startsWith("warning") || text.contains(" stays text "));
-    root.console().note(text);
-  }
-
-  private LoadFormat format() {
-    if (format != null) {
-      return LoadFormat.named(format);
-    }
-    if (file.equals(STANDARD_INPUT)) {
-      throw new UsageException("standard input needs --format csv, tsv, jsonl or kv");
-    }
-    return LoadFormat.ofFileName(file);
-  }
-
-  private LoadSource source(LoadFormat chosen) throws IOException {
-    return file.equals(STANDARD_INPUT)
-        ? LoadSource.of(
-            "standard input",
-            root.console().streams().in(),
-            chosen,
-            key,
-            reading.options(),
-            this::note)
-        : LoadSource.of(Path.of(file), chosen, key, reading.options(), this::note);
-  }
-
-  private LoadReport run(Store store, Keyspace target, LoadSource source, Meter meter)
+  private LoadReport run(Store store, Keyspace target, LoadSource source, LoadMessages messages)
       throws IOException {
     LoadJob job =
         new LoadJob(
             store,
             target,
-            new LoadJob.Settings(batchRows, strict, writing.durability(store)),
-            new LoadJob.Listener(meter, this::found, row -> rejected(row, meter)));
+            new LoadJob.Settings(
+                options.batchRows, options.strict, options.writing.durability(store)),
+            listener(messages));
     boolean bulk = job.isBulk(source);
     try {
       return job.run(source);
     } catch (CancellationException e) {
-      meter.wipe();
-      root.console()
-          .note(
-              bulk
-                  ? "nothing was loaded; run the same command to start again"
-                  : "run the same command to resume");
+      messages.note(
+          bulk
+              ? "nothing was loaded; run the same command to start again"
+              : "run the same command to resume");
       throw e;
     }
   }
@@ -237,26 +179,12 @@ final class LoadCommand implements Callable<Integer> {
                     + " over");
   }
 
-  private void rejected(Row.Malformed row, Meter meter) {
-    rejectedShown++;
-    String message = "line " + row.line() + " rejected: " + row.reason();
-    if (strict || row.isFatal()) {
-      meter.wipe();
-      root.console().error(message);
-    } else if (rejectedShown <= SHOWN_MAX) {
-      meter.wipe();
-      root.console().note(message);
-    } else if (rejectedShown == SHOWN_MAX + 1) {
-      root.console().note("further rejected lines are counted but not shown");
-    }
-  }
-
   private void show(LoadReport report, LoadSource source) {
     Console console = root.console();
     if (console.isJson()) {
       console.json(
           new JsonLine()
-              .put("keyspace", keyspace)
+              .put("keyspace", options.keyspace)
               .put("loaded", report.loaded())
               .put("replaced", report.replaced())
               .put("rejected", report.rejected())
@@ -270,7 +198,7 @@ final class LoadCommand implements Callable<Integer> {
         "loaded "
             + Amounts.count(report.loaded(), "row")
             + " into "
-            + keyspace
+            + options.keyspace
             + (report.replaced() == 0
                 ? ""
                 : " (" + Amounts.count(report.replaced()) + " replaced an earlier value)")

@@ -6,6 +6,8 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.ParquetExport;
+import dev.varve.server.client.RemoteFiles;
+import dev.varve.server.client.RemoteSql;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -30,8 +32,11 @@ final class ParquetOutput {
 
   static int table(VarveCommand root, @Nullable Path store, @Nullable String table, String file)
       throws IOException {
-    if (table == null || !ParquetLoad.isParquet(file, null)) {
+    if (table == null || !ParquetLoad.hasParquetName(file)) {
       throw new UsageException("give both --table NAME and a FILE that ends in .parquet");
+    }
+    if (root.server().isGiven() && store == null) {
+      return fetch(root, true, table, Path.of(file));
     }
     return write(root, store, Path.of(file), session -> selectAll(session.schema(), table));
   }
@@ -47,7 +52,21 @@ final class ParquetOutput {
         || !(Parser.parse(statements.getFirst()).statement() instanceof Query)) {
       throw new UsageException("--parquet needs exactly one query");
     }
-    return write(root, null, file, _ -> statements.getFirst());
+    return root.server().isGiven()
+        ? fetch(root, false, statements.getFirst(), file)
+        : write(root, null, file, _ -> statements.getFirst());
+  }
+
+  private static int fetch(VarveCommand root, boolean isTable, String source, Path file)
+      throws IOException {
+    long rows;
+    try (RemoteSql session = root.server().sql(root.console());
+        LoadMessages messages = new LoadMessages(root.console())) {
+      rows =
+          NewFile.write(
+              file, out -> new RemoteFiles(session, messages).parquet(isTable, source, out));
+    }
+    return show(root.console(), rows, file);
   }
 
   private static String read(Reader script) throws IOException {
@@ -65,9 +84,6 @@ final class ParquetOutput {
   private static int write(
       VarveCommand root, @Nullable Path store, Path file, Function<Session, String> query)
       throws IOException {
-    if (root.server().isGiven()) {
-      throw new UsageException("Parquet is written from a directory, not with --server");
-    }
     Console console = root.console();
     long rows;
     try (StoreAccess.Lease lease = root.access(store).existing();
@@ -95,6 +111,10 @@ final class ParquetOutput {
                 }
               });
     }
+    return show(console, rows, file);
+  }
+
+  private static int show(Console console, long rows, Path file) throws IOException {
     long bytes = Files.size(file);
     if (console.isJson()) {
       console.json(new JsonLine().put("rows", rows).put("bytes", bytes));

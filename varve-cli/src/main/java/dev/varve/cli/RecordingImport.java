@@ -7,7 +7,10 @@ import dev.varve.cli.console.Table;
 import dev.varve.cli.text.Amounts;
 import dev.varve.mcap.McapImport;
 import dev.varve.mcap.file.McapReader;
+import dev.varve.server.sql.FileLoader.Listener;
+import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The part of `import` that reads MCAP recordings.
@@ -55,6 +59,25 @@ final class RecordingImport {
     return valid ? ExitCode.DONE : ExitCode.DIFFERS;
   }
 
+  /// Imports a recording as `load` does, here or on a server.
+  static List<Loaded> load(Session session, Path file, Listener listener) throws IOException {
+    McapImport.Report report =
+        McapImport.runIn(
+            session,
+            file,
+            step -> {
+              listener.progress(step.task(), step.unit(), step.done(), step.total());
+              return true;
+            });
+    notes(report, "the recording", listener::note);
+    report.problems().forEach(listener::error);
+    long present = report.messages() - report.added();
+    if (present > 0) {
+      listener.note(Amounts.count(present, "message") + " already present");
+    }
+    return report.topics().stream().map(t -> new Loaded(t.table(), t.added(), 0, true)).toList();
+  }
+
   private static boolean importFile(Database database, Path file, Console console)
       throws IOException {
     if (!McapReader.isMcap(file)) {
@@ -88,14 +111,6 @@ final class RecordingImport {
     Table table = new Table("", "llr").row("topic", "table", "messages");
     for (McapImport.Topic topic : report.topics()) {
       table.row(topic.name(), topic.table(), Amounts.count(topic.messages()));
-      if (topic.undecoded() > 0) {
-        console.note(
-            topic.name()
-                + ": kept "
-                + Amounts.count(topic.undecoded(), "message")
-                + " as bytes in the column raw: "
-                + topic.reason());
-      }
     }
     console.table(table);
     long present = report.messages() - report.added();
@@ -105,8 +120,22 @@ final class RecordingImport {
             + " from "
             + file
             + (present == 0 ? "" : "; " + Amounts.count(present) + " already present"));
+    notes(report, file.toString(), console::note);
+  }
+
+  private static void notes(McapImport.Report report, String file, Consumer<String> notes) {
+    for (McapImport.Topic topic : report.topics()) {
+      if (topic.undecoded() > 0) {
+        notes.accept(
+            topic.name()
+                + ": kept "
+                + Amounts.count(topic.undecoded(), "message")
+                + " as bytes in the column raw: "
+                + topic.reason());
+      }
+    }
     if (report.cutOff()) {
-      console.note(
+      notes.accept(
           file + " is cut off, as after a power loss; its complete messages were imported");
     }
   }

@@ -42,7 +42,7 @@ final class RedisImport {
   }
 
   private static boolean hasRdbName(Path file) {
-    return file.toString().toLowerCase(Locale.ROOT).matches("(?s).*\\.rdb(\\.gz)?");
+    return file.toString().toLowerCase(Locale.ROOT).matches("(?s).*\\.rdb(\\.gz|\\.zst)?");
   }
 
   static int run(List<Path> files, StoreAccess access, Console console) throws IOException {
@@ -52,7 +52,7 @@ final class RedisImport {
         (target, meter) -> {
           for (Path file : files) {
             try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(file))) {
-              long total = Inputs.isGzip(raw) ? -1 : Files.size(file);
+              long total = Inputs.isCompressed(raw) ? -1 : Files.size(file);
               add(target, Inputs.decompress(raw), file.toString(), total, meter);
             }
           }
@@ -89,6 +89,7 @@ final class RedisImport {
       console.note("nothing was imported");
       throw e;
     }
+    access.publish();
     if (console.isJson()) {
       console.json(
           new JsonLine()

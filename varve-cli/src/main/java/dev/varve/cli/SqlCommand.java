@@ -3,6 +3,7 @@ package dev.varve.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.cli.console.Console;
+import dev.varve.cli.input.Signature;
 import dev.varve.cli.sql.ResultPrinter.Format;
 import dev.varve.cli.sql.ScriptRunner;
 import dev.varve.cli.sql.SqlPrompt;
@@ -73,6 +74,13 @@ final class SqlCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console console = root.console();
     Format format = format(console);
+    if (file != null
+        && statements == null
+        && parquet == null
+        && ImportCommand.signatureOf(Path.of(file)) == Signature.SQLITE_DUMP) {
+      console.note(file + " is a SQLite dump, so its tables are imported");
+      return TableLoading.withDefaults(root, root.access()).run(Path.of(file));
+    }
     try (InputStream script = script(console)) {
       if (parquet != null) {
         return ParquetOutput.query(

@@ -15,6 +15,9 @@ interface StoreAccess {
   /// The store, made when there is none.
   Lease existingOrNew();
 
+  /// Sends what was imported to its real target, if this store only stands in for that.
+  default void publish() {}
+
   /// A store for the time of a command.
   ///
   /// @param store the store

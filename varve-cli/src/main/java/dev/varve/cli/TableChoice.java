@@ -1,20 +1,18 @@
 package dev.varve.cli;
 
-import dev.varve.cli.console.Console;
-import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.sql.Notation;
 import dev.varve.cli.sql.TableLoad;
-import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/// The options and the report of `load --table`.
+/// The options of `load --table`.
 final class TableChoice {
   @Option(
       names = "--table",
@@ -27,7 +25,7 @@ final class TableChoice {
   @Option(
       names = "--dates",
       paramLabel = "ORDER",
-      description = "With --table: dmy or mdy, for dates such as 01/02/2026.")
+      description = "With --table: dmy, mdy or ymd, for dates such as 01/02/2026 or 26-02-01.")
   private @Nullable String dates;
 
   @Option(
@@ -42,6 +40,13 @@ final class TableChoice {
       split = ",",
       description = "With --table: columns of a new table that stay text.")
   private List<String> text = new ArrayList<>();
+
+  @Option(
+      names = "--vectors",
+      negatable = true,
+      description =
+          "With --table: make arrays of floats of one length a vector column. Default: yes.")
+  private @Nullable Boolean vectors;
 
   @Option(
       names = "--empty-rows",
@@ -59,25 +64,51 @@ final class TableChoice {
               + " stop if the table has changed since.")
   private @Nullable Boolean resume;
 
-  /// Checks the combination of options. Returns null if the target is a keyspace.
-  TableLoad.@Nullable Settings settings(ParseResult given) {
-    if (table == null && !given.hasMatchedOption("--keyspace")) {
+  boolean isGiven() {
+    return table != null;
+  }
+
+  /// Checks the options of a load without `--table`.
+  static void checkForKeyspace(ParseResult given) {
+    if (!given.hasMatchedOption("--keyspace")) {
       throw new UsageException("missing option: give --keyspace KEYSPACE (-k) or --table NAME");
     }
-    for (String option :
-        table == null
-            ? List.of("--dates", "--decimal", "--text", "--empty-rows", "--resume")
-            : List.of("--keyspace", "--batch", "--preset", "--durability")) {
+    reject(
+        given,
+        " needs --table",
+        "--dates",
+        "--decimal",
+        "--text",
+        "--vectors",
+        "--empty-rows",
+        "--resume");
+  }
+
+  private static void reject(ParseResult given, String reason, String... options) {
+    for (String option : options) {
       if (given.hasMatchedOption(option)) {
-        throw new UsageException(
-            option + (table == null ? " needs --table" : " cannot be combined with --table"));
+        throw new UsageException(option + reason);
       }
     }
-    if (table == null) {
-      return null;
-    }
+  }
+
+  /// Checks the options of a load into tables, each of which gets up to `limit` rows.
+  TableLoad.Settings settings(ParseResult given, long limit) {
+    reject(
+        given,
+        " cannot be combined with --table",
+        "--keyspace",
+        "--batch",
+        "--preset",
+        "--durability");
     Set<Notation> notations = EnumSet.allOf(Notation.class);
-    choose(notations, "--dates must be dmy or mdy", dates, Notation.DMY, Notation.MDY);
+    choose(
+        notations,
+        "--dates must be dmy or mdy, or ymd for two-digit years",
+        dates,
+        Notation.DMY,
+        Notation.MDY,
+        Notation.SHORT_YMD);
     choose(notations, "--decimal must be point or comma", decimal, Notation.POINT, Notation.COMMA);
     return new TableLoad.Settings(
         table,
@@ -87,43 +118,22 @@ final class TableChoice {
         text,
         emptyRows,
         given.matchedOptionValue("--strict", false),
-        resume);
+        resume,
+        !Boolean.FALSE.equals(vectors),
+        limit);
   }
 
+  /// Keeps only the chosen one of the rival notations.
   private static void choose(
-      Set<Notation> notations, String rule, @Nullable String choice, Notation one, Notation other) {
+      Set<Notation> notations, String rule, @Nullable String choice, Notation... rivals) {
     if (choice == null) {
       return;
     }
-    if (!one.name().equalsIgnoreCase(choice) && !other.name().equalsIgnoreCase(choice)) {
+    List<Notation> others =
+        Stream.of(rivals).filter(each -> !each.option().equalsIgnoreCase(choice)).toList();
+    if (others.size() == rivals.length) {
       throw new UsageException(rule + ", not '" + choice + "'");
     }
-    notations.remove(one.name().equalsIgnoreCase(choice) ? other : one);
-  }
-
-  static int show(Console console, TableLoad.Report report, long nanos) {
-    if (console.isJson()) {
-      console.json(
-          new JsonLine()
-              .put("table", report.table())
-              .put("loaded", report.loaded())
-              .put("rejected", report.rejected())
-              .put("complete", report.complete())
-              .put("nanos", nanos));
-    } else {
-      console.line(
-          "loaded "
-              + Amounts.count(report.loaded(), "row")
-              + " into table "
-              + report.table()
-              + ", rejected "
-              + Amounts.count(report.rejected())
-              + ", in "
-              + Amounts.nanos(nanos)
-              + (report.complete() ? "" : "; stopped at a rejected row"));
-    }
-    // Closing the store takes time, and a user who kills it then must know that the load is done.
-    console.flush();
-    return report.rejected() == 0 ? ExitCode.DONE : ExitCode.DIFFERS;
+    others.forEach(notations::remove);
   }
 }

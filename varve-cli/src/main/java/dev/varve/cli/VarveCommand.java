@@ -28,16 +28,10 @@ import picocli.CommandLine.Spec;
 final class VarveCommand implements Runnable {
   /// Commands that need the store's directory in all their forms.
   private static final Set<String> LOCAL_ONLY =
-      Set.of(
-          "load",
-          "export",
-          "import",
-          "checkpoint",
-          "drop",
-          "compact",
-          "options",
-          "switch",
-          "prepared");
+      Set.of("checkpoint", "drop", "compact", "options", "switch", "prepared");
+
+  /// Commands on local files, which would otherwise ignore `--server`.
+  private static final Set<String> FILES_ONLY = Set.of("backups", "prune", "keygen");
 
   private final Console console;
   private final @Nullable SharedAccess shared;
@@ -111,6 +105,17 @@ final class VarveCommand implements Runnable {
       throw new UsageException(
           commandName() + " is not available with --server; stop the server and use -d DIR");
     }
+    if (server().isGiven() && FILES_ONLY.contains(commandName()) && !asksForHelp()) {
+      throw new UsageException(
+          commandName() + " works on this machine's files, not through a server; omit --server");
+    }
+  }
+
+  /// Returns advice for a command that found its store locked.
+  String lockedHint() {
+    return LOCAL_ONLY.contains(commandName())
+        ? ". If a server has it, stop that: " + commandName() + " does not work with --server"
+        : ". If a server has it, use --server HOST:PORT instead of the directory";
   }
 
   private boolean asksForHelp() {

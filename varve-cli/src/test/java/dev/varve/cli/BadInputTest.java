@@ -235,7 +235,7 @@ final class BadInputTest {
   @Test
   void a_file_to_load_or_inspect_that_is_not_there_is_named() {
     assertSays(2, "there is no file", varve("load", "/no/such.csv", "-k", "k"));
-    assertSays(2, "cannot detect the format", varve("load", store + ".what", "-k", "k"));
+    assertSays(2, "is an XML document", varve("load", "pom.xml", "-k", "k"));
     assertSays(2, "did you mean 'csv'", varve("load", "x", "--format", "cvs", "-k", "k"));
     assertEquals(List.of("users"), keyspaces());
     assertEquals(3, varve("inspect", "nothing").code());

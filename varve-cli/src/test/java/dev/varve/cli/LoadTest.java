@@ -99,7 +99,7 @@ final class LoadTest {
                 + "3,\"never closed\n" // 4
                 + "4,b,c\n" // 5: columns
                 + ",d\n" // 6: empty key
-                + "5,e\"e\n" // 7: quote inside
+                + "5,e\"e\n" // 7: an ordinary quote
                 + "6,\"f\"g\n" // 8: text after the quote
                 + "x".repeat(65_537)
                 + ",h\n" // 9: key too long
@@ -108,7 +108,7 @@ final class LoadTest {
     Ran ran = load(rows);
     assertEquals(1, ran.code(), ran.toString());
     assertEquals(
-        List.of(3, 4, 5, 6, 7, 8, 9),
+        List.of(3, 4, 5, 6, 8, 9),
         ran.err()
             .lines()
             .filter(line -> line.startsWith("line "))
@@ -117,10 +117,13 @@ final class LoadTest {
         ran.err());
     assertTrue(
         ran.text()
-            .startsWith("loaded 3 rows into k (1 replaced an earlier value), rejected 7, in "),
+            .startsWith("loaded 4 rows into k (1 replaced an earlier value), rejected 6, in "),
         ran.text());
     assertEquals(
-        List.of("1\t{\"id\":\"1\",\"name\":\"again\"}", "7\t{\"id\":\"7\",\"name\":\"i\"}"),
+        List.of(
+            "1\t{\"id\":\"1\",\"name\":\"again\"}",
+            "5\t{\"id\":\"5\",\"name\":\"e\\\"e\"}",
+            "7\t{\"id\":\"7\",\"name\":\"i\"}"),
         entries());
   }
 
@@ -145,7 +148,7 @@ final class LoadTest {
 
   @Test
   void a_file_without_a_usable_header_is_refused_and_makes_nothing() throws IOException {
-    for (String header : List.of("", "id,id\n1,2\n", "\"id\n")) {
+    for (String header : List.of("", "\"id\n")) {
       Ran ran = load(file("rows.csv", header));
       assertEquals(2, ran.code(), ran.toString());
       assertTrue(ran.err().contains("first line must name the columns"), ran.err());

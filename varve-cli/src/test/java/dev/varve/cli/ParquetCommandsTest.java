@@ -81,9 +81,9 @@ final class ParquetCommandsTest {
     Path latin = Files.write(directory.resolve("query.sql"), new byte[] {(byte) 0xE9});
     expect(2, "not valid UTF-8", "sql", "-f", latin.toString(), "--parquet", file);
     expect(2, "there is no file", "load", file, "--table", "t");
+    expect(0, "exported", "export", file, "--table", "parts");
     expect(2, "give --table", "load", file, "-k", "t");
     expect(2, "--skip does not apply", "load", file, "--table", "t", "--skip", "1");
-    expect(2, "standard input", "load", "-", "--format", "parquet", "--table", "t");
-    expect(2, "needs a Parquet file", "load", "t.csv", "--table", "t", "--round");
+    expect(2, "needs a Parquet file", "load", "-", "--format=csv", "--table", "t", "--round");
   }
 }

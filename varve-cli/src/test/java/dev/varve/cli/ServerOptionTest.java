@@ -93,15 +93,17 @@ final class ServerOptionTest {
     long commits = store.lastSequence();
     for (String line :
         List.of(
-            "load @in.csv -k z",
-            "load @in.csv --table z",
+            "load @in.csv -k z --durability none",
+            "load @in.csv --table z --sheet s",
             "load @in.parquet --table z",
             "put -k z a 1 --durability none",
             "delete -k t a --durability none",
             "export @out",
             "export @out.mcap",
-            "export @out.parquet --table u",
-            "sql --parquet @out.parquet VALUES(1)",
+            "export @out.parquet --table none",
+            "backups @",
+            "prune @ --last 1",
+            "keygen @key",
             "import @in.csv",
             "checkpoint @out",
             "backup nightly",

@@ -8,6 +8,7 @@ import dev.varve.server.cluster.Cluster;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
+import dev.varve.server.pg.CopyStreams;
 import dev.varve.server.pg.PgListener;
 import dev.varve.server.resp.RespListener;
 import dev.varve.server.session.Partitions;
@@ -52,6 +53,7 @@ public final class VarveServer implements AutoCloseable {
     this.closers = closers;
     service = new Service(store, config, committer, cluster);
     closers.push(service::close);
+    service.sql().copier(CopyStreams::run);
     service.start();
     RespListener resp = new RespListener(service);
     closers.push(resp::close);

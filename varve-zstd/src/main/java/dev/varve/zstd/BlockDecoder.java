@@ -47,6 +47,12 @@ final class BlockDecoder {
     return out;
   }
 
+  /// Moves the last `count` bytes of output to the start of the range, to make space for more.
+  void keepLast(int count) {
+    System.arraycopy(target, out - count, target, begin, count);
+    out = begin + count;
+  }
+
   /// A block of bytes as they are.
   void copy(int from, int length) throws MalformedException {
     require(length <= limit - out);

@@ -100,6 +100,14 @@ public final class McapImport {
   /// @throws java.util.concurrent.CancellationException if the listener returns false
   public static Report run(Database database, Path file, ProgressListener listener)
       throws IOException {
+    try (Session session = database.session()) {
+      return runIn(session, file, listener);
+    }
+  }
+
+  /// Like [#run], in a session in auto-commit mode.
+  public static Report runIn(Session session, Path file, ProgressListener listener)
+      throws IOException {
     List<String> found = new ArrayList<>();
     Consumer<String> problems =
         problem -> {
@@ -107,8 +115,7 @@ public final class McapImport {
             found.add(problem);
           }
         };
-    try (McapReader reader = new McapReader(file, problems);
-        Session session = database.session()) {
+    try (McapReader reader = new McapReader(file, problems)) {
       byte[] hash = sha256(file, new Ticker(listener, "hashing", "bytes", Files.size(file)));
       session.autoCommit(false);
       Sql sql = new Sql(session);
@@ -124,6 +131,11 @@ public final class McapImport {
       }
       List<Topic> topics = job.finish();
       return new Report(topics, reader.isCutOff(), List.copyOf(found));
+    } finally {
+      if (!session.isClosed()) {
+        session.rollback();
+        session.autoCommit(true);
+      }
     }
   }
 

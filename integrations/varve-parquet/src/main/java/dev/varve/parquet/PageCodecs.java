@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import net.jpountz.lz4.LZ4Factory;
 import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.compression.CompressionCodecFactory;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
@@ -22,7 +21,7 @@ import org.brotli.dec.BrotliInputStream;
 /// every reader supports. Varve's Zstandard encoder is several times slower on blocks this large.
 final class PageCodecs implements CompressionCodecFactory {
   static final Set<CompressionCodecName> READABLE =
-      EnumSet.complementOf(EnumSet.of(CompressionCodecName.LZO, CompressionCodecName.LZ4));
+      EnumSet.complementOf(EnumSet.of(CompressionCodecName.LZO));
 
   @Override
   public BytesInputCompressor getCompressor(CompressionCodecName name) {
@@ -96,7 +95,8 @@ final class PageCodecs implements CompressionCodecFactory {
       return switch (codec) {
         case SNAPPY -> Snappy.decode(source, target);
         case ZSTD -> zstd(source, target);
-        case LZ4_RAW -> LZ4Factory.safeInstance().safeDecompressor().decompress(source, target);
+        case LZ4_RAW -> Lz4Pages.raw(source, target);
+        case LZ4 -> Lz4Pages.legacy(source, target);
         case GZIP -> read(new GZIPInputStream(new ByteArrayInputStream(source)), target);
         case BROTLI -> read(new BrotliInputStream(new ByteArrayInputStream(source)), target);
         default -> throw new IOException(codec + " compression is not supported");

@@ -1,6 +1,7 @@
 package dev.varve.parquet;
 
 import dev.varve.kv.SpillFile;
+import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Database;
@@ -54,12 +55,19 @@ public final class ParquetExport {
   public static long write(
       Database database, OutputStream out, SqlResult result, LongConsumer progress)
       throws IOException {
+    return writeResult(database.store(), out, result, progress);
+  }
+
+  /// Like [#write(Database, OutputStream, SqlResult, LongConsumer)]. `store` provides the temporary
+  /// file that some types need.
+  public static long writeResult(
+      Store store, OutputStream out, SqlResult result, LongConsumer progress) throws IOException {
     Map<String, String> metadata = metadata(result.columns());
     List<ColumnWriter> columns = result.columns().stream().map(ColumnWriter::new).toList();
     if (columns.stream().noneMatch(ColumnWriter::dependsOnValues)) {
       return write(result::next, columns, metadata, out, progress);
     }
-    try (SpillFile spool = database.store().createSpillFile()) {
+    try (SpillFile spool = store.createSpillFile()) {
       long count = spool(result, columns, spool, progress);
       DataInputStream in = new DataInputStream(spool.input());
       Rows rows = () -> in.readBoolean() ? read(in, columns.size()) : null;

@@ -2,6 +2,7 @@ package dev.varve.parquet;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
@@ -47,6 +48,7 @@ public final class ParquetImport {
   private List<String> key = List.of();
   private @Nullable String engine;
   private boolean round;
+  private long limit = Long.MAX_VALUE;
   private @Nullable Boolean resume;
   private Listener listener = new Listener() {};
 
@@ -85,6 +87,12 @@ public final class ParquetImport {
     return this;
   }
 
+  /// Ends the load after this many rows. The types of a new table still fit the whole file.
+  public ParquetImport limit(long rows) {
+    limit = rows;
+    return this;
+  }
+
   /// Sets the listener.
   public ParquetImport listener(Listener value) {
     listener = value;
@@ -97,10 +105,18 @@ public final class ParquetImport {
   /// @throws dev.varve.kv.UsageException if it is not Parquet, or does not fit the table's columns
   /// @throws SqlException if a row is rejected and the listener throws
   public Report into(Database database, String table) throws IOException {
-    try (ParquetRows rows = new ParquetRows(file);
-        Session session = database.session()) {
+    try (Session session = database.session()) {
+      return into(session, database.store(), table);
+    }
+  }
+
+  /// Runs the load in a session that has no open transaction.
+  ///
+  /// @param store remembers a failed load for its retry; null if the store is replicated
+  public Report into(Session session, @Nullable Store store, String table) throws IOException {
+    try (ParquetRows rows = new ParquetRows(file)) {
       rows.checkSupported();
-      TableLoader loader = new TableLoader(session, table);
+      TableLoader loader = new TableLoader(session, table).limit(limit);
       List<Column> columns = new ArrayList<>();
       List<ColumnReader> readers = new ArrayList<>();
       for (Type field : rows.schema().getFields()) {
@@ -110,7 +126,7 @@ public final class ParquetImport {
       }
       Input input = new Input(rows, readers);
       input.rewind();
-      ResumableRows resumable = new ResumableRows(database.store(), input, resume, listener::note);
+      ResumableRows resumable = new ResumableRows(store, input, resume, listener::note);
       List<String> keyColumns = key.stream().map(name -> keyColumn(name, columns)).toList();
       long loaded = loader.load(columns, keyColumns, engine, resumable, listener::note);
       return new Report(

@@ -2,10 +2,12 @@ package dev.varve.cli.console;
 
 import dev.varve.cli.text.Escapes;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,28 @@ public final class Console {
   /// Writes bytes of a result as they are.
   public void bytes(byte[] bytes) {
     out.write(bytes);
+  }
+
+  /// Returns a stream that does what [#bytes] does. On a terminal it masks control characters.
+  public OutputStream output() {
+    return new OutputStream() {
+      @Override
+      public void write(int value) {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) {
+        byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
+        for (int i = 0; i < length && streams.outIsTerminal(); i++) {
+          copy[i] =
+              copy[i] >= 0 && copy[i] < ' ' && copy[i] != '\n' && copy[i] != '\t'
+                  ? (byte) '?'
+                  : copy[i];
+        }
+        bytes(copy);
+      }
+    };
   }
 
   /// Writes a JSON object on a line of its own.

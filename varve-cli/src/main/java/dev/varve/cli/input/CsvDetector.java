@@ -1,18 +1,17 @@
 package dev.varve.cli.input;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.varve.cli.input.CsvParser.Cells;
 import dev.varve.cli.input.TextLines.Line;
 import dev.varve.cli.text.Amounts;
-import dev.varve.cli.text.Escapes;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,6 +32,7 @@ final class CsvDetector {
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"])\"?");
   private static final Pattern NUMBER = Pattern.compile(" *[-+]?\\d[\\d.,]* *");
+  private static final Pattern OTHER_QUOTING = Pattern.compile("[,;\\t|] *\"");
   private static final String NEEDS_HEADER = "the first line must name the columns, but ";
 
   private final TextLines lines;
@@ -138,11 +138,13 @@ final class CsvDetector {
 
   /// Counts the rows of the typical width; double if the first two rows are among them.
   private static long score(List<Cells> rows) {
-    int width = median(rows, row -> row.values().size());
+    // A quote after another delimiter shows that the row was split at the wrong one.
+    Predicate<Cells> plausible = row -> row.withBareQuotes().noneMatch(OTHER_QUOTING.asPredicate());
+    int width = median(rows.stream().filter(plausible).toList(), row -> row.values().size());
     if (width < 2) {
       return 0;
     }
-    Predicate<Cells> fits = row -> row.values().size() == width;
+    Predicate<Cells> fits = plausible.and(row -> row.values().size() == width);
     return rows.stream().filter(fits).count() * (rows.stream().limit(2).allMatch(fits) ? 2 : 1);
   }
 
@@ -157,7 +159,8 @@ final class CsvDetector {
     List<Cells> rows = sample('\t', true);
     boolean quoted =
         !rows.isEmpty()
-            && rows.stream().allMatch(row -> row.problem() == null)
+            && rows.stream()
+                .allMatch(row -> row.problem() == null && row.withBareQuotes().findAny().isEmpty())
             && ((given.allowsHeader() && rows.getFirst().text().startsWith("\""))
                 || rows.stream()
                     .flatMap(row -> row.values().stream())
@@ -290,21 +293,13 @@ final class CsvDetector {
 
   private List<String> names(Cells header, List<Cells> data) {
     List<String> names = new ArrayList<>();
-    Set<String> seen = new HashSet<>();
     for (String cell : header.values()) {
       String text = !given.raw() && FormulaGuard.isGuarded(cell) ? cell.substring(1) : cell;
       String stripped = Objects.equals(given.trim(), false) ? text : text.strip();
       String name = given.lowercase() ? stripped.toLowerCase(Locale.ROOT) : stripped;
-      if (!name.isBlank() && !seen.add(name)) {
-        throw new UsageException(
-            NEEDS_HEADER
-                + "'"
-                + Escapes.escape(name.getBytes(UTF_8))
-                + "' appears twice; rename one, or use --no-header --skip "
-                + header.line());
-      }
       names.add(name);
     }
+    renameRepeated(names);
     // Some programs end every data row, but not the header, with a delimiter.
     if (data.size() > 1
         && data.stream()
@@ -314,6 +309,23 @@ final class CsvDetector {
       names.add("");
     }
     return names;
+  }
+
+  /// The second `score` becomes `score_1`, unless another column has that name.
+  private void renameRepeated(List<String> names) {
+    Set<String> taken = new HashSet<>(names);
+    Map<String, Integer> numbers = new HashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      if (!name.isBlank() && numbers.putIfAbsent(name, 0) != null) {
+        do {
+          names.set(i, name + "_" + numbers.merge(name, 1, Integer::sum));
+        } while (!taken.add(names.get(i)));
+        notes.accept(
+            "column %d repeats the name '%s' and is loaded as '%s'"
+                .formatted(i + 1, name, names.get(i)));
+      }
+    }
   }
 
   /// Fills in missing names and returns the indexes of the columns that also have no data.

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses rows with FastCSV. Each row is parsed separately because FastCSV cannot continue after a
@@ -19,6 +21,7 @@ final class CsvParser {
       "unbalanced quotes; double each quote inside a quoted field, or use --no-quotes";
 
   private final TextLines lines;
+  private final char delimiter;
   private final boolean quotes;
   private final boolean trim;
   private final CsvReader.CsvReaderBuilder builder;
@@ -42,6 +45,13 @@ final class CsvParser {
       return source.getFirst().text();
     }
 
+    /// Returns the values without quotes around them that contain one, such as `24" monitor`.
+    Stream<String> withBareQuotes() {
+      return IntStream.range(0, values.size())
+          .filter(i -> !quoted.get(i) && values.get(i).contains("\""))
+          .mapToObj(values::get);
+    }
+
     int filled() {
       return (int) values.stream().filter(value -> !value.isBlank()).count();
     }
@@ -62,6 +72,7 @@ final class CsvParser {
 
   CsvParser(TextLines lines, char delimiter, boolean quotes, boolean trim) {
     this.lines = lines;
+    this.delimiter = delimiter;
     this.quotes = quotes;
     this.trim = trim;
     // FastCSV always needs a quote character. No valid field starts with INVALID.
@@ -85,7 +96,7 @@ final class CsvParser {
       return rejected(List.of(first), lines.tooLong(), true);
     }
     Cells row = parse(List.of(first), first.text());
-    if (row.problem() == null && quotes && hasOddQuotes(first)) {
+    if (row.problem() == null && quotes && endsInQuotes(first.text(), false)) {
       row = readMultiline(first);
     }
     for (Line line : row.source()) {
@@ -109,7 +120,7 @@ final class CsvParser {
       }
       text.append(last.ending()).append(line.text());
       last = line;
-      if (hasOddQuotes(line)) {
+      if (!endsInQuotes(line.text(), true)) {
         Line joined = new Line(first.number(), text.toString(), line.ending());
         Cells row = parse(List.of(joined), joined.text());
         if (row.problem() == null) {
@@ -129,12 +140,28 @@ final class CsvParser {
     return rejected(List.of(first), BAD_QUOTES, false);
   }
 
-  private static boolean hasOddQuotes(Line line) {
-    boolean odd = false;
-    for (int i = line.text().indexOf('"'); i >= 0; i = line.text().indexOf('"', i + 1)) {
-      odd = !odd;
+  /// Returns whether a line ends inside a quoted field. Only a quote at the start of a field opens
+  /// one; elsewhere it is an ordinary character.
+  private boolean endsInQuotes(String text, boolean startsInQuotes) {
+    boolean inside = startsInQuotes;
+    int closed = -2;
+    for (int i = text.indexOf('"'); i >= 0; i = text.indexOf('"', i + 1)) {
+      if (inside) {
+        closed = i;
+        inside = false;
+      } else {
+        inside = i == closed + 1 || startsField(text, i);
+      }
     }
-    return odd;
+    return inside;
+  }
+
+  private boolean startsField(String text, int position) {
+    int before = position - 1;
+    while (before >= 0 && text.charAt(before) != delimiter && text.charAt(before) <= ' ') {
+      before--;
+    }
+    return before < 0 || text.charAt(before) == delimiter;
   }
 
   private Cells parse(List<Line> source, String text) {
@@ -180,9 +207,6 @@ final class CsvParser {
         return;
       }
       String value = new String(buffer, offset, length);
-      if (quotes && !quoted && value.indexOf('"') >= 0) {
-        problem = BAD_QUOTES;
-      }
       String stripped = quoted ? value : value.strip();
       padded |= stripped.length() < length;
       quotedValues.set(index, quoted);

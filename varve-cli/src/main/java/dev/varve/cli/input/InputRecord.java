@@ -48,6 +48,8 @@ public sealed interface InputRecord {
     NUMBER,
     BOOLEAN,
     NULL,
-    NESTED
+    NESTED,
+    /// A GeoJSON geometry.
+    GEOMETRY
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.cli.input;
 
+import dev.varve.zstd.ZstdStream;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.FileInputStream;
@@ -11,13 +12,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import net.jpountz.xxhash.XXHashFactory;
 
-/// Opens files, pipes and gzipped streams.
+/// Opens files, pipes and compressed streams.
 public final class Inputs {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final int BUFFER_BYTES = 1 << 16;
+
+  /// The window of `zstd --long`, unless the heap is small.
+  private static final int WINDOW_BYTES_MAX =
+      (int) Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 6);
 
   private Inputs() {}
 
@@ -28,14 +35,38 @@ public final class Inputs {
         : new FileInputStream(path.toFile());
   }
 
-  /// Returns a buffered stream that decompresses `in` if it starts with the gzip magic number.
+  /// Returns a stream that can be peeked at.
+  public static BufferedInputStream buffer(InputStream in) {
+    return new BufferedInputStream(in, BUFFER_BYTES);
+  }
+
+  /// Returns a buffered stream that decompresses `in` if it is gzip or Zstandard. The latter has
+  /// the default limit of an [Expansion].
   public static BufferedInputStream decompress(InputStream in) throws IOException {
-    BufferedInputStream buffered = new BufferedInputStream(in, BUFFER_BYTES);
-    if (!isGzip(buffered)) {
+    CountingInput packed = new CountingInput(in, _ -> {});
+    BufferedInputStream buffered = buffer(packed);
+    if (!isCompressed(buffered)) {
       return buffered;
     }
+    return buffer(
+        isGzip(buffered)
+            ? expand(buffered)
+            : new Expansion(packed::count, null).guard(expand(buffered)));
+  }
+
+  /// Returns whether the stream starts like gzip or Zstandard, without consuming it.
+  public static boolean isCompressed(BufferedInputStream in) throws IOException {
+    return isGzip(in) || HexFormat.of().formatHex(peek(in, 4)).matches("28b52ffd|5.2a4d18");
+  }
+
+  /// Decompresses a stream for which [#isCompressed] holds.
+  public static InputStream expand(BufferedInputStream in) throws IOException {
+    if (!isGzip(in)) {
+      return new ZstdStream(
+          in, WINDOW_BYTES_MAX, XXHashFactory.safeInstance().newStreamingHash64(0).asChecksum());
+    }
     try {
-      return new BufferedInputStream(new Gzip(buffered), BUFFER_BYTES);
+      return new Gzip(in);
     } catch (EOFException | ZipException e) {
       throw corrupt(e);
     }

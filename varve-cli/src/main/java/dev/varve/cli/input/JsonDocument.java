@@ -24,10 +24,14 @@ final class JsonDocument {
 
   private final TextLines text;
   private final JsonParser parser;
+  private final boolean features;
+  private boolean inFeatures;
   private long line;
   private long elementChars;
 
-  JsonDocument(TextLines text) {
+  /// With `features`, an object that has an array `features` stands for that array's elements.
+  JsonDocument(TextLines text, boolean features) {
+    this.features = features;
     this.text = text;
     this.parser = FACTORY.createParser(ObjectReadContext.empty(), new Limited());
   }
@@ -36,22 +40,49 @@ final class JsonDocument {
   ///
   /// @throws LimitException as soon as an element exceeds the record size limit
   @Nullable String next() {
-    JsonToken token;
-    do {
+    while (true) {
       elementChars = 0;
-      token = parser.nextToken();
-    } while (token == JsonToken.END_ARRAY
-        || (token == JsonToken.START_ARRAY && parser.streamReadContext().getParent().inRoot()));
-    line = currentLine();
-    return token == null ? null : copyElement();
+      JsonToken token = parser.nextToken();
+      line = currentLine();
+      if (token == null) {
+        return null;
+      }
+      if (token == JsonToken.END_ARRAY) {
+        skipRestOfCollection();
+      } else if (token != JsonToken.START_ARRAY
+          || !parser.streamReadContext().getParent().inRoot()) {
+        String element = copyElement();
+        if (element != null) {
+          return element;
+        }
+      }
+    }
   }
 
-  private String copyElement() {
+  private void skipRestOfCollection() {
+    while (inFeatures && parser.nextToken() == JsonToken.PROPERTY_NAME) {
+      parser.nextToken();
+      parser.skipChildren();
+    }
+    inFeatures = false;
+  }
+
+  /// Returns null if the element is a collection, and stops before its first feature.
+  private @Nullable String copyElement() {
     StringWriter copy = new StringWriter();
     try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), copy)) {
       int depth = 0;
       do {
         JsonToken token = parser.currentToken();
+        if (features
+            && !inFeatures
+            && depth == 1
+            && token == JsonToken.START_ARRAY
+            && "features".equals(parser.currentName())) {
+          inFeatures = true;
+          generator.writeNull();
+          return null;
+        }
         if (token.isNumeric()) {
           // Copied as text, so that no digit changes.
           generator.writeNumber(parser.getString());

@@ -28,9 +28,11 @@ final class JsonRecords implements RecordReader {
   private final @Nullable JsonDocument document;
   private boolean failed;
 
-  JsonRecords(TextLines lines) throws IOException {
+  /// With `features`, the objects are the elements of each GeoJSON collection.
+  JsonRecords(TextLines lines, boolean features) throws IOException {
     this.lines = lines;
-    this.document = lines.startsWith(DOCUMENT) ? new JsonDocument(lines) : null;
+    this.document =
+        features || lines.startsWith(DOCUMENT) ? new JsonDocument(lines, features) : null;
   }
 
   @Override
@@ -72,7 +74,7 @@ final class JsonRecords implements RecordReader {
     return new Malformed(line, reason, true);
   }
 
-  private InputRecord parse(long line, String raw) {
+  InputRecord parse(long line, String raw) {
     if (raw.length() > lines.limit()) {
       return fail(line, lines.tooLong());
     }

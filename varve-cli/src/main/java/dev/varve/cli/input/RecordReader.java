@@ -46,11 +46,37 @@ public interface RecordReader {
 
   /// Opens JSON Lines, an array of objects, or a sequence of pretty-printed objects.
   static RecordReader json(InputStream in, ReadOptions options) throws IOException {
+    return new JsonRecords(jsonLines(in, options), false);
+  }
+
+  /// Opens a feature collection, or a sequence of features.
+  static RecordReader geoJson(InputStream in, ReadOptions options) throws IOException {
+    return new FeatureRecords(new JsonRecords(jsonLines(in, options), true));
+  }
+
+  /// Opens the CSV of a [Workbook], like [#csv].
+  static RecordReader sheet(
+      InputStream in, ReadOptions options, List<String> expected, Consumer<String> notes)
+      throws IOException {
+    ReadOptions.Csv given = options.csv();
+    ReadOptions.Csv fixed =
+        new ReadOptions.Csv(
+            ',', true, null, given.header(), given.lowercase(), given.footer(), true);
+    return new SheetRecords(
+        csv(
+            in,
+            ',',
+            new ReadOptions(null, options.skip(), options.recordSize(), fixed),
+            expected,
+            notes));
+  }
+
+  private static TextLines jsonLines(InputStream in, ReadOptions options) throws IOException {
     if (!options.csv().equals(ReadOptions.DEFAULTS.csv())) {
       throw new UsageException(
           "the delimiter, header, footer, quote, raw and trim options apply only to csv and tsv");
     }
-    return new JsonRecords(new TextLines(in, options));
+    return new TextLines(in, options);
   }
 
   /// Returns the index of the exact name, else of the only name that differs in case or padding,

@@ -3,28 +3,46 @@ package dev.varve.cli.load;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/// What a file of rows looks like.
+/// The formats that `load` reads, with their file extensions.
 public enum LoadFormat {
   /// Comma-separated values, or another detected delimiter.
-  CSV,
+  CSV("csv"),
   /// Tab-separated values.
-  TSV,
+  TSV("tsv"),
   /// One JSON object per line, or a JSON array of objects.
-  JSONL,
+  JSONL("jsonl", "json", "ndjson"),
   /// One escaped key and value a line, as `dump` writes them.
-  KV;
+  KV("kv"),
+  /// A feature collection, or a sequence of features.
+  GEOJSON("geojson", "geojsonl", "geo.json"),
+  /// An Excel workbook.
+  XLSX("xlsx", "xlsm"),
+  /// A Parquet file.
+  PARQUET("parquet", "parq", "pq"),
+  /// A SQLite database, or the output of its `.dump`.
+  SQLITE("sqlite", "sqlite3"),
+  /// A robot's recording.
+  MCAP("mcap");
 
-  /// The format of this name.
+  private static final String CHOICES = "csv, tsv, jsonl, geojson, xlsx, parquet, sqlite or kv";
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  private final List<String> extensions;
+
+  LoadFormat(String... extensions) {
+    this.extensions = List.of(extensions);
+  }
+
+  /// Returns the format of this name.
   ///
-  /// @throws UsageException when there is none
+  /// @throws UsageException if there is none
   public static LoadFormat named(String name) {
-    if (name.equalsIgnoreCase("json")) {
-      return JSONL;
-    }
     for (LoadFormat format : values()) {
-      if (format.text().equals(name.toLowerCase(Locale.ROOT))) {
+      if (format.extensions.contains(name.toLowerCase(Locale.ROOT))) {
         return format;
       }
     }
@@ -35,25 +53,41 @@ public enum LoadFormat {
             + Nearest.hint(name, Arrays.stream(values()).map(LoadFormat::text).toList()));
   }
 
-  /// The format that a file's name tells.
+  /// Returns the format that a file's name suggests.
   ///
-  /// @throws UsageException when it tells none
+  /// @throws UsageException if it suggests none
   public static LoadFormat ofFileName(String name) {
-    String plain = name.toLowerCase(Locale.ROOT);
-    plain = plain.endsWith(".gz") ? plain.substring(0, plain.length() - 3) : plain;
-    for (LoadFormat format : values()) {
-      if (plain.endsWith("." + format.text())) {
+    LoadFormat format = find(name);
+    if (format == null) {
+      throw new UsageException(
+          name.equals(InputFile.STANDARD_INPUT)
+              ? name + " needs --format " + CHOICES
+              : "cannot detect the format of '" + name + "'; use --format " + CHOICES);
+    }
+    return format;
+  }
+
+  /// Returns the format that a file's name suggests, or null.
+  public static @Nullable LoadFormat find(String name) {
+    String plain = unpackedName(name).toLowerCase(Locale.ROOT);
+    for (LoadFormat format : List.of(values()).reversed()) {
+      if (format.extensions.stream().anyMatch(each -> plain.endsWith("." + each))) {
         return format;
       }
     }
-    if (plain.endsWith(".ndjson") || plain.endsWith(".json")) {
-      return JSONL;
-    }
-    throw new UsageException(
-        "cannot detect the format of '" + name + "'; use --format csv, tsv, jsonl, parquet or kv");
+    return null;
   }
 
-  /// The name.
+  static String unpackedName(String name) {
+    return name.replaceFirst("(?i)\\.(gz|zstd?)$", "");
+  }
+
+  /// Returns whether the format's files name their own tables.
+  public boolean hasTables() {
+    return this == SQLITE || this == MCAP;
+  }
+
+  /// Returns the format's name.
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -140,9 +140,7 @@ public final class LoadJob {
 
   /// Whether the load is one commit, as it is for large files into an empty keyspace whose engine
   /// has files: to be asked before [#run].
-  ///
-  /// @throws IOException when the file's size cannot be read
-  public boolean isBulk(LoadSource source) throws IOException {
+  public boolean isBulk(LoadSource source) {
     return source.file() != null
         && source.size() >= settings.bulkBytes()
         && !settings.isStrict()
@@ -150,7 +148,7 @@ public final class LoadJob {
         && keyspace.isEmpty();
   }
 
-  private boolean isBulk(LoadSource source, LoadPosition start) throws IOException {
+  private boolean isBulk(LoadSource source, LoadPosition start) {
     return start.rows() == 0 && isBulk(source);
   }
 
@@ -219,7 +217,7 @@ public final class LoadJob {
     return same ? position : LoadPosition.begin(text);
   }
 
-  private boolean step(LoadSource source, long read, long begun) throws IOException {
+  private boolean step(LoadSource source, long read, long begun) {
     return listener
         .progress()
         .onProgress(

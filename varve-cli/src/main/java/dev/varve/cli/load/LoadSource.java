@@ -4,76 +4,79 @@ import dev.varve.cli.input.Inputs;
 import dev.varve.cli.input.ReadOptions;
 import dev.varve.cli.input.RecordReader;
 import dev.varve.kv.UsageException;
+import dev.varve.server.sql.FileLoader.Listener;
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Where rows come from: a file, pipe or stream, optionally gzipped.
+/// The records of an [InputFile] that holds text or a sheet.
 ///
 /// @threads one at a time
 public final class LoadSource implements AutoCloseable {
   private static final int HEAD_BYTES = 1 << 16;
+  private static final Pattern FEATURES =
+      Pattern.compile("[^{\\[]{0,8}\\{[^\\[]*\"type\"\\s*:\\s*\"FeatureCollection\"");
 
-  private final String name;
-  private final @Nullable Path file;
-  private final Counting counting;
-  private final BufferedInputStream unpacked;
-  private final LoadFormat format;
+  private final InputFile input;
   private final @Nullable String keyColumn;
   private final RowReader rows;
   private final ReadOptions options;
   private final @Nullable RecordReader records;
 
-  private LoadSource(
-      String name,
-      @Nullable Path file,
-      InputStream in,
-      LoadFormat format,
-      @Nullable String key,
-      ReadOptions options,
-      Consumer<String> notes)
-      throws IOException {
-    this.options = options;
-    this.name = name;
-    this.file = file;
-    this.counting = new Counting(in);
-    this.unpacked = Inputs.decompress(counting);
-    Charset encoding = options.encoding();
-    if (encoding != null && !encoding.name().startsWith("UTF") && Inputs.looksLikeUtf8(unpacked)) {
-      notes.accept("warning: the input looks like UTF-8, but --encoding reads it as " + encoding);
-    }
-    this.format = format;
-    this.keyColumn = key;
-    this.records =
-        switch (format) {
-          case CSV -> RecordReader.csv(unpacked, ',', options, KeyedRows.split(key), notes);
-          case TSV -> RecordReader.csv(unpacked, '\t', options, KeyedRows.split(key), notes);
-          case JSONL -> RecordReader.json(unpacked, options);
-          case KV -> null;
-        };
-    this.rows =
-        records == null ? new KvRows(unpacked, key, options) : new KeyedRows(records, key, notes);
-  }
-
-  /// A file.
+  /// Reads the start of the input. Closing the source closes the input.
   ///
   /// @param key the column whose value is the key, several columns with commas between, or null for
   ///   the first
-  /// @throws UsageException when it has no such column
+  /// @param notes receives what was detected or looks suspicious
+  /// @throws UsageException if there is no such column
+  public LoadSource(
+      InputFile input, @Nullable String key, ReadOptions options, Consumer<String> notes)
+      throws IOException {
+    this.input = input;
+    this.options = options;
+    this.keyColumn = key;
+    BufferedInputStream in = input.stream();
+    Charset encoding = options.encoding();
+    if (encoding != null && !encoding.name().startsWith("UTF") && Inputs.looksLikeUtf8(in)) {
+      notes.accept("warning: the input looks like UTF-8, but --encoding reads it as " + encoding);
+    }
+    if (input.format() == LoadFormat.JSONL
+        && FEATURES.matcher(new String(Inputs.peek(in, 256), StandardCharsets.UTF_8)).lookingAt()) {
+      notes.accept("warning: this looks like GeoJSON; --format geojson loads a row per feature");
+    }
+    List<String> keys = KeyedRows.split(key);
+    this.records =
+        switch (input.format()) {
+          case CSV -> RecordReader.csv(in, ',', options, keys, notes);
+          case TSV -> RecordReader.csv(in, '\t', options, keys, notes);
+          case XLSX -> RecordReader.sheet(in, options, keys, notes);
+          case JSONL -> RecordReader.json(in, options);
+          case GEOJSON -> RecordReader.geoJson(in, options);
+          case KV -> null;
+          case PARQUET ->
+              throw new UsageException("a Parquet file is loaded into a table; give --table NAME");
+          case SQLITE, MCAP ->
+              throw new UsageException(input.name() + " holds tables; read it with varve import");
+        };
+    this.rows = records == null ? new KvRows(in, key, options) : new KeyedRows(records, key, notes);
+  }
+
+  /// Opens a file with default options.
   public static LoadSource of(Path file, LoadFormat format, @Nullable String key)
       throws IOException {
     return of(file, format, key, ReadOptions.DEFAULTS, _ -> {});
   }
 
-  /// Opens a file or pipe with options; `notes` receives what was detected or looks suspicious.
+  /// Opens a file or pipe.
   public static LoadSource of(
       Path file,
       LoadFormat format,
@@ -81,43 +84,21 @@ public final class LoadSource implements AutoCloseable {
       ReadOptions options,
       Consumer<String> notes)
       throws IOException {
-    if (Files.isDirectory(file)) {
-      throw new UsageException(file + " is a directory; give a file");
-    }
-    if (!Files.exists(file)) {
-      throw new NoSuchFileException(file.toString());
-    }
-    // A pipe can be read only once, so it is treated as a stream.
-    Path real = Files.isRegularFile(file) ? file.toRealPath() : null;
-    InputStream in = Inputs.open(file);
+    String name = String.valueOf(file.getFileName());
+    InputFile input = InputFile.open(file, name, InputFile.Choice.of(format), new Listener() {});
     try {
-      return new LoadSource(
-          String.valueOf(file.getFileName()), real, in, format, key, options, notes);
+      return new LoadSource(input, key, options, notes);
     } catch (IOException | RuntimeException failure) {
-      in.close();
+      input.close();
       throw failure;
     }
   }
 
-  /// A stream, which cannot be read a second time.
-  ///
-  /// @param name its name in messages
-  /// @throws UsageException when it has no such column
+  /// Reads a stream with default options. `name` is for messages.
   public static LoadSource of(String name, InputStream in, LoadFormat format, @Nullable String key)
       throws IOException {
-    return of(name, in, format, key, ReadOptions.DEFAULTS, _ -> {});
-  }
-
-  /// Opens a stream with options; `notes` receives what was detected or looks suspicious.
-  public static LoadSource of(
-      String name,
-      InputStream in,
-      LoadFormat format,
-      @Nullable String key,
-      ReadOptions options,
-      Consumer<String> notes)
-      throws IOException {
-    return new LoadSource(name, null, in, format, key, options, notes);
+    InputFile input = InputFile.open(in, name, InputFile.Choice.of(format), new Listener() {});
+    return new LoadSource(input, key, ReadOptions.DEFAULTS, _ -> {});
   }
 
   /// Returns the parsed records, for callers that do not store them under a key.
@@ -135,35 +116,33 @@ public final class LoadSource implements AutoCloseable {
     return records != null;
   }
 
-  /// The file's name.
+  /// Returns the file's name.
   public String name() {
-    return name;
+    return input.name();
   }
 
-  /// The file, or null for a stream.
+  /// Returns the file, or null for a stream.
   @Nullable Path file() {
-    return file;
+    return input.file();
   }
 
   RowReader rows() {
     return rows;
   }
 
-  /** How many bytes of the file were read. */
+  /// Returns how many bytes of the file were read.
   public long bytesRead() {
-    return counting.count;
+    return input.bytesRead();
   }
 
-  /** How many bytes the file has, or -1. */
-  public long size() throws IOException {
-    return file == null ? -1 : Files.size(file);
+  /// Returns the size of the file, or -1.
+  public long size() {
+    return input.size();
   }
 
-  /**
-   * What tells a load of this file from one of another, of itself after a change, or in another
-   * way.
-   */
+  /// Returns text that changes if the file, or the way of reading it, does.
   String identity() throws IOException {
+    Path file = input.file();
     if (file == null) {
       return "";
     }
@@ -171,7 +150,8 @@ public final class LoadSource implements AutoCloseable {
     try (InputStream head = Files.newInputStream(file)) {
       crc.update(head.readNBytes(HEAD_BYTES));
     }
-    return format.text()
+    return input.format().text()
+        + input.part()
         + " "
         + options.layout()
         + " by "
@@ -186,29 +166,6 @@ public final class LoadSource implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    unpacked.close();
-  }
-
-  /** Counts what is read. */
-  private static final class Counting extends FilterInputStream {
-    private long count;
-
-    Counting(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int read() throws IOException {
-      int b = super.read();
-      count += b < 0 ? 0 : 1;
-      return b;
-    }
-
-    @Override
-    public int read(byte[] buffer, int offset, int length) throws IOException {
-      int read = super.read(buffer, offset, length);
-      count += Math.max(0, read);
-      return read;
-    }
+    input.close();
   }
 }

@@ -1,5 +1,7 @@
 package dev.varve.cli.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.load.FileValues;
@@ -7,6 +9,7 @@ import dev.varve.sql.load.Rounding;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -36,6 +39,8 @@ final class ColumnProfile {
   private final Consumer<String> notes;
   private final boolean isDecimalGiven;
   private final List<Reading> readings = new ArrayList<>();
+  private @Nullable Structure structure;
+  private @Nullable SqlType structured;
   private @Nullable String ambiguous;
   private @Nullable String outlier;
   private long values;
@@ -50,13 +55,15 @@ final class ColumnProfile {
   ColumnProfile(
       String name,
       @Nullable SqlType declared,
-      Set<Notation> allowed,
+      TableLoad.Settings settings,
       @Nullable CsvDialect csv,
       Consumer<String> notes) {
     this.name = name;
     this.declared = declared;
     this.csv = csv;
     this.notes = notes;
+    Set<Notation> allowed = settings.notations();
+    structure = declared == null ? new Structure(settings.vectors()) : null;
     isDecimalGiven = allowed.stream().filter(Notation::isNumber).count() == 1;
     allowed.stream()
         .filter(
@@ -69,9 +76,13 @@ final class ColumnProfile {
   }
 
   void observe(String text, Kind kind, long line) {
-    nested |= kind == Kind.NESTED;
+    nested |= kind == Kind.NESTED || kind == Kind.GEOMETRY;
     if (csv != null && text.isBlank()) {
       return;
+    }
+    if (structure != null) {
+      // A JSON string stays a string, whatever it spells.
+      structure.observe(csv == null && kind == Kind.TEXT ? "" : text, kind);
     }
     if (readings.isEmpty()) {
       sample(text, kind);
@@ -146,26 +157,52 @@ final class ColumnProfile {
       readings.clear();
       outlier = null;
       nested = false;
+      structure = null;
     }
   }
 
   /// Keeps the notations that read the most values, and returns whether that is the decimal comma.
   boolean finish() {
+    structured = structure == null ? null : structure.type();
     long most = readings.stream().mapToLong(r -> r.matches).max().orElse(0);
     readings.removeIf(r -> r.matches < most || most == 0);
     if (declared == null && !readings.isEmpty()) {
       if (csv != null && csv.marksText() && hasMarked && !hasUnquoted) {
         stayText("its values are in quotes");
       } else if (csv != null
-          && readings.getFirst().notation == Notation.POINT
-          && !readings.getFirst().type.isInteger()
+          && (readings.getFirst().hasShortYear
+              || (readings.getFirst().notation == Notation.POINT
+                  && !readings.getFirst().type.isInteger()))
           && VERSION_NAME.matcher(name).matches()) {
         stayText("it seems to hold versions, in which 1.10 is not 1.1");
+      } else if (readings.getFirst().mayBeDuration()) {
+        stayText(
+            "values such as 3:45 may be durations or scores; times need seconds, AM or PM, or"
+                + " two-digit hours");
       }
     }
     return readings.size() == 1
         && readings.getFirst().notation == Notation.COMMA
         && (declared != null || !readings.getFirst().mayBeList(false));
+  }
+
+  /// Returns the order of day and month if only one fits the column's dates.
+  @Nullable Notation dateOrder() {
+    Notation only = readings.size() == 1 ? readings.getFirst().notation : null;
+    return only == Notation.DMY || only == Notation.MDY ? only : null;
+  }
+
+  /// Settles ambiguous dates with the order that the file's other columns have.
+  void adoptDateOrder(Notation order) {
+    if (readings.size() > 1 && readings.stream().anyMatch(r -> r.notation == order)) {
+      readings.removeIf(r -> r.notation != order);
+      notes.accept(
+          "column "
+              + name
+              + ": dates are read as "
+              + order.option()
+              + ", like the file's other dates");
+    }
   }
 
   private void stayText(String reason) {
@@ -175,6 +212,11 @@ final class ColumnProfile {
 
   /// Rejects an ambiguous column, and reports each decision that changes how values are written.
   void check(boolean fileHasCommas) {
+    if (structure != null && structured != null && structure.rounded != null) {
+      notes.accept(
+          "warning: column %s becomes a vector of 32-bit floats, which rounds %s; --no-vectors keeps every digit"
+              .formatted(name, structure.rounded));
+    }
     if (outlier != null && !nested && (values > 1 || 2 * sampledTyped > sampled)) {
       notes.accept(outlier);
     }
@@ -183,7 +225,13 @@ final class ColumnProfile {
     }
     Reading first = readings.getFirst();
     boolean comma = first.notation == Notation.COMMA;
-    if (readings.size() > 1 && ambiguous != null) {
+    if (readings.size() > 1 && ambiguous != null && declared == null && first.hasShortYear) {
+      stayText(
+          "its dates are ambiguous; add --dates "
+              + String.join(
+                  " or --dates ", readings.stream().map(r -> r.notation.option()).toList()));
+      return;
+    } else if (readings.size() > 1 && ambiguous != null) {
       checkAmbiguous(fileHasCommas);
     } else if (declared == null && first.mayBeList(isDecimalGiven || (comma && fileHasCommas))) {
       stayText(
@@ -220,9 +268,10 @@ final class ColumnProfile {
   }
 
   SqlType type() {
-    return declared != null
-        ? declared
-        : nested ? SqlType.JSON : readings.isEmpty() ? SqlType.TEXT : readings.getFirst().type;
+    if (declared != null || structured != null) {
+      return declared != null ? declared : requireNonNull(structured);
+    }
+    return nested ? SqlType.JSON : readings.isEmpty() ? SqlType.TEXT : readings.getFirst().type;
   }
 
   /// Converts a value, and rejects one that an exact type would round or cut.
@@ -233,6 +282,11 @@ final class ColumnProfile {
     }
     if (csv == null && kind == Kind.TEXT && type.isJson()) {
       return Json.of(text);
+    }
+    Point point =
+        kind == Kind.GEOMETRY && type.equals(SqlType.POINT) ? Structure.point(text) : null;
+    if (point != null) {
+      return point;
     }
     Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
     try {

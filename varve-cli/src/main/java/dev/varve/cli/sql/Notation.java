@@ -24,18 +24,26 @@ public enum Notation {
       "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:[.'\\u00a0\\u202f]\\d{3})+|[1-9]\\d{0,2}(?:"
           + " \\d{3})+(?=,))(?:,\\d+(?:[eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?"),
   YMD("(?<y>\\d{4})[-/](?<m>\\d\\d?)[-/](?<d>\\d\\d?)" + Notation.CLOCK),
-  DMY("(?<d>\\d\\d?)[-/.](?<m>\\d\\d?)[-/.](?<y>\\d{4})" + Notation.CLOCK),
-  MDY("(?<m>\\d\\d?)[-/.](?<d>\\d\\d?)[-/.](?<y>\\d{4})" + Notation.CLOCK),
+  DMY("(?<d>\\d\\d?)[-/.](?<m>\\d\\d?)[-/.](?<y>\\d{4}|\\d\\d)" + Notation.CLOCK),
+  MDY("(?<m>\\d\\d?)[-/.](?<d>\\d\\d?)[-/.](?<y>\\d{4}|\\d\\d)" + Notation.CLOCK),
+  SHORT_YMD("(?<y>\\d\\d)-(?<m>\\d\\d)-(?<d>\\d\\d)" + Notation.CLOCK),
+  TIME(
+      "(?<hour>[01]?\\d|2[0-3])(?<rest>:[0-5]\\d(?::[0-5]\\d(?:\\.\\d{1,6}0{0,3})?)?)(?:["
+          + " \\u202f]?(?<half>[AP]M|[ap]m))?"),
   UUID("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
   private static final String CLOCK =
       "(?:[ T](?<hour>\\d\\d?)(?<rest>:\\d\\d(?::\\d\\d(?:\\.\\d{1,6}0{0,3})?)?)"
           + " ?(?:(?<half>[AP]M)|(?<zone>Z|UTC|[+-]\\d\\d(?::?\\d\\d)?))?)?";
   private static final int LENGTH_MAX = 200;
+  private static final Pattern SHORT_DATE =
+      Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d\\d(?!\\d)");
+  private static final Pattern USUAL_SHORT_DATE =
+      Pattern.compile("\\d\\d?/\\d\\d?/|\\d\\d([-.])\\d\\d\\1");
 
   private static final List<Pattern> NAMED_MONTHS =
       List.of(
-          Pattern.compile("(?<d>\\d\\d?)[ -](?<m>[A-Za-z]{3,9})[ -](?<y>\\d{4})\\b"),
+          Pattern.compile("(?<d>\\d\\d?)[ -](?<m>[A-Za-z]{3,9})[ -](?<y>\\d{4}|\\d\\d)\\b"),
           Pattern.compile("(?<m>[A-Za-z]{3,9})\\.? (?<d>\\d\\d?),? (?<y>\\d{4})\\b"));
 
   private final Pattern pattern;
@@ -49,7 +57,22 @@ public enum Notation {
   }
 
   boolean isDate() {
-    return this == YMD || this == DMY || this == MDY;
+    return this == YMD || this == DMY || this == MDY || this == SHORT_YMD;
+  }
+
+  /// Returns the value of `--dates` or `--decimal` that selects this notation.
+  public String option() {
+    return this == SHORT_YMD ? "ymd" : name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns whether the text starts with a numeric date whose year has two digits.
+  static boolean hasShortYear(String text) {
+    return SHORT_DATE.matcher(text).lookingAt();
+  }
+
+  /// Two digits mean a year from 1969 to 2068, as in POSIX.
+  private static String fullYear(String year) {
+    return year.length() > 2 ? year : (year.compareTo("69") < 0 ? "20" : "19") + year;
   }
 
   /// Returns whether any notation reads this text.
@@ -71,7 +94,8 @@ public enum Notation {
       return switch (this) {
         case BOOLEAN -> Casts.convert(text, SqlType.BOOLEAN);
         case POINT, COMMA -> number(text, this == POINT ? '.' : ',');
-        case YMD, DMY, MDY -> date(match);
+        case YMD, DMY, MDY, SHORT_YMD -> mayBeDate(text) ? date(match) : null;
+        case TIME -> time(match);
         case UUID -> Casts.convert(text, SqlType.UUID);
       };
     } catch (SqlException _) {
@@ -98,7 +122,7 @@ public enum Notation {
       if (date.lookingAt()) {
         for (Month month : Month.values()) {
           if (month.name().startsWith(date.group("m").toUpperCase(Locale.ROOT))) {
-            return date.replaceFirst("${y}-" + month.getValue() + "-${d}");
+            return date.replaceFirst(fullYear(date.group("y")) + "-" + month.getValue() + "-${d}");
           }
         }
       }
@@ -120,17 +144,34 @@ public enum Notation {
         : Decimals.bounded(number);
   }
 
+  /// `1.2.10` is a version and `1-2-10` a part number, but `01.02.10` and `1/2/10` are dates.
+  private static boolean mayBeDate(String text) {
+    return !hasShortYear(text) || USUAL_SHORT_DATE.matcher(text).lookingAt();
+  }
+
+  /// Returns the hour of the day, or -1 if it contradicts AM.
+  private static int hour(Matcher match) {
+    int hour = Integer.parseInt(match.group("hour"));
+    if (match.group("half") == null) {
+      return hour;
+    }
+    boolean afternoon = match.group("half").equalsIgnoreCase("PM");
+    return hour > (afternoon ? 23 : 12) ? -1 : hour % 12 + (afternoon ? 12 : 0);
+  }
+
+  private static @Nullable Object time(Matcher match) {
+    int hour = hour(match);
+    return hour < 0 ? null : Casts.convert(hour + match.group("rest"), SqlType.TIME);
+  }
+
   private static @Nullable Object date(Matcher match) {
-    String day = match.group("y") + "-" + match.group("m") + "-" + match.group("d");
+    String day = fullYear(match.group("y")) + "-" + match.group("m") + "-" + match.group("d");
     if (match.group("hour") == null) {
       return Casts.convert(day, SqlType.DATE);
     }
-    int hour = Integer.parseInt(match.group("hour"));
-    if (match.group("half") != null) {
-      if (hour > ("PM".equals(match.group("half")) ? 23 : 12)) {
-        return null;
-      }
-      hour = hour % 12 + ("PM".equals(match.group("half")) ? 12 : 0);
+    int hour = hour(match);
+    if (hour < 0) {
+      return null;
     }
     String zone = Objects.requireNonNullElse(match.group("zone"), "");
     return Casts.convert(

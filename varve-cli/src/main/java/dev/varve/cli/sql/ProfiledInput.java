@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,7 @@ final class ProfiledInput {
 
   private int add(String heading) {
     String name = loader.addColumn(heading, false);
-    columns.add(
-        new ColumnProfile(name, loader.existingType(name), settings.notations(), csv, notes));
+    columns.add(new ColumnProfile(name, loader.existingType(name), settings, csv, notes));
     return columns.size() - 1;
   }
 
@@ -82,7 +82,7 @@ final class ProfiledInput {
   /// Returns empty profiles of the same columns, as for a new table.
   List<ColumnProfile> undeclared() {
     return columns.stream()
-        .map(column -> new ColumnProfile(column.name, null, settings.notations(), csv, _ -> {}))
+        .map(column -> new ColumnProfile(column.name, null, settings, csv, _ -> {}))
         .toList();
   }
 
@@ -113,7 +113,16 @@ final class ProfiledInput {
     for (ColumnProfile column : profiles) {
       commas |= column.finish();
     }
+    List<Notation> orders =
+        profiles.stream()
+            .map(ColumnProfile::dateOrder)
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
     for (ColumnProfile column : profiles) {
+      if (orders.size() == 1) {
+        column.adoptDateOrder(orders.getFirst());
+      }
       column.check(commas);
     }
   }

@@ -24,6 +24,11 @@ final class Reading {
   /// The first number with commas or points between groups of digits.
   @Nullable String grouped;
 
+  /// Whether a date has a year of two digits.
+  boolean hasShortYear;
+
+  private boolean hasShortHour;
+  private boolean hasFullClock;
   private boolean onlyAddresses = true;
   private boolean hasQuantity;
   private boolean hasOffset;
@@ -54,6 +59,11 @@ final class Reading {
     if (notation.isNumber()) {
       noteGroups(Notation.toAscii(text));
     }
+    hasShortYear = hasShortYear || (notation.isDate() && Notation.hasShortYear(text));
+    if (notation == Notation.TIME) {
+      hasShortHour |= text.charAt(1) == ':';
+      hasFullClock |= text.length() > "00:00".length();
+    }
     if (rewritten == null && !isUsualForm(text)) {
       rewritten = Values.describe(text) + " as " + Values.describe(value);
     }
@@ -62,6 +72,9 @@ final class Reading {
   private boolean isUsualForm(String text) {
     if (notation.isDate()) {
       return ISO_DATE.matcher(text).lookingAt();
+    }
+    if (notation == Notation.TIME) {
+      return text.charAt(2) == ':' && Character.isDigit(text.charAt(text.length() - 1));
     }
     return !notation.isNumber()
         || text.chars()
@@ -87,6 +100,11 @@ final class Reading {
   /// @param confirmed whether the user or another column has established the notation
   boolean mayBeList(boolean confirmed) {
     return grouped != null && (onlyAddresses || !(confirmed || hasQuantity));
+  }
+
+  /// Returns whether values such as `3:45` may be minutes and seconds, scores or ratios.
+  boolean mayBeDuration() {
+    return hasShortHour && !hasFullClock;
   }
 
   boolean looksLikeAddresses() {

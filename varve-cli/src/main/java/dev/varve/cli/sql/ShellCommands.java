@@ -76,6 +76,7 @@ final class ShellCommands {
         return include(
             files.isEmpty() ? path(argument) : files.getFirst().resolveSibling(path(argument)));
       }
+      case "\\copy" -> ClientCopy.parse(argument).run(runner.session, console, display);
       case "\\x" -> expand(argument);
       case "\\timing" -> display.timing = toggle("Timing", argument, display.timing);
       case "\\pset" -> set(argument.split("\\s+", 2));
@@ -218,6 +219,7 @@ final class ShellCommands {
             .row("\\pset pager [on|off]", "page results that exceed the screen")
             .row("\\i FILE, \\ir FILE", "run a script; \\ir looks beside the current one")
             .row("\\set ON_ERROR_STOP on|off", "end a script at its first error, or go on")
+            .row("\\copy TABLE FROM FILE", "run COPY on a local file; also TO FILE, and (QUERY)")
             .row("\\echo TEXT", "print text")
             .row("\\q", "quit"));
   }

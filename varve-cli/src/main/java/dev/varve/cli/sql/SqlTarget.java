@@ -1,6 +1,8 @@
 package dev.varve.cli.sql;
 
+import dev.varve.server.client.RemoteFiles;
 import dev.varve.server.client.RemoteSql;
+import dev.varve.server.pg.CopyStreams;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
@@ -9,13 +11,21 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.TypeContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The session in which the `sql` command runs statements.
 public interface SqlTarget extends AutoCloseable {
   /// Runs a statement without parameters.
   SqlResult execute(Command command);
+
+  /// Runs `COPY FROM STDIN` on `in`, or `COPY TO STDOUT` on `out`, and returns the number of rows.
+  /// It reads `in` to its end, and a failure changes nothing. Pass null for `COPY TO`.
+  long copy(String sql, @Nullable InputStream in, OutputStream out) throws IOException;
 
   /// Removes and returns the notices of the last statement. A server sends none.
   default List<Notice> takeNotices() {
@@ -46,6 +56,16 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public SqlResult execute(Command command) {
       return session.execute(command, new Object[0], new Cancellation(0), null);
+    }
+
+    @Override
+    public long copy(String sql, @Nullable InputStream in, OutputStream out) throws IOException {
+      return CopyStreams.run(
+          new LocalCalls(session),
+          sql,
+          in == null ? InputStream.nullInputStream() : in,
+          out,
+          Runtime.getRuntime().maxMemory() / 16);
     }
 
     @Override
@@ -89,6 +109,15 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public SqlResult execute(Command command) {
       return session.execute(command.sql());
+    }
+
+    @Override
+    public long copy(String sql, @Nullable InputStream in, OutputStream out) throws IOException {
+      RemoteFiles files = new RemoteFiles(session, new RemoteFiles.Listener() {});
+      if (in != null) {
+        files.upload("COPY data", in, -1);
+      }
+      return files.copy(sql, out);
     }
 
     @Override

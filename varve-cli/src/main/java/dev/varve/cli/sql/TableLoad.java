@@ -1,16 +1,18 @@
 package dev.varve.cli.sql;
 
-import dev.varve.cli.console.Meter;
 import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.input.RecordReader;
+import dev.varve.cli.load.InputFile;
 import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.SpillFile;
+import dev.varve.kv.Store;
+import dev.varve.server.sql.FileLoader.Destination;
+import dev.varve.server.sql.FileLoader.Listener;
+import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
-import dev.varve.sql.session.Database;
-import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -25,66 +27,69 @@ import org.jspecify.annotations.Nullable;
 public final class TableLoad {
   /// What to load into, and how. `key`, `engine` and `text` apply to a new table.
   ///
+  /// @param table null to take the name from the file
   /// @param text the columns whose type is not inferred
   /// @param emptyRows whether rows without any value are loaded; null to detect it
   /// @param resume see [ResumableRows]
+  /// @param vectors whether arrays of floats become vectors
+  /// @param limit the most rows to add, which is small for a preview
   public record Settings(
-      String table,
+      @Nullable String table,
       @Nullable String key,
       @Nullable String engine,
       Set<Notation> notations,
       List<String> text,
       @Nullable Boolean emptyRows,
       boolean strict,
-      @Nullable Boolean resume) {
+      @Nullable Boolean resume,
+      boolean vectors,
+      long limit) {
+    /// Returns the table for a file that does not name its own.
+    public String tableFor(InputFile input) {
+      return table != null ? table : TableLoader.sqlName(input.stem());
+    }
+
     /// Returns the names of the primary key's columns, as the user wrote them.
     public List<String> keys() {
       return key == null ? List.of() : List.of(key.split(",", -1));
     }
   }
 
-  /// The outcome. A load is incomplete if it stopped at a rejected row.
-  public record Report(String table, long loaded, long rejected, boolean complete) {}
-
   private final Settings settings;
-  private final Meter meter;
+  private final Listener listener;
   private final Consumer<String> notes;
-  private final Consumer<InputRecord.Malformed> onRejected;
+  private final Rejections rejections;
   private long records;
   private long rejected;
   private long emptyRows;
   private boolean complete = true;
 
   /// Prepares one load.
-  public TableLoad(
-      Settings settings,
-      Meter meter,
-      Consumer<String> notes,
-      Consumer<InputRecord.Malformed> onRejected) {
+  public TableLoad(Settings settings, Listener listener, Rejections rejections) {
     this.settings = settings;
-    this.meter = meter;
-    this.notes =
-        note -> {
-          meter.wipe();
-          notes.accept(note);
-        };
-    this.onRejected = onRejected;
+    this.listener = listener;
+    this.notes = listener::note;
+    this.rejections = rejections;
+  }
+
+  /// Returns the store that remembers unfinished loads, or null if the destination cannot.
+  public static @Nullable Store records(Destination destination) {
+    return destination.replicated() ? null : destination.store();
   }
 
   /// Reads the whole source and inserts its rows. Nothing is inserted if the source cannot be read
   /// to its end, or seems to have another encoding.
-  public Report run(Database database, LoadSource source) throws IOException {
-    try (Session session = database.session();
-        SpillFile spool = database.store().createSpillFile()) {
-      TableLoader loader = new TableLoader(session, settings.table());
+  public Loaded run(Destination destination, String table, LoadSource source) throws IOException {
+    try (SpillFile spool = destination.store().createSpillFile()) {
+      TableLoader loader = new TableLoader(destination.session(), table).limit(settings.limit());
       ProfiledInput input = new ProfiledInput(loader, settings, source.records().layout(), notes);
       if (!profile(source, input, spool)) {
-        return new Report(loader.table(), 0, rejected, false);
+        return new Loaded(loader.table(), 0, rejected, false);
       }
       input.finish();
       ResumableRows rows =
           new ResumableRows(
-              database.store(), new SpooledRows(input, spool), settings.resume(), notes);
+              records(destination), new SpooledRows(input, spool), settings.resume(), notes);
       long loaded =
           loader.load(
               input.columns.stream().map(c -> new Column(c.name, c.type(), 0)).toList(),
@@ -100,7 +105,7 @@ public final class TableLoad {
                     + " as NULL; see --no-empty-rows"
                 : "skipped " + Amounts.count(emptyRows, "empty row") + "; see --empty-rows");
       }
-      return new Report(
+      return new Loaded(
           loader.table(), loaded + rows.resumed(), rejected + rows.rejectedEarlier(), complete);
     }
   }
@@ -117,7 +122,7 @@ public final class TableLoad {
     try (DataOutputStream out = new DataOutputStream(spool.output())) {
       for (InputRecord record; (record = reader.next()) != null; position++) {
         if (position % 1024 == 0) {
-          meter.step("reading", "bytes", source.bytesRead(), size);
+          listener.progress("reading", "bytes", source.bytesRead(), size);
         }
         if (record instanceof InputRecord.Malformed malformed) {
           if (malformed.isFatal() || malformed.doubtsEncoding()) {
@@ -149,7 +154,7 @@ public final class TableLoad {
   private void reject(InputRecord.Malformed record) {
     rejected++;
     complete &= !settings.strict();
-    onRejected.accept(record);
+    rejections.add("line", record.line(), record.reason(), record.isFatal());
   }
 
   private final class SpooledRows implements ResumableRows.Source {
@@ -169,7 +174,7 @@ public final class TableLoad {
     public boolean advance() throws IOException {
       while (done < records) {
         if (done++ % 1024 == 0) {
-          meter.step("loading", "rows", done, records);
+          listener.progress("loading", "rows", done, records);
         }
         row = SpooledRow.read(in);
         if (!input.isEmpty(row)) {

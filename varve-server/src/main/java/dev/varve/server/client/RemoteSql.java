@@ -48,8 +48,12 @@ public final class RemoteSql implements AutoCloseable {
     return new Pages(call("SQL", "RUN", sql));
   }
 
-  private List<Reply> call(Object... words) {
-    Reply reply = requests.send(words);
+  Reply send(Object... words) {
+    return checked(requests.send(words));
+  }
+
+  /// Throws if the reply is an error.
+  Reply checked(Reply reply) {
     if (reply instanceof Reply.Failure(String text) && text.startsWith("SQLERR ")) {
       String[] parts = new String(text.getBytes(ISO_8859_1), UTF_8).split(" ", 5);
       inTransaction = parts[3].equals("1");
@@ -60,7 +64,11 @@ public final class RemoteSql implements AutoCloseable {
               .orElse(SqlState.INTERNAL_ERROR);
       throw new SqlException(state, parts[4]).at(Integer.parseInt(parts[2]));
     }
-    List<Reply> page = Requests.items(Requests.succeeded(reply));
+    return Requests.succeeded(reply);
+  }
+
+  private List<Reply> call(Object... words) {
+    List<Reply> page = Requests.items(send(words));
     inTransaction = Requests.number(page.get(4)) == 1;
     formats = new Settings();
     List<Reply> changed = page.size() > 5 ? Requests.items(page.get(5)) : List.of();

@@ -61,7 +61,7 @@ public final class RemoteStore {
     RemoteKeyspace.requireOffered(requestsOf(remote), wanted);
   }
 
-  private static Requests requestsOf(Store remote) {
+  static Requests requestsOf(Store remote) {
     return ((RemoteStore) Partial.targetOf(remote)).requests;
   }
 

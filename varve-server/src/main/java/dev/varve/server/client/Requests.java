@@ -44,16 +44,37 @@ record Requests(RespClient client) {
   /// Like [#call], but returns error replies.
   Reply send(Object... words) {
     try {
-      return client.call(
-          new Args(
-              Arrays.stream(words)
-                  .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(UTF_8))
-                  .toArray(byte[][]::new)));
+      return client.call(args(words));
     } catch (UncheckedIOException e) {
-      throw new StoreIoException(
-          "the connection failed (check that both sides agree on TLS)",
-          Objects.requireNonNull(e.getCause()));
+      throw disconnected(e);
     }
+  }
+
+  /// Sends commands with short replies without waiting for each, and throws the first error.
+  void pipeline(List<Object[]> commands) {
+    try {
+      for (int from = 0; from < commands.size(); from += PAGE_ITEMS) {
+        List<Object[]> page = commands.subList(from, Math.min(commands.size(), from + PAGE_ITEMS));
+        page.forEach(words -> client.send(args(words)));
+        client.flush();
+        page.stream().map(_ -> client.read()).toList().forEach(Requests::succeeded);
+      }
+    } catch (UncheckedIOException e) {
+      throw disconnected(e);
+    }
+  }
+
+  private static Args args(Object[] words) {
+    return new Args(
+        Arrays.stream(words)
+            .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(UTF_8))
+            .toArray(byte[][]::new));
+  }
+
+  private static StoreIoException disconnected(UncheckedIOException failure) {
+    return new StoreIoException(
+        "the connection failed (check that both sides agree on TLS)",
+        Objects.requireNonNull(failure.getCause()));
   }
 
   static Reply succeeded(Reply reply) {

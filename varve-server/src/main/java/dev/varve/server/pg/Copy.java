@@ -2,7 +2,7 @@ package dev.varve.server.pg;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.server.sql.SqlClient;
+import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /// Runs `COPY` as a query, or as one insert for each row, in the caller's transaction.
 record Copy(
-    SqlClient client, MessageReader in, MessageWriter out, long rowBytesMax, LongConsumer memory) {
+    SqlCalls client, MessageReader in, MessageWriter out, long rowBytesMax, LongConsumer memory) {
   /// Returns the number of rows.
   long run(Statement.Copy copy) throws IOException {
     try {

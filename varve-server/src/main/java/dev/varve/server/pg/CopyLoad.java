@@ -2,7 +2,7 @@ package dev.varve.server.pg;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.server.sql.SqlClient;
+import dev.varve.server.sql.SqlCalls;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.SqlResult;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Inserts the rows of `COPY FROM`, with one statement for each.
 final class CopyLoad {
-  private final SqlClient client;
+  private final SqlCalls client;
   private final String head;
   private final Command insert;
 
@@ -27,7 +27,7 @@ final class CopyLoad {
   private final @Nullable Command filter;
 
   /// Checks the privilege and the condition, before the client sends any data.
-  CopyLoad(SqlClient client, Statement.Copy copy, List<ResultColumn> columns) {
+  CopyLoad(SqlCalls client, Statement.Copy copy, List<ResultColumn> columns) {
     this.client = client;
     StringJoiner names = new StringJoiner(", ", " (", ")");
     StringJoiner typed = new StringJoiner(", ", "SELECT FROM (SELECT ", ") ");

@@ -1,9 +1,13 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.sql.FileTransfer;
 import dev.varve.server.sql.ScriptSession;
 import dev.varve.sql.syntax.Parser;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 
 /// The subcommands of `SQL`, which the command line and the admin page use.
 final class SqlCommands {
@@ -39,6 +43,61 @@ final class SqlCommands {
         "",
         "Cancels a statement on another connection of this user.",
         SqlCommands::cancel);
+    addTransfers(table);
+  }
+
+  private static void addTransfers(CommandTable table) {
+    table.add(
+        "sql|upload bytes [name]",
+        -3,
+        "no_multi",
+        "Adds bytes to the connection's file; a name starts a new file.",
+        (call, args) -> {
+          if (args.size() > 4) {
+            throw CommandException.syntax();
+          }
+          FileTransfer files = script(call).files();
+          boolean first = args.size() == 4;
+          return call.offload(
+              call.service.sql.workers(),
+              () -> files.append(first ? text(args, 3) : "", first, args.get(2)));
+        });
+    table.add(
+        "sql|load [option ...]",
+        -2,
+        "no_multi",
+        "Starts loading that file, with the options of varve load --table.",
+        (call, args) ->
+            script(call)
+                .files()
+                .load(IntStream.range(2, args.size()).mapToObj(i -> text(args, i)).toList()));
+    table.add(
+        "sql|copy statement",
+        3,
+        "no_multi",
+        "Starts a COPY from that file or to the client.",
+        (call, args) -> script(call).files().copy(text(args, 2)));
+    table.add(
+        "sql|parquet TABLE|QUERY source",
+        4,
+        "no_multi",
+        "Starts sending a table or a query's result as Parquet.",
+        (call, args) -> {
+          if (!args.is(2, "table") && !args.is(2, "query")) {
+            throw CommandException.syntax();
+          }
+          return script(call).files().parquet(args.is(2, "table"), text(args, 3));
+        });
+    table.add(
+        "sql|poll",
+        2,
+        "no_multi",
+        "Returns the next notes, data and result of what was started.",
+        (call, _) -> call.offload(call.service.sql.workers(), script(call).files()::poll));
+  }
+
+  private static String text(Args args, int index) {
+    return new String(args.get(index), StandardCharsets.UTF_8);
   }
 
   /// Returns a call's arguments for a log, without the password of a role.

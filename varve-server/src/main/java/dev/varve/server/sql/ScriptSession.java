@@ -47,6 +47,7 @@ public final class ScriptSession implements AutoCloseable {
 
   private final SqlService service;
   private final Principal principal;
+  private final FileTransfer files;
   private volatile @Nullable SqlClient client;
   private volatile boolean closed;
   private @Nullable SqlResult result;
@@ -61,6 +62,23 @@ public final class ScriptSession implements AutoCloseable {
   public ScriptSession(SqlService service, Principal principal) {
     this.service = service;
     this.principal = principal;
+    files = new FileTransfer(service, principal, this);
+  }
+
+  /// Returns the session's uploads and downloads.
+  public FileTransfer files() {
+    return files;
+  }
+
+  /// Runs an action in place of a statement, and turns its failure into a reply.
+  synchronized Reply withClient(Function<SqlClient, Reply> action) {
+    closeResult();
+    offset = 0;
+    return reply(
+        open -> {
+          open.checkReturnedRows(_ -> {});
+          return action.apply(open);
+        });
   }
 
   public String user() {
@@ -221,6 +239,7 @@ public final class ScriptSession implements AutoCloseable {
 
   /// Cancels the running statement.
   public void cancel() {
+    files.cancel();
     SqlClient open = client;
     if (open != null) {
       open.cancel();
@@ -231,6 +250,7 @@ public final class ScriptSession implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    files.close();
     SqlClient open = client;
     if (open != null) {
       open.abort();

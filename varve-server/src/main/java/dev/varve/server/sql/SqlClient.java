@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Nothing that it returns or throws may reach the client before the next [#confirm].
 ///
 /// @threads one at a time, except for [#cancel] and [#abort]
-public final class SqlClient implements Caller, AutoCloseable {
+public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private static final Object[] NO_VALUES = {};
   private static final SqlResult NO_RESULT = SqlResult.of(List.of(), List.of());
 
@@ -106,6 +106,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Returns the settings, for changing and reporting them.
+  @Override
   public Settings settings() {
     return settings;
   }
@@ -143,6 +144,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Parses one statement, or finds it among those used recently.
+  @Override
   public Command prepare(String sql) {
 
     return session == null && sql.length() <= UNCHARGED_LENGTH && !isLeader()
@@ -156,6 +158,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Returns the types of a statement's parameters and result.
+  @Override
   public Description describe(Command command, List<SqlType> declared) {
     if (!command.returnsRows() && command.parameterCount() == 0) {
       return new Description(List.of(), List.of());
@@ -185,6 +188,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Runs a statement under the last cancellation from [#start].
+  @Override
   public SqlResult execute(Command command, @Nullable Object[] values) {
     Statement statement = command.statement();
     changed = false;
@@ -349,11 +353,13 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Suspends or resumes the checks at the end of each statement; a rollback also resumes them.
+  @Override
   public void suspendChecks(boolean suspend) {
     session().suspendChecks(suspend);
   }
 
   /// Returns the columns of a table or view.
+  @Override
   public List<Column> columnsOf(Name relation) {
     authorize();
     unconfirmed = true;
@@ -376,6 +382,7 @@ public final class SqlClient implements Caller, AutoCloseable {
   }
 
   /// Returns whether a transaction is open.
+  @Override
   public boolean inTransaction() {
     return session != null && session.inTransaction();
   }
@@ -390,6 +397,21 @@ public final class SqlClient implements Caller, AutoCloseable {
       }
       unconfirmed = false;
     }
+  }
+
+  /// Like [#confirm], after reads that bypassed [#execute].
+  void confirmReads() {
+    unconfirmed = true;
+    confirm();
+  }
+
+  /// Returns the session for a load, whose statements bypass [#execute].
+  FileLoader.Destination destination() {
+    authorize();
+    Session open = session();
+    SqlService.Tables opened = service.tables();
+    return new FileLoader.Destination(
+        opened.database().store(), open, opened.replication() != null);
   }
 
   /// Keeps [#cancel] from affecting a statement whose rows the client is not reading now.

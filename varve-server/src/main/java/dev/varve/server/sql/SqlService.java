@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Opens a server's tables for its clients.
@@ -38,6 +39,15 @@ public final class SqlService implements AutoCloseable {
     }
   }
 
+  /// The size of all open uploads, and its limit.
+  final AtomicLong uploadedBytes = new AtomicLong();
+
+  final long uploadBytesMax;
+  volatile FileTransfer.Copier copier =
+      (_, _, _, _, _) -> {
+        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "this server runs no COPY");
+      };
+
   private final Store store;
   private final @Nullable Cluster cluster;
   private final long clientsMax;
@@ -56,8 +66,14 @@ public final class SqlService implements AutoCloseable {
   public SqlService(Store store, ServerConfig config, @Nullable Cluster cluster) {
     this.store = store;
     this.cluster = cluster;
+    uploadBytesMax = config.number(Setting.MAX_UPLOAD);
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
+  }
+
+  /// Sets how `SQL COPY` runs. The formats belong to the PostgreSQL protocol, a higher layer.
+  public void copier(FileTransfer.Copier value) {
+    copier = value;
   }
 
   /// Opens existing tables, so that time series expire even if no client connects.

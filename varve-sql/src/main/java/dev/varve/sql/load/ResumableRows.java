@@ -68,7 +68,7 @@ public final class ResumableRows implements TableLoader.Rows {
   private final Source source;
   private final @Nullable Boolean resume;
   private final Consumer<String> notes;
-  private final Keyspace records;
+  private final @Nullable Keyspace records;
   private final List<Run> runs = new ArrayList<>();
   private byte[] key = {};
   private @Nullable RunFinder earlier;
@@ -81,11 +81,15 @@ public final class ResumableRows implements TableLoader.Rows {
   private long createdColumns;
   private boolean inserting;
 
+  /// @param store keeps the records; null for a replicated store, where no load can be resumed
   /// @param resume true to skip an unfinished load's rows even if the table has changed since,
   ///   false never to skip them, and null to fail if that is in doubt
   public ResumableRows(
-      Store store, Source source, @Nullable Boolean resume, Consumer<String> notes) {
-    this.records = store.layerKeyspace(Storage.LAYER, KEYSPACE, Storage.options(KEYSPACE));
+      @Nullable Store store, Source source, @Nullable Boolean resume, Consumer<String> notes) {
+    this.records =
+        store == null
+            ? null
+            : store.layerKeyspace(Storage.LAYER, KEYSPACE, Storage.options(KEYSPACE));
     this.source = source;
     this.resume = resume;
     this.notes = notes;
@@ -101,6 +105,10 @@ public final class ResumableRows implements TableLoader.Rows {
     return earlier == null ? 0 : earlier.load.rejectedInRuns();
   }
 
+  boolean isRemembered() {
+    return records != null;
+  }
+
   boolean hasRejected() {
     return source.hasRejected() || rejectedEarlier() > 0;
   }
@@ -111,7 +119,7 @@ public final class ResumableRows implements TableLoader.Rows {
   /// @throws UsageException if it is unclear which rows the table already has
   void begin(Schema schema, Table table, long rows, boolean keyed) throws IOException {
     tableRows = rows;
-    List<RunFinder> finders = readRecords(schema, table);
+    List<RunFinder> finders = records == null ? List.of() : readRecords(records, schema, table);
     if (finders.isEmpty()) {
       return;
     }
@@ -129,7 +137,7 @@ public final class ResumableRows implements TableLoader.Rows {
   }
 
   /// Returns the table's records, newest first, and deletes those that no longer apply.
-  private List<RunFinder> readRecords(Schema schema, Table table) {
+  private List<RunFinder> readRecords(Keyspace records, Schema schema, Table table) {
     List<RunFinder> found = new ArrayList<>();
     List<byte[]> obsolete = new ArrayList<>();
     long lastNumber = 0;
@@ -165,7 +173,7 @@ public final class ResumableRows implements TableLoader.Rows {
     UnfinishedLoad load = finder.load;
     String fact = "an unfinished load added " + rows(load.added()) + " to " + table;
     if (Boolean.FALSE.equals(resume)) {
-      if (finder.foundAll()) {
+      if (finder.foundAll() && records != null) {
         records.delete(finder.key);
       }
     } else if (finder.foundAll() && (resume != null || tableRows == load.tableRows())) {
@@ -284,6 +292,9 @@ public final class ResumableRows implements TableLoader.Rows {
   /// Adds the record to the batch that commits the latest rows. A second call changes nothing.
   void save(WriteBatch batch) {
     confirm();
+    if (records == null) {
+      return;
+    }
     List<Run> all = new ArrayList<>(runs);
     if (earlier != null) {
       all.addAll(earlier.load.runs().subList(earlierRunsPassed, earlier.load.runs().size()));
@@ -296,6 +307,9 @@ public final class ResumableRows implements TableLoader.Rows {
 
   /// Deletes the record if every row was added.
   void finish() {
+    if (records == null) {
+      return;
+    }
     if (!hasRejected()) {
       records.delete(key);
     } else if (added > 0) {

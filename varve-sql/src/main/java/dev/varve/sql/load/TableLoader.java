@@ -51,6 +51,7 @@ public final class TableLoader {
   private final Set<String> used = new HashSet<>();
   private long loaded;
   private long committed;
+  private long limit = Long.MAX_VALUE;
 
   /// Prepares one load. The name is folded to lower case unless a table has exactly this name, and
   /// may start with a schema.
@@ -69,6 +70,12 @@ public final class TableLoader {
             .replaceAll("(?U)^\\W+|\\W+$", "")
             .replaceAll("(?U)\\W+", "_");
     return name.isEmpty() ? "unnamed" : name.substring(0, Math.min(name.length(), 100));
+  }
+
+  /// Makes the load end after this many rows, for a preview.
+  public TableLoader limit(long rows) {
+    limit = rows;
+    return this;
   }
 
   /// Returns the table's name.
@@ -153,7 +160,9 @@ public final class TableLoader {
                 + ResumableRows.rows(committed)
                 + " to "
                 + table
-                + (rows instanceof ResumableRows ? "; repeat it to add the rest" : ""));
+                + (rows instanceof ResumableRows resumable && resumable.isRemembered()
+                    ? "; repeat it to add the rest"
+                    : ""));
       }
       throw e;
     }
@@ -214,7 +223,8 @@ public final class TableLoader {
     if (rows instanceof ResumableRows resumable) {
       Index key = target.primaryKey();
       boolean keyed = key != null && names.containsAll(target.columnNames(key.columns()));
-      resumable.begin(session.schema(), target, count(target), keyed);
+      resumable.begin(
+          session.schema(), target, resumable.isRemembered() ? count(target) : 0, keyed);
       if (existing == null) {
         resumable.created(target);
       } else if (resumable.resumesCreationOf(target)) {
@@ -228,7 +238,7 @@ public final class TableLoader {
                 .formatted(qualified(target), list(names), ", ?".repeat(columns.size() - 1)));
     session.begin();
     try {
-      while (insertNext(insert, rows)) {
+      while (loaded < limit && insertNext(insert, rows)) {
         if (session.isTransactionLarge() || loaded - committed == CHUNK_ROWS) {
           commit(rows);
           session.begin();

@@ -1,0 +1,52 @@
+package dev.varve.cli.sql;
+
+import dev.varve.server.sql.SqlCalls;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Description;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the server's `COPY` run in an embedded session.
+record LocalCalls(Session session) implements SqlCalls {
+  @Override
+  public Command prepare(String sql) {
+    return session.prepare(sql);
+  }
+
+  @Override
+  public Description describe(Command command, List<SqlType> declared) {
+    return session.describe(command, declared);
+  }
+
+  @Override
+  public SqlResult execute(Command command, @Nullable Object[] values) {
+    return session.execute(command, values, new Cancellation(0), null);
+  }
+
+  @Override
+  public List<Column> columnsOf(Name relation) {
+    return session.schema().relation(relation).definition().columns();
+  }
+
+  @Override
+  public void suspendChecks(boolean suspend) {
+    session.suspendChecks(suspend);
+  }
+
+  @Override
+  public boolean inTransaction() {
+    return session.inTransaction();
+  }
+
+  @Override
+  public Settings settings() {
+    return session.settings();
+  }
+}

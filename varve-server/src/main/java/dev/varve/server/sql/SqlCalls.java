@@ -1,0 +1,28 @@
+package dev.varve.server.sql;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.session.Command;
+import dev.varve.sql.session.Description;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What `COPY` needs of a session. [SqlClient] describes the methods.
+public interface SqlCalls {
+  Command prepare(String sql);
+
+  Description describe(Command command, List<SqlType> declared);
+
+  SqlResult execute(Command command, @Nullable Object[] values);
+
+  List<Column> columnsOf(Name relation);
+
+  void suspendChecks(boolean suspend);
+
+  boolean inTransaction();
+
+  Settings settings();
+}
