@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.Collections;
@@ -89,6 +90,9 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
   public String functionPrefix() {
     if (typeName.startsWith("_")) {
       return "array_";
+    }
+    if (type.definition() instanceof RangeType) {
+      return "range_";
     }
     return typeName.matches(
             "jsonb?|jsonpath|date|time.*|interval|numeric|uuid|record|point|inet|cidr|(var)?bit|macaddr|pg_.*|vector")

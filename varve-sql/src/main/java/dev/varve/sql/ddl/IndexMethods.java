@@ -13,6 +13,7 @@ import dev.varve.sql.term.TermClass;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.InetType;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -142,7 +143,7 @@ final class IndexMethods {
       return name.matches(ORDERED_CLASSES.getOrDefault(method, ""));
     }
     return !method.endsWith("gist")
-        || type.name().endsWith("range")
+        || type.definition() instanceof RangeType
         || (method.equals("spgist") && (type.isString() || type.definition() instanceof InetType));
   }
 }

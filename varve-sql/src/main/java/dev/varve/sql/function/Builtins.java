@@ -56,6 +56,8 @@ final class Builtins {
     TextSearchFunctions.addTo(this);
     TsValueFunctions.addTo(this);
     TrigramFunctions.addTo(this);
+
+    RangeFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

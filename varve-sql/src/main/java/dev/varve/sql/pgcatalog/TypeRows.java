@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.TypeRoutines;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.EnumValue;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
@@ -41,6 +42,15 @@ final class TypeRows {
                 pg -> builtIn(rows, pg, ExtensionKind.schemaOf(rows.schema(), pg.type()))));
     catalog.perEntry("pg_type", TypeRows::defined);
     catalog.perEntry("pg_enum", TypeRows::labels);
+    catalog.fixed(
+        "pg_range",
+        rows ->
+            RangeType.ALL.forEach(
+                type ->
+                    rows.add(
+                        "rngtypid rngsubtype",
+                        type.identity().oid(),
+                        PgType.of(type.element()).oid())));
     catalog.fixed("pg_cast", TypeRows::casts);
   }
 
@@ -68,7 +78,7 @@ final class TypeRows {
     SqlType type = pg.declared();
     boolean pseudo = UserTypes.anyPart(type, part -> part.isSame(RowType.RECORD));
     add(rows, pg, type, Oids.of(schema.id()), PgRoles.DEFAULT, pg.functionPrefix())
-        .set("typtype", pseudo ? "p" : "b")
+        .set("typtype", pseudo ? "p" : type.definition() instanceof RangeType ? "r" : "b")
         .set("typispreferred", PREFERRED.contains(pg.typeName()))
         .set("typarray", type.isArray() ? 0 : type.definition().arrayOid(type));
   }

@@ -8,6 +8,7 @@ import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
 
@@ -48,6 +49,9 @@ record TypeTraits(
   }
 
   private static String category(SqlType type) {
+    if (type.definition() instanceof RangeType) {
+      return "R";
+    }
     if (type.definition() instanceof EnumType) {
       return "E";
     }

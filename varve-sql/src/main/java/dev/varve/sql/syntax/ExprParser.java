@@ -41,7 +41,7 @@ final class ExprParser {
   private static final Set<String> OPERATORS =
       Tokens.words(
           "|| <-> <=> <#> -> ->> & | # #> #>> #- << >> <<= >>= && ~ ~* !~ !~* ~~ ~~* !~~ !~~* @> <@"
-              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~"
+              + " @@ @? ^@ ~<~ ~<=~ ~>~ ~>=~ &< &> -|-"
               + " %> %>> <% <%> <+> <~> <<% <<-> <<<-> <->> <->>> @@@");
 
   private final Tokens in;

@@ -12,7 +12,7 @@ final class Lexer {
   private static final String[] LONG_SYMBOLS =
       ("!! %>> %> <%> <% <+> <~> <<% <<-> <<<-> <->>> <->> @@@ !~~* !~~ !~* !~ != #>> #> #- && ->>"
               + " -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@ @? ^@ ||/ || |/ ~~* ~~ ~*"
-              + " ~<=~ ~>=~ ~<~ ~>~")
+              + " ~<=~ ~>=~ ~<~ ~>~ &< &> -|-")
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =

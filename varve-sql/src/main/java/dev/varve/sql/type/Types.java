@@ -70,6 +70,7 @@ public final class Types {
       }
     }
     OTHERS.forEach(type -> add(type.definition()));
+    RangeType.ALL.forEach(Types::add);
   }
 
   private Types() {}

@@ -50,6 +50,10 @@ class TypeLawsTest {
           "[1,2]",
           "{\"a\": [1]}",
           "(1,2)",
+          "[2024-02-29,)",
+          "(,5]",
+          "empty",
+          "A",
           "101",
           "10.0.0.0/8",
           "::1",
@@ -78,7 +82,11 @@ class TypeLawsTest {
   static Stream<SqlType> types() {
     return Stream.concat(
             Types.all().stream().filter(type -> !type.equals(RowType.RECORD)),
-            Stream.of(COLOR, PAIR))
+            Stream.of(
+                COLOR,
+                PAIR,
+                Collation.named("unicode").apply(SqlType.TEXT),
+                new Collation(9, "caseless", "und-u-ks-level2-kn", false).apply(SqlType.TEXT)))
         .flatMap(type -> Stream.of(type, type.array()));
   }
 

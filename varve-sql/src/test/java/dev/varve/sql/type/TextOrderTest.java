@@ -1,0 +1,44 @@
+package dev.varve.sql.type;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.format.FormatPage;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class TextOrderTest {
+  @Test
+  void weights_match_the_format_page() {
+    FormatPage.read("sql-terms").require("weights", new TextOrder("es").key("Añ z"));
+  }
+
+  @Test
+  void any_locale_is_read_or_rejected_and_orders_any_text() {
+    Random random = new Random(3);
+    List<String> words =
+        List.of(
+            "en", "tr", "da", "-", "-u-", "@", "=", ";", "ks", "kn", "level1", "_US", ".utf8", "ka",
+            "shifted", "x");
+    int read = 0;
+    for (int i = 0; i < 2000; i++) {
+      String locale =
+          random
+              .ints(1 + random.nextInt(5), 0, words.size())
+              .mapToObj(words::get)
+              .collect(Collectors.joining());
+      try {
+        TextOrder order = new TextOrder(locale);
+        String text = new String(random.ints(6, 0, 1 << (6 + random.nextInt(12))).toArray(), 0, 6);
+        assertTrue(Arrays.compareUnsigned(order.key(text), order.key(text + "b")) < 0, locale);
+        read++;
+      } catch (SqlException e) {
+        assertEquals(SqlState.FEATURE_NOT_SUPPORTED, e.state());
+      }
+    }
+    assertTrue(read > 100);
+  }
+}
