@@ -556,7 +556,6 @@
       <properties>
         <varve.tags>acceptance</varve.tags>
         <varve.jit/>
-        <varve.forks>1</varve.forks>
       </properties>
     </profile>
     <profile>

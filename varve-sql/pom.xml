@@ -93,6 +93,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED ${varve.jit} ${varve.testArgs}</argLine>
+          <forkCount>${varve.forks}</forkCount>
         </configuration>
       </plugin>
       <plugin>
