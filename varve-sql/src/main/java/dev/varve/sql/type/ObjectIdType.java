@@ -37,6 +37,11 @@ public final class ObjectIdType extends DataType {
     return new ObjectId(this, oid & MAX, names == null ? null : names.name(this, oid & MAX));
   }
 
+  /// `regproc` and `regprocedure` name the same objects, as do `regoper` and `regoperator`.
+  private String objects() {
+    return identity().name().substring(0, "regproc".length());
+  }
+
   private static long oid(Object value) {
     return ((ObjectId) value).oid();
   }
@@ -98,6 +103,9 @@ public final class ObjectIdType extends DataType {
 
   @Override
   public @Nullable Conversion from(SqlType source) {
+    if (source.definition() instanceof ObjectIdType other && other.objects().equals(objects())) {
+      return Conversion.implicit((value, context) -> of(oid(value), context));
+    }
     return source.isInteger()
         ? Conversion.explicit((value, context) -> of((Long) value, context))
         : null;
