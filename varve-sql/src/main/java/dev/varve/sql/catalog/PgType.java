@@ -91,6 +91,9 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
     if (typeName.startsWith("_")) {
       return "array_";
     }
+    if (typeName.equals("money")) {
+      return "cash_";
+    }
     if (type.definition() instanceof RangeType) {
       return "range_";
     }

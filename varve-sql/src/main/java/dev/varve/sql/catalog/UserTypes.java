@@ -1,5 +1,7 @@
 package dev.varve.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
@@ -13,6 +15,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -37,6 +40,20 @@ public final class UserTypes {
           "oid",
           "real",
           "smallint",
+          "varchar");
+
+  /// The domains of `information_schema`, which are other names for their base types.
+  private static final Map<String, String> STANDARD_DOMAINS =
+      Map.of(
+          "cardinal_number",
+          "integer",
+          "character_data",
+          "varchar",
+          "sql_identifier",
+          "name",
+          "time_stamp",
+          "timestamptz",
+          "yes_or_no",
           "varchar");
 
   private UserTypes() {}
@@ -156,6 +173,17 @@ public final class UserTypes {
   }
 
   private static SqlType withoutCollation(Schema schema, TypeName name, @Nullable Entry entry) {
+    if (entry == null
+        && Namespace.INFORMATION_SCHEMA.name().equals(name.schema())
+        && STANDARD_DOMAINS.containsKey(name.name())) {
+      return new TypeName(
+              null,
+              requireNonNull(STANDARD_DOMAINS.get(name.name())),
+              name.arguments(),
+              name.array(),
+              name.position())
+          .builtIn();
+    }
     if (entry == null && name.schema() != null) {
       SqlType builtIn = Types.find(name.name());
       ExtensionKind extension = builtIn == null ? null : ExtensionKind.of(builtIn);

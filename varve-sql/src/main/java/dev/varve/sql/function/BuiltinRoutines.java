@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The built-in functions and operators with the identifiers that they have in `pg_proc` and
@@ -19,7 +20,22 @@ public final class BuiltinRoutines {
   /// One signature.
   ///
   /// @param function null for one of the [TypeRoutines]
-  public record Routine(long oid, String name, @Nullable ScalarFunction function) {
+  public record Routine(
+      long oid,
+      String name,
+      List<Long> parameters,
+      long result,
+      @Nullable ScalarFunction function) {
+    /// Describes a function.
+    public Routine(long oid, String name, ScalarFunction function) {
+      this(
+          oid,
+          name,
+          function.parameters().stream().map(BuiltinRoutines::typeOid).toList(),
+          typeOid(function.result()),
+          function);
+    }
+
     /// Returns whether the name is a symbol.
     public boolean isOperator() {
       return !Character.isJavaIdentifierStart(name.charAt(0));
@@ -30,7 +46,10 @@ public final class BuiltinRoutines {
   private static final Map<Long, Routine> BY_OID = new LinkedHashMap<>();
 
   static {
-    TypeRoutines.all().forEach((name, oid) -> BY_OID.put(oid, new Routine(oid, name, null)));
+    for (TypeRoutines.Signature each : TypeRoutines.all()) {
+      BY_OID.put(
+          each.oid(), new Routine(each.oid(), each.name(), each.parameters(), each.result(), null));
+    }
     for (Map.Entry<String, List<ScalarFunction>> named : new TreeMap<>(Builtins.ALL).entrySet()) {
       for (ScalarFunction function : named.getValue()) {
         add(named.getKey(), function);
@@ -54,6 +73,9 @@ public final class BuiltinRoutines {
     BY_OID.put(oid, new Routine(oid, name, function));
   }
 
+  private static final Map<String, List<Routine>> BY_NAME =
+      BY_OID.values().stream().collect(Collectors.groupingBy(Routine::name));
+
   private BuiltinRoutines() {}
 
   /// Returns all signatures.
@@ -68,7 +90,7 @@ public final class BuiltinRoutines {
 
   /// Returns the signatures with this name.
   public static List<Routine> named(String name) {
-    return BY_OID.values().stream().filter(routine -> routine.name.equals(name)).toList();
+    return BY_NAME.getOrDefault(name, List.of());
   }
 
   /// Returns the identifier of a parameter's or a result's type.

@@ -101,10 +101,7 @@ record RoutineNames(Schema schema) {
   }
 
   private static Signature signature(BuiltinRoutines.Routine routine) {
-    List<Long> arguments = new ArrayList<>();
-    if (routine.function() != null) {
-      routine.function().parameters().forEach(t -> arguments.add(BuiltinRoutines.typeOid(t)));
-    }
+    List<Long> arguments = new ArrayList<>(routine.parameters());
     if (routine.isOperator() && arguments.size() == 1) {
       arguments.addFirst(0L);
     }

@@ -7,8 +7,11 @@ import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Zone;
+import dev.varve.sql.type.ZoneAbbreviations;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Locale;
 import java.util.TreeSet;
 
 /// The rows that describe the database as a whole.
@@ -61,6 +64,20 @@ final class DatabaseRows {
                 .showAll()
                 .forEach((name, value) -> rows.add("name setting", name, value)));
     catalog.live("pg_timezone_names", DatabaseRows::zones);
+    catalog.live("pg_timezone_abbrevs", DatabaseRows::abbreviations);
+  }
+
+  private static void abbreviations(Rows rows) {
+    for (String name : ZoneAbbreviations.names()) {
+      Zone zone = Zone.abbreviated(name, rows.context().zone());
+      if (zone != null) {
+        rows.add(
+            "abbrev utc_offset is_dst",
+            name.toUpperCase(Locale.ROOT),
+            Duration.ofSeconds(zone.offsetAt(rows.context().now().getEpochSecond())),
+            !ZoneAbbreviations.isStandard(name));
+      }
+    }
   }
 
   private static void zones(Rows rows) {
@@ -72,7 +89,7 @@ final class DatabaseRows {
             "name abbrev utc_offset is_dst",
             name,
             rows.needs("abbrev") ? zone.abbreviationAt(now.getEpochSecond()) : null,
-            java.time.Duration.ofSeconds(zone.offsetAt(now.getEpochSecond())),
+            Duration.ofSeconds(zone.offsetAt(now.getEpochSecond())),
             ZoneId.of(name).getRules().isDaylightSavings(now));
       }
     }

@@ -17,6 +17,8 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,25 +70,26 @@ final class FunctionRows {
   private static void function(Rows rows, BuiltinRoutines.Routine routine) {
     SystemRow row =
         rows.add(
-            "oid proname pronamespace proowner prolang prosrc proparallel",
+            "oid proname pronamespace proowner prolang prosrc proparallel pronargs proargtypes"
+                + " prorettype",
             routine.oid(),
             routine.name(),
             Oids.of(Namespace.PG_CATALOG.id()),
             PgRoles.DEFAULT,
             INTERNAL,
             routine.name(),
-            "s");
+            "s",
+            routine.parameters().size(),
+            routine.parameters(),
+            routine.result());
     ScalarFunction function = routine.function();
     if (function == null) {
-      row.set("prorettype", PgType.INTERNAL).set("proisstrict", true).set("provolatile", "i");
+      row.set("proisstrict", true).set("provolatile", "i");
       return;
     }
     Set<ScalarFunction.Trait> traits = function.traits();
-    List<Long> parameters = function.parameters().stream().map(BuiltinRoutines::typeOid).toList();
-    row.set("pronargs", parameters.size())
-        .set("pronargdefaults", parameters.size() - function.required())
-        .set("proargtypes", parameters)
-        .set("prorettype", BuiltinRoutines.typeOid(function.result()))
+    List<Long> parameters = routine.parameters();
+    row.set("pronargdefaults", parameters.size() - function.required())
         .set("proisstrict", !traits.contains(ACCEPTS_NULL))
         .set("provariadic", traits.contains(VARIADIC) ? parameters.getLast() : 0L)
         .set("provolatile", traits.contains(VOLATILE) ? "v" : traits.contains(STABLE) ? "s" : "i");
@@ -98,7 +101,22 @@ final class FunctionRows {
       if (table.shape() != TableFunction.Shape.VALUES) {
         row.set("prorettype", PgType.of(RowType.RECORD).oid());
       }
+      if (table.shape() == TableFunction.Shape.ROWS) {
+        outputs(row, parameters, table.columns());
+      }
     }
+  }
+
+  private static void outputs(SystemRow row, List<Long> inputs, List<TableFunction.Field> columns) {
+    List<Long> types = new ArrayList<>(inputs);
+    List<String> modes = new ArrayList<>(Collections.nCopies(inputs.size(), "i"));
+    List<String> names = new ArrayList<>(Collections.nCopies(inputs.size(), ""));
+    for (TableFunction.Field column : columns) {
+      types.add(BuiltinRoutines.typeOid(column.type()));
+      modes.add("o");
+      names.add(column.name());
+    }
+    row.set("proallargtypes", types).set("proargmodes", modes).set("proargnames", names);
   }
 
   private static void aggregates(Rows rows) {

@@ -12,7 +12,6 @@ import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
@@ -24,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of `pg_class`, `pg_namespace`, `pg_sequence` and `pg_rewrite`.
+/// The rows of `pg_class`, `pg_namespace` and `pg_sequence`.
 final class RelationRows {
   private static final int PAGE_BYTES = 8192;
 
@@ -37,7 +36,6 @@ final class RelationRows {
     catalog.perEntry(
         "pg_class", (rows, entry) -> PgRelation.of(entry).forEach(r -> relation(rows, r)));
     catalog.perEntry("pg_sequence", RelationRows::sequence);
-    catalog.perEntry("pg_rewrite", RelationRows::rule);
   }
 
   private static void systemSchema(Rows rows, Namespace schema) {
@@ -192,21 +190,6 @@ final class RelationRows {
           s.min(),
           s.cache(),
           s.cycle());
-    }
-  }
-
-  private static void rule(Rows rows, Entry entry) {
-    StoredQuery query = entry.query();
-    if (query != null) {
-      rows.add(
-          "oid rulename ev_class ev_type is_instead ev_qual ev_action",
-          Oids.ofRule(entry.id()),
-          "_RETURN",
-          Oids.of(entry),
-          "1",
-          true,
-          "<>",
-          query.sql());
     }
   }
 }

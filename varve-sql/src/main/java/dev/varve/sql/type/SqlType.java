@@ -271,6 +271,10 @@ public record SqlType(
   /// a `real`.
   public static @Nullable SqlType unified(SqlType a, SqlType b) {
     SqlType common = common(a, b);
+    if (a.isInteger() && b.isInteger() && (a.kind == Kind.BIGINT) != (b.kind == Kind.BIGINT)) {
+      // An `oid` with a smaller integer stays one.
+      return (a.kind == Kind.BIGINT ? a : b).unconstrained();
+    }
     return common != null
             && common.kind == Kind.DOUBLE
             && a.kind != Kind.DOUBLE

@@ -5,10 +5,11 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The time zone abbreviations that input may use, with the meanings that PostgreSQL gives them.
-final class ZoneAbbreviations {
+public final class ZoneAbbreviations {
   /// Minutes east of UTC, or a region if the offset has changed, and then the abbreviations.
   private static final String STANDARD =
       """
@@ -118,8 +119,13 @@ final class ZoneAbbreviations {
     return meaning == null ? null : Zone.fixed(upper, upper, Integer.parseInt(meaning) * 60);
   }
 
+  /// Returns all abbreviations, sorted and in lower case.
+  public static Set<String> names() {
+    return new TreeSet<>(MEANINGS.keySet());
+  }
+
   /// Returns whether `DST` may follow an abbreviation.
-  static boolean isStandard(String name) {
+  public static boolean isStandard(String name) {
     return !SUMMER.contains(name);
   }
 }

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
@@ -200,9 +201,14 @@ public final class Binder {
 
   /// Returns the number of columns that the query of a view or materialized view yields now.
   public int width(Entry entry) {
+    return describe(entry).size();
+  }
+
+  /// Returns the columns that the query of a view or materialized view yields now.
+  public List<ResultColumn> describe(Entry entry) {
     StoredQuery query = requireNonNull(entry.query());
     return resolver.inside(
-        query, () -> bindQuery((Query) Parser.parse(query.sql()).statement()).columns().size());
+        query, () -> bindQuery((Query) Parser.parse(query.sql()).statement()).columns());
   }
 
   /// Returns a materialized view without data that the statement reads, or null.
