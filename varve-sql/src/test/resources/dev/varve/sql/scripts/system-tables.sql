@@ -101,3 +101,10 @@ SELECT pg_size_bytes('1.5 MB'), pg_size_bytes(' -2e3bytes'), pg_size_bytes('7'),
 SELECT pg_size_bytes('1 mile') => error 22023
 SELECT pg_database_size('nowhere') => error 3D000
 SELECT count(*) FROM pg_partition_ancestors('t') => 0
+SELECT 'array_in(cstring, oid, integer)'::regprocedure::regproc, typsend, typsend::regprocedure FROM pg_type WHERE typname = 'money' => array_in|cash_send|cash_send(money)
+SELECT ('3 4 5'::int2vector)[0:1], pg_typeof(coalesce(1::oid, 0)), 'a'::information_schema.sql_identifier, '7'::information_schema.cardinal_number => {3,4}|oid|a|7
+SELECT utc_offset, is_dst FROM pg_timezone_abbrevs WHERE abbrev IN ('CET', 'CEST') ORDER BY 1 => 01:00:00|f; 02:00:00|t
+SELECT routine_type, data_type, is_deterministic FROM information_schema.routines WHERE routine_name = 'pi' => FUNCTION|double precision|YES
+SELECT parameter_mode, data_type FROM information_schema.parameters WHERE specific_name LIKE 'pg\_options\_to\_table%' ORDER BY ordinal_position => IN|ARRAY; OUT|text; OUT|text
+CREATE VIEW v AS SELECT c, a + 1 AS d FROM t => ok
+SELECT m[1]::oid::regclass, m[2] FROM pg_rewrite, regexp_matches(ev_action::text, ':resorigtbl (\d+) :resorigcol (\d+)', 'g') m WHERE ev_class = 'v'::regclass => t|3; -|0

@@ -12,6 +12,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.NumberListType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import dev.varve.sql.type.SqlException;
@@ -47,11 +48,16 @@ record Paths(Binder binder, Scope scope) {
     if (!value.type().isArray()) {
       return registered("[]", value, subscript(value.type(), steps.getFirst()));
     }
-    List<Scalar> args = Rels.concat(List.of(value), bounds(steps));
+    // A slice of an `int2vector` is an ordinary array.
+    Scalar array =
+        isSlice(steps) && value.type().definition() instanceof NumberListType
+            ? Scalars.cast(value, value.type().element().array())
+            : value;
+    List<Scalar> args = Rels.concat(List.of(array), bounds(steps));
     return isSlice(steps)
         ? Composites.call(
             "slice",
-            value.type().base(),
+            array.type().base(),
             args,
             a -> ArrayAccess.slice(a.array(0), side(a, 0, a.count()), side(a, 1, a.count())))
         : Composites.call(
