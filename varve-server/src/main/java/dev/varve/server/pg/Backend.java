@@ -13,10 +13,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Setting.Trait;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
-import dev.varve.sql.syntax.CatalogCommand;
-import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Names;
@@ -28,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a client's messages after the login, with PostgreSQL's rules for transactions.
@@ -48,6 +44,8 @@ final class Backend {
   private final Map<String, PreparedQuery> statements = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
   private final Map<String, String> reported = new HashMap<>();
+  private final Notifier notifier;
+  private final FunctionCalls functions;
   private final Templates templates = new Templates();
   private Settings.@Nullable Mark reportedSettings;
   private boolean failed;
@@ -74,6 +72,16 @@ final class Backend {
     this.client = client;
     this.in = in;
     this.out = out;
+    notifier = new Notifier(client, out, service.sql().workers());
+    functions = new FunctionCalls(client);
+    client
+        .activity()
+        .listPrepared(
+            () ->
+                statements.entrySet().stream()
+                    .filter(each -> !each.getKey().isEmpty())
+                    .map(each -> each.getValue().listed(each.getKey()))
+                    .toList());
   }
 
   /// Returns when the client says goodbye.
@@ -117,9 +125,11 @@ final class Backend {
       }
       // The rest of a COPY that has failed.
       case 'd', 'c', 'f' -> {}
-      case 'F' ->
-          throw new SqlException(
-              SqlState.FEATURE_NOT_SUPPORTED, "function calls and large objects are not supported");
+      case 'F' -> {
+        requireUsable(null);
+        requireNotFailed();
+        functions.call(in, out);
+      }
       default ->
           throw new FatalException(
               SqlState.PROTOCOL_VIOLATION, "unknown message type " + (int) type);
@@ -157,8 +167,16 @@ final class Backend {
     if (reportedSettings != client.settings().mark()) {
       report();
     }
+    boolean listens = !open && client.hasListened();
+    if (listens) {
+      notifier.send();
+    }
+    client.activity().endRequest();
     out.begin('Z').int8(failed ? 'E' : open ? 'T' : 'I').end();
     out.flush();
+    if (listens) {
+      notifier.awaitClient(in);
+    }
   }
 
   /// A multi-host connection string finds the leader by `in_hot_standby` and
@@ -174,8 +192,6 @@ final class Backend {
         report(setting.name(), forced ? "on" : settings.show(setting));
       }
     }
-
-    report("in_hot_standby", follower ? "on" : "off");
   }
 
   private void report(String name, String value) {
@@ -212,6 +228,7 @@ final class Backend {
     text = client.standard(in.string());
     in.finish();
     in.release();
+    client.activity().startRequest(text);
     holdText();
     forget("");
     offset = 0;
@@ -268,9 +285,9 @@ final class Backend {
     if (command.returnsRows()) {
       Statement statement = command.target().statement();
       try (SqlResult result = start(command, values, last)) {
-        RowFormat format = RowFormat.of(result.columns(), false);
+        RowFormat format = RowFormat.of(result.columns(), isBinaryFetch(statement));
         format.describe(out, true);
-        tag = tag(statement).apply(sendRows(result, format, 0));
+        tag = Tags.counting(statement).apply(sendRows(result, format, 0));
       }
     } else {
       tag = runWithoutRows(command, values, last);
@@ -280,6 +297,12 @@ final class Backend {
     }
     complete(tag);
     out.flushIfFull();
+  }
+
+  private boolean isBinaryFetch(Statement statement) {
+    return statement instanceof Statement.Fetch fetch
+        && client.activity().cursors().stream()
+            .anyMatch(cursor -> cursor.binary() && cursor.name().equals(fetch.cursor().text()));
   }
 
   /// Pools test a connection with an empty query, which must fail on a former leader.
@@ -295,6 +318,12 @@ final class Backend {
         && command != null
         && !(command.statement() instanceof Statement.Rollback
             || command.statement() instanceof Statement.Commit)) {
+      requireNotFailed();
+    }
+  }
+
+  private void requireNotFailed() {
+    if (failed) {
       throw new SqlException(
           SqlState.IN_FAILED_SQL_TRANSACTION,
           "current transaction is aborted, commands ignored until end of transaction block");
@@ -352,22 +381,7 @@ final class Backend {
         closePortals();
       }
     }
-    return tag(statement).apply(count);
-  }
-
-  /// Returns the tag for a number of rows. It does not keep the syntax tree.
-  private static LongFunction<String> tag(Statement statement) {
-    if (statement instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)
-        && create.withData()) {
-      return count -> "SELECT " + count;
-    }
-    boolean counts =
-        statement instanceof Query
-            || statement instanceof Statement.Dml
-            || statement instanceof Statement.Fetch
-            || statement instanceof Statement.Copy;
-    String name = Tags.of(statement);
-    return count -> counts ? name + " " + count : name;
+    return Tags.counting(statement).apply(count);
   }
 
   /// Sends up to `limit` rows, or all if that is not positive, and returns their number.
@@ -460,6 +474,7 @@ final class Backend {
       return;
     }
     text = portal.query.sql();
+    client.activity().startRequest(text);
     offset = 0;
     // A statement that is alone commits by itself, which lets CREATE INDEX build online.
     boolean last = !client.inTransaction() && in.peek() == 'S';
@@ -487,7 +502,7 @@ final class Backend {
       return;
     }
     if (first) {
-      portal.tag = tag(command.target().statement());
+      portal.tag = Tags.counting(command.target().statement());
       portal.result = start(command, portal.values, last);
     }
     long count = portal.result == null ? 0 : sendRows(portal.result, portal.format, limit);

@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// The parameters of a startup message, and the authentication that follows it.
 final class Login {
   private static final int VERSION = 3;
+  private static final int MINOR_MAX = 2;
   private static final Pattern OPTION =
       Pattern.compile("(?:-c ?|--)([^= ]+)=((?:\\\\.|[^\\\\ ])*+) *");
 
   private final MessageReader in;
   private final MessageWriter out;
+  private final int minor;
   private final Map<String, String> parameters = new LinkedHashMap<>();
 
   /// Reads the rest of a startup message, and tells a newer client which version it gets.
@@ -48,12 +50,18 @@ final class Login {
     }
     List<String> extensions =
         parameters.keySet().stream().filter(name -> name.startsWith("_pq_.")).toList();
-    if (version != VERSION << 16 || !extensions.isEmpty()) {
-      out.begin('v').int32(VERSION << 16).int32(extensions.size());
+    minor = Math.min(version & 0xFFFF, MINOR_MAX);
+    if (minor != (version & 0xFFFF) || !extensions.isEmpty()) {
+      out.begin('v').int32(VERSION << 16 | minor).int32(extensions.size());
       extensions.forEach(out::string);
       extensions.forEach(parameters::remove);
       out.end();
     }
+  }
+
+  /// Returns the length of the secret for cancel requests, which version 3.2 has extended.
+  int cancelKeyBytes() {
+    return minor < 2 ? 4 : 32;
   }
 
   /// Returns once the client has proved who it is.
@@ -133,6 +141,12 @@ final class Login {
         (name, value) -> {
           switch (name) {
             case "user", "database" -> {}
+            case "replication" -> {
+              if (!value.matches("(?i)false|off|no|0")) {
+                throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "replication connections are not supported");
+              }
+            }
             case "options" -> applyOptions(value.strip(), settings);
             case "TimeZone", "timezone" -> offerZone(value, settings);
             default -> settings.start(name, value);

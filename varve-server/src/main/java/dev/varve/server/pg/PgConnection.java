@@ -1,5 +1,6 @@
 package dev.varve.server.pg;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.config.ServerConfig;
@@ -10,6 +11,7 @@ import dev.varve.server.session.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.FilterInputStream;
@@ -18,14 +20,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
@@ -43,13 +48,15 @@ final class PgConnection {
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long WORKING = Long.MIN_VALUE;
 
-  /// The random number that a cancel request must present.
-  private final long key;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /// The process id and the secret that a cancel request must present.
+  private volatile byte @Nullable [] key;
 
   private final Service service;
   private final Socket socket;
   private final @Nullable SSLSocketFactory tls;
-  private final LongConsumer canceller;
+  private final Consumer<byte[]> canceller;
   private final long openedAt = System.nanoTime();
   private MessageReader in;
   private MessageWriter out;
@@ -61,19 +68,18 @@ final class PgConnection {
   /// Since when the thread has been waiting for the client.
   private volatile long waitingSince = WORKING;
 
-  private volatile long transactionTimeoutMillis;
+  /// The session's limit on that wait, and whether a transaction is open.
+  private volatile long waitTimeoutMillis;
+
+  private volatile boolean inTransaction;
 
   PgConnection(
-      Service service,
-      Socket socket,
-      @Nullable SSLSocketFactory tls,
-      long key,
-      LongConsumer canceller)
+      Service service, Socket socket, @Nullable SSLSocketFactory tls, Consumer<byte[]> canceller)
       throws IOException {
     this.service = service;
     this.socket = socket;
     this.tls = tls;
-    this.key = key;
+
     this.canceller = canceller;
     socket.setTcpNoDelay(true);
     socket.setKeepAlive(true);
@@ -100,9 +106,15 @@ final class PgConnection {
         new FilterOutputStream(target.getOutputStream()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
-            startWaiting();
+            // A notification is written while the connection's thread waits to read.
+            boolean reading = waitingSince != WORKING;
+            if (!reading) {
+              startWaiting();
+            }
             this.out.write(bytes, offset, length);
-            waitingSince = WORKING;
+            if (!reading) {
+              waitingSince = WORKING;
+            }
             service.stats().outputBytes.add(length);
           }
         });
@@ -110,8 +122,15 @@ final class PgConnection {
 
   private void startWaiting() {
     SqlClient open = client;
-    long limit = open == null ? 0 : open.settings().get(SettingTable.IDLE_IN_TRANSACTION_TIMEOUT);
-    transactionTimeoutMillis = limit > 0 && requireNonNull(open).inTransaction() ? limit : 0;
+    inTransaction = open != null && open.activity().inTransaction();
+    waitTimeoutMillis =
+        open == null
+            ? 0
+            : open.settings()
+                .get(
+                    inTransaction
+                        ? SettingTable.IDLE_IN_TRANSACTION_TIMEOUT
+                        : SettingTable.IDLE_SESSION_TIMEOUT);
     waitingSince = System.nanoTime();
   }
 
@@ -165,7 +184,7 @@ final class PgConnection {
   private void serve() throws IOException {
     int code = negotiate();
     if (code == CANCEL_REQUEST) {
-      canceller.accept((long) in.integer() << 32 | Integer.toUnsignedLong(in.integer()));
+      canceller.accept(in.latin1(in.remaining()).getBytes(ISO_8859_1));
       return;
     }
     Login login = new Login(code, in, out);
@@ -184,6 +203,12 @@ final class PgConnection {
       login.authenticate(session, service.config(), certificateHash());
       try (SqlClient opened = service.sql().connect(session.principal())) {
         client = opened;
+        Activity activity = opened.activity();
+        activity.connected(
+            (InetSocketAddress) socket.getRemoteSocketAddress(),
+            (InetSocketAddress) socket.getLocalSocketAddress(),
+            () -> stop(opened.brokenReason()));
+        activity.cipher(secured == null ? null : secured.getSession().getCipherSuite());
         login.configure(opened.settings());
         opened.open();
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
@@ -192,7 +217,10 @@ final class PgConnection {
             service.sql().rowBytesMax(),
             session::charge,
             session::chargeEssential);
-        out.begin('K').int32((int) (key >>> 32)).int32((int) key).end();
+        byte[] secret = new byte[Integer.BYTES + login.cancelKeyBytes()];
+        RANDOM.nextBytes(secret);
+        key = ByteBuffer.wrap(secret).putInt(opened.activity().pid()).array();
+        out.begin('K').bytes(secret).end();
         new Backend(service, session, opened, in, out).run();
       }
     }
@@ -251,9 +279,9 @@ final class PgConnection {
     }
   }
 
-  void cancel() {
+  void cancel(byte[] presented) {
     SqlClient open = client;
-    if (open != null) {
+    if (open != null && MessageDigest.isEqual(presented, key)) {
       open.cancel();
     }
   }
@@ -269,9 +297,31 @@ final class PgConnection {
       if (exceeds(now - openedAt, config.number(Setting.LOGIN_TIMEOUT))) {
         abort();
       }
-    } else if (exceeds(idle, config.number(Setting.IDLE_TIMEOUT))
-        || exceeds(idle, transactionTimeoutMillis)) {
-      stop("the connection was idle for too long");
+    } else if (exceeds(idle, config.number(Setting.IDLE_TIMEOUT))) {
+      stop(new SqlException(SqlState.ADMIN_SHUTDOWN, "the connection was idle for too long"));
+    } else if (exceeds(idle, waitTimeoutMillis)) {
+      stop(
+          new SqlException(
+              inTransaction
+                  ? SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT
+                  : SqlState.IDLE_SESSION_TIMEOUT,
+              "the connection was idle for too long"));
+    } else {
+      checkTransaction(requireNonNull(client));
+    }
+  }
+
+  /// A client that only listens would not otherwise learn that its session has ended.
+  private void checkTransaction(SqlClient open) {
+    Instant start = open.activity().transactionStart();
+    long limit = open.settings().get(SettingTable.TRANSACTION_TIMEOUT);
+    if (limit > 0 && start != null && start.plusMillis(limit).isBefore(Instant.now())) {
+      open.activity()
+          .terminate(
+              new SqlException(
+                  SqlState.TRANSACTION_TIMEOUT, "the transaction exceeded transaction_timeout"));
+    } else if (open.hasListened() && open.isBroken()) {
+      stop(open.brokenReason());
     }
   }
 
@@ -281,13 +331,13 @@ final class PgConnection {
 
   /// Cancels the running statement, and closes after telling the client why.
   void stop() {
-    stop("the server is closing this connection");
+    stop(new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection"));
   }
 
-  private void stop(String reason) {
+  private void stop(SqlException reason) {
     if (farewell == null) {
       stoppedAt = System.nanoTime();
-      farewell = new SqlException(SqlState.ADMIN_SHUTDOWN, reason);
+      farewell = reason;
       endSession();
       try {
         socket.shutdownInput();

@@ -10,7 +10,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -35,8 +34,7 @@ public final class PgListener implements AutoCloseable {
   private final @Nullable SSLSocketFactory tls;
   private final ServerSocket listener;
   private final Thread acceptor;
-  private final SecureRandom random = new SecureRandom();
-  private final Map<Long, PgConnection> connections = new ConcurrentHashMap<>();
+  private final Map<Socket, PgConnection> connections = new ConcurrentHashMap<>();
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("varve-pg-", 0).factory());
   private final ScheduledExecutorService timer =
@@ -87,8 +85,7 @@ public final class PgListener implements AutoCloseable {
   }
 
   private void start(Socket socket) throws IOException {
-    // Clients show the upper half as a process id, so it is positive.
-    long key = random.nextLong() >>> 1;
+
     try {
       if (connections.size()
           >= service.config().number(Setting.MAX_SQL_CLIENTS) + SPARE_CONNECTIONS) {
@@ -100,28 +97,25 @@ public final class PgListener implements AutoCloseable {
         socket.close();
         return;
       }
-      PgConnection connection = new PgConnection(service, socket, tls, key, this::cancel);
-      connections.put(key, connection);
+      PgConnection connection = new PgConnection(service, socket, tls, this::cancel);
+      connections.put(socket, connection);
       threads.execute(
           () -> {
             try {
               connection.run();
             } finally {
-              connections.remove(key);
+              connections.remove(socket);
             }
           });
     } catch (IOException | OutOfMemoryError e) {
-      connections.remove(key);
+      connections.remove(socket);
       socket.close();
       throw e;
     }
   }
 
-  private void cancel(long key) {
-    PgConnection target = connections.get(key);
-    if (target != null) {
-      target.cancel();
-    }
+  private void cancel(byte[] key) {
+    connections.values().forEach(connection -> connection.cancel(key));
   }
 
   private void checkTimeouts() {

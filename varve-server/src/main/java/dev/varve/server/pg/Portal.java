@@ -36,6 +36,16 @@ final class Portal implements AutoCloseable {
   Portal(PreparedQuery query, MessageReader in, TypeContext context) {
     this.query = query;
     int received = in.remaining();
+    values = readValues(query, in, context);
+    List<ResultColumn> columns = query.description().columns();
+    format = new RowFormat(columns, formats(in, columns.size()));
+    in.finish();
+    in.release();
+    bytes = 16_384 + 64L * values.length + Math.max(received, Values.sizeOfAll(values));
+  }
+
+  /// Reads the formats and values of a statement's parameters.
+  static @Nullable Object[] readValues(PreparedQuery query, MessageReader in, TypeContext context) {
     boolean[] binary = formats(in, query.parameters().size());
     int count = in.unsignedShort();
     if (count != binary.length) {
@@ -43,7 +53,7 @@ final class Portal implements AutoCloseable {
           SqlState.PROTOCOL_VIOLATION,
           "the Bind message has " + count + " parameters, but the statement has " + binary.length);
     }
-    values = new Object[query.declared().size()];
+    @Nullable Object[] values = new Object[query.declared().size()];
     for (int i = 0; i < count; i++) {
       int length = in.integer();
       int offset = length == -1 ? 0 : in.take(length);
@@ -61,11 +71,7 @@ final class Portal implements AutoCloseable {
                 : TextFormat.decode(field, offset, length, type.type(), context);
       }
     }
-    List<ResultColumn> columns = query.description().columns();
-    format = new RowFormat(columns, formats(in, columns.size()));
-    in.finish();
-    in.release();
-    bytes = 16_384 + 64L * values.length + Math.max(received, Values.sizeOfAll(values));
+    return values;
   }
 
   /// Reads no format code, one for all values, or one for each.

@@ -2,12 +2,16 @@ package dev.varve.server.pg;
 
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +27,8 @@ record PreparedQuery(
     @Nullable Command command,
     List<SqlType> declared,
     List<PgType> parameters,
-    Description description) {
+    Description description,
+    Instant time) {
   private static final int UNKNOWN_OID = 705;
 
   /// A parameter of a user-defined type gets the type of its context.
@@ -67,7 +72,7 @@ record PreparedQuery(
                   ? PgType.of(description.parameters().get(parameters.size()))
                   : PgType.of(SqlType.TEXT));
     }
-    return new PreparedQuery(sql, command, declared, parameters, description);
+    return new PreparedQuery(sql, command, declared, parameters, description, Instant.now());
   }
 
   /// Describes `FETCH` and `EXECUTE` again, since their name may now stand for another query.
@@ -78,7 +83,7 @@ record PreparedQuery(
     }
     if (command.refersByName()) {
       return new PreparedQuery(
-          sql, command, declared, parameters, client.describe(command, declared));
+          sql, command, declared, parameters, client.describe(command, declared), time);
     }
     List<PgType> current = null;
     for (int i = 0; i < declared.size(); i++) {
@@ -87,12 +92,24 @@ record PreparedQuery(
         current.set(i, PgType.of(client.describe(command, declared).parameters().get(i)));
       }
     }
-    return current == null ? this : new PreparedQuery(sql, command, declared, current, description);
+    return current == null
+        ? this
+        : new PreparedQuery(sql, command, declared, current, description, time);
   }
 
   /// Estimates the memory of the text and the description. The SQL session accounts for the plan.
   long bytes() {
     return 1024 + Values.size(sql) + 64L * (parameters.size() + description.columns().size());
+  }
+
+  Activity.Prepared listed(String name) {
+    return new Activity.Prepared(
+        name,
+        sql,
+        time.truncatedTo(ChronoUnit.MICROS),
+        parameters.stream().map(PgType::type).toList(),
+        isQuery() ? description.columns().stream().map(ResultColumn::type).toList() : null,
+        false);
   }
 
   /// Returns whether the statement has a result set.

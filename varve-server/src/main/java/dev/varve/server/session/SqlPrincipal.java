@@ -11,6 +11,7 @@ import dev.varve.server.sql.Principal;
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
@@ -63,6 +64,14 @@ final class SqlPrincipal implements Principal, Accounts {
     return user == null || !may(user, SqlCommands.RUN)
         ? Role.NONE
         : may(user, "acl|setuser") ? Role.ADMINISTRATOR : Role.USER;
+  }
+
+  @Override
+  public void describeTo(Activity activity) {
+    activity.connected(
+        session.remote,
+        session.local,
+        () -> session.service.shard.execute(() -> session.kill(null)));
   }
 
   @Override

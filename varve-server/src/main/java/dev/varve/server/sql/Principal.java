@@ -1,6 +1,7 @@
 package dev.varve.server.sql;
 
 import dev.varve.sql.catalog.Accounts;
+import dev.varve.sql.txn.Activity;
 
 /// The user of a SQL session, as the server knows it.
 public interface Principal {
@@ -16,6 +17,9 @@ public interface Principal {
 
   /// Returns the role under the current rules.
   Role role();
+
+  /// Notes the client's connection, if it has one.
+  default void describeTo(Activity activity) {}
 
   /// Returns the server's users.
   Accounts accounts();

@@ -23,11 +23,16 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.txn.Notification;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -48,6 +53,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private final SqlService service;
   private final Principal principal;
   private final Settings settings = Settings.ofServer();
+  private final Activity activity = new Activity(settings);
   private final AtomicBoolean closed = new AtomicBoolean();
   private Consumer<@Nullable Object[]> returnedRowCheck = _ -> {};
 
@@ -68,6 +74,14 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   SqlClient(SqlService service, Principal principal) {
     this.service = service;
     this.principal = principal;
+    principal.describeTo(activity);
+    settings.derive(SettingTable.IN_HOT_STANDBY, () -> !isLeader());
+    settings.derive(SettingTable.MAX_CONNECTIONS, service::clientsMax);
+    settings.derive(
+        SettingTable.PORT,
+        () -> Optional.ofNullable(activity.server()).map(InetSocketAddress::getPort).orElse(0));
+    settings.derive(SettingTable.SSL, () -> activity.cipher() != null);
+    settings.derive(SettingTable.SCRAM_ITERATIONS, accounts()::scramIterations);
     settings.derive(SettingTable.SESSION_AUTHORIZATION, principal::name);
     settings.derive(
         SettingTable.IS_SUPERUSER, () -> principal.role() == Principal.Role.ADMINISTRATOR);
@@ -119,6 +133,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Returns whether the session ended because the node lost its leadership or is stopping.
   public boolean isBroken() {
     return aborted
+        || activity.termination() != null
         || (session != null && session.isClosed())
         || (tables != null && !tables.isCurrent());
   }
@@ -130,7 +145,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     if (session == null) {
       SqlService.Tables opened = service.tables();
       administrator = principal.role() == Principal.Role.ADMINISTRATOR;
-      session = opened.database().session(settings, this);
+      session = opened.database().session(settings, this, activity);
       tables = opened;
     }
     return session;
@@ -138,6 +153,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Returns the error that explains [#isBroken].
   public SqlException brokenReason() {
+    SqlException reason = activity.termination();
+    if (reason != null) {
+      return reason;
+    }
     return tables != null && !tables.isCurrent()
         ? ReplicatedStorage.deposed()
         : new SqlException(SqlState.ADMIN_SHUTDOWN, "the server is closing this connection");
@@ -191,6 +210,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   @Override
   public SqlResult execute(Command command, @Nullable Object[] values) {
     Statement statement = command.statement();
+    Ddl ddl = Tags.definition(statement);
     changed = false;
     authorize();
     try {
@@ -198,14 +218,14 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
           statement instanceof Statement.Control control && !runsPlan(control)
               ? control(control, command)
               : run(command, values);
-      if (statement instanceof Ddl ddl) {
+      if (ddl != null) {
         audit(ddl, command, "ok");
       }
       return result;
     } catch (SqlException e) {
       if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
         principal.audit("denied", e.reason(), "table");
-      } else if (statement instanceof Ddl ddl) {
+      } else if (ddl != null) {
         audit(ddl, command, "error");
       }
       throw e;
@@ -274,7 +294,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
     SqlResult result =
         switch (control) {
-          case Statement.Discard _, Statement.Commit _, Statement.Rollback _ -> NO_RESULT;
+          case Statement.Discard _,
+              Statement.Unlisten _,
+              Statement.Commit _,
+              Statement.Rollback _ ->
+              NO_RESULT;
           case Statement.Deallocate deallocate when deallocate.name() == null -> NO_RESULT;
           default -> new SettingStatements(settings).execute(control);
         };
@@ -374,6 +398,26 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   /// Returns the columns of the cursor with this name, or null if there is none.
   public @Nullable List<ResultColumn> findCursor(String name) {
     return session == null ? null : session.findCursor(name);
+  }
+
+  /// Returns what other sessions see of this one.
+  public Activity activity() {
+    return activity;
+  }
+
+  /// Returns whether notifications may arrive.
+  public boolean hasListened() {
+    return tables != null && tables.database().channels().hasListened(activity);
+  }
+
+  /// Sets what runs when a notification arrives. It must not block.
+  public void onNotification(Runnable wake) {
+    requireNonNull(tables).database().channels().onArrival(activity, wake);
+  }
+
+  /// Removes and returns some of the notifications that have arrived.
+  public List<Notification> takeNotifications(int limit) {
+    return session().takeNotifications(limit, Duration.ZERO);
   }
 
   /// Removes and returns the notices of the last statement.

@@ -199,6 +199,10 @@ public final class SqlService implements AutoCloseable {
     clients.decrementAndGet();
   }
 
+  int clientsMax() {
+    return (int) Math.min(clientsMax, Integer.MAX_VALUE);
+  }
+
   /// Returns the size of the largest row that a client can be sent.
   public long rowBytesMax() {
     return rowBytesMax;

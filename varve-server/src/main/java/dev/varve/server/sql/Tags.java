@@ -1,9 +1,12 @@
 package dev.varve.server.sql;
 
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
 import java.util.Locale;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The names by which PostgreSQL reports completed statements.
 public final class Tags {
@@ -31,7 +34,9 @@ public final class Tags {
       case Statement.Deallocate deallocate ->
           deallocate.name() == null ? "DEALLOCATE ALL" : "DEALLOCATE";
       case Statement.Discard discard -> "DISCARD " + discard.what().toUpperCase(Locale.ROOT);
+      case Statement.Listen _ -> "LISTEN";
       case Statement.Unlisten _ -> "UNLISTEN";
+      case Statement.Notify _ -> "NOTIFY";
       case Statement.Prepare _ -> "PREPARE";
       case Statement.Execute _ -> "EXECUTE";
       case Statement.Declare _ -> "DECLARE CURSOR";
@@ -50,5 +55,29 @@ public final class Tags {
       case Ddl.Truncate _ -> "TRUNCATE TABLE";
       case Ddl.Analyze _ -> "ANALYZE";
     };
+  }
+
+  /// Returns the change of the schema that a statement makes, or null.
+  static @Nullable Ddl definition(Statement statement) {
+    if (statement instanceof Statement.Execute execute && execute.into() != null) {
+      return new Ddl.OfCatalog(execute.into());
+    }
+    return statement instanceof Ddl ddl ? ddl : null;
+  }
+
+  /// Returns the tag for a number of rows. It does not keep the syntax tree.
+  public static LongFunction<String> counting(Statement statement) {
+    Ddl ddl = definition(statement);
+    if (ddl instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)) {
+      String empty = create.kind() == Ddl.ObjectKind.TABLE ? "CREATE TABLE AS" : create.tag();
+      return create.withData() ? count -> "SELECT " + count : _ -> empty;
+    }
+    boolean counts =
+        statement instanceof Query
+            || statement instanceof Statement.Dml
+            || statement instanceof Statement.Fetch
+            || statement instanceof Statement.Copy;
+    String name = of(statement);
+    return count -> counts ? name + " " + count : name;
   }
 }

@@ -1,12 +1,16 @@
 package dev.varve.sql.catalog;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Owners and privileges as the system tables show them.
 public final class PgRoles {
   /// The identifier of the role that owns built-in objects and those without an owner.
   public static final long DEFAULT = Role.DEFAULT_OID;
+
+  /// The system tables that only an administrator may read.
+  public static final Set<String> RESTRICTED = Set.of("pg_authid", "pg_shadow", "pg_largeobject");
 
   private PgRoles() {}
 
@@ -21,24 +25,18 @@ public final class PgRoles {
     return owner == null ? DEFAULT : oid(owner);
   }
 
-  /// Returns the name of a role that owns an object, or null.
-  public static @Nullable String name(Schema schema, long oid) {
-    if (oid == DEFAULT) {
-      return Caller.EMBEDDED.user();
-    }
-    for (Entry entry : schema.catalog().entries()) {
-      if (owner(entry) == oid) {
-        return entry.grants().owner();
-      }
-    }
-    return null;
-  }
-
   /// Returns an entry's privileges as the texts of `aclitem`s, or null if it has none.
   public static @Nullable List<String> acl(Entry entry) {
-    Acl acl = entry.grants().acl();
-    return acl == null
-        ? null
-        : entry.grants().named(acl).items().stream().map(Acl.Item::text).toList();
+    return acl(entry.grants());
+  }
+
+  /// Like [#acl(Entry)], for any object.
+  public static @Nullable List<String> acl(Grants grants) {
+    return grants.acl() == null ? null : texts(grants, grants.acl());
+  }
+
+  /// Returns one of an object's lists as the texts of `aclitem`s.
+  public static List<String> texts(Grants grants, Acl list) {
+    return grants.named(list).items().stream().map(Acl.Item::text).toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.syntax.AccessCommand;
 
 /// Executes an [AccessCommand].
@@ -19,6 +20,24 @@ record AccessExecutor(DdlContext ddl) {
       case AccessCommand.ReassignOwned reassign -> new Owners(ddl).reassign(reassign);
       case AccessCommand.DropOwned drop -> new Owners(ddl).drop(drop);
       case AccessCommand.SetOwner set -> new Owners(ddl).set(set);
+      case AccessCommand.Comment comment -> comment(comment);
     }
+  }
+
+  private void comment(AccessCommand.Comment comment) {
+    Comments.checkLength(comment.text());
+    if (comment.kind().equals("large object")) {
+      new LargeObjectOwners(ddl)
+          .change(comment.name(), true, header -> header.withComment(comment.text()));
+      return;
+    }
+    Entry entry;
+    if (comment.kind().equals("role")) {
+      entry = new RoleDefinitions(ddl).administered(comment.name());
+    } else {
+      entry = AlterDatabase.lock(ddl, comment.name());
+      Privileges.requireOwner(ddl.statement(), entry);
+    }
+    ddl.editor().set(ddl.schema().with(entry.withComment(Entry.SELF, comment.text())));
   }
 }

@@ -13,18 +13,23 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Executes `COMMENT ON`, and keeps comments with the parts of an object as it changes.
 record Comments(DdlContext ddl) {
   /// The most characters in a comment. The catalog is held in memory.
   private static final int LENGTH_MAX = 65_535;
 
-  void set(CatalogCommand.Comment comment) {
-    if (comment.text() != null && comment.text().length() > LENGTH_MAX) {
+  static void checkLength(@Nullable String text) {
+    if (text != null && text.length() > LENGTH_MAX) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "a comment may have at most " + LENGTH_MAX + " characters");
     }
+  }
+
+  void set(CatalogCommand.Comment comment) {
+    checkLength(comment.text());
     Targets targets = new Targets(ddl);
     Name column = comment.column();
     Entry entry =

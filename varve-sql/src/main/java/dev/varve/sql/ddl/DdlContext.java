@@ -75,6 +75,7 @@ record DdlContext(
     Entry old = before.catalog().find(changed.id());
     Entry entry = StoredExpressions.withReferences(this, before.with(changed), old, changed);
     requireLastingDependencies(entry);
+    Privileges.checkTypes(statement, old, entry);
     TypeChanges.requireStorable(entry);
     editor.set(
         before.with(

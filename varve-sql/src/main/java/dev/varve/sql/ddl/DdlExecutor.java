@@ -7,9 +7,11 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
+import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlState;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Executes a DDL statement inside a transaction.
 public final class DdlExecutor {
@@ -34,6 +37,17 @@ public final class DdlExecutor {
   /// Runs a statement, and returns the number of rows that `CREATE TABLE AS` inserted.
   public static long run(StatementContext context, FunctionRegistry functions, Ddl statement) {
     return new DdlExecutor(context, functions).execute(statement);
+  }
+
+  /// Runs `CREATE TABLE AS EXECUTE`, and returns the number of rows.
+  public static long create(
+      StatementContext context,
+      FunctionRegistry functions,
+      CatalogCommand.CreateFromQuery create,
+      Prepared query,
+      @Nullable Object[] values) {
+    return new QueryTables(new DdlExecutor(context, functions).ddl.creating(create.persistence()))
+        .create(create, () -> query, values);
   }
 
   /// Runs the statement and returns the number of rows that `CREATE TABLE AS` inserted.

@@ -32,6 +32,24 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "GRANTED BY must name the current user");
     }
+    if (grant.kind().equals("large object")) {
+      List<String> grantees = grantees();
+      for (AccessCommand.Target target : grant.targets()) {
+        new LargeObjectOwners(ddl)
+            .change(
+                target.name(),
+                false,
+                header ->
+                    header.with(
+                        changed(
+                            header.grants(),
+                            Securable.LARGE_OBJECT,
+                            target.name().text(),
+                            List.of(),
+                            grantees)));
+      }
+      return;
+    }
     List<Entry> entries = new GrantTargets(ddl, grant).entries();
     List<String> grantees = grantees();
     for (Entry found : entries) {

@@ -52,7 +52,16 @@ public final class Owners {
       Privileges.requireOwner(ddl.statement(), database);
       set(database, command.owner());
     } else {
-      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "large objects are not supported");
+      RoleNames roles = new RoleNames(ddl);
+      if (!roles.skips(command.owner())) {
+        String role = roles.require(command.owner()).name();
+        requireMayGiveTo(role);
+        new LargeObjectOwners(ddl)
+            .change(
+                command.name(),
+                true,
+                header -> header.with(header.grants().withOwner(rights().owner(role))));
+      }
     }
   }
 
@@ -85,6 +94,12 @@ public final class Owners {
     String to = new RoleNames(ddl).require(command.to()).name();
     Set<String> from = controlled(command.roles());
     requireMayGiveTo(to);
+    new LargeObjectOwners(ddl)
+        .changeAll(
+            header ->
+                from.contains(header.grants().owner())
+                    ? header.with(header.grants().withOwner(rights().owner(to)))
+                    : header);
     for (Entry entry : ddl.schema().catalog().entries()) {
       if (from.contains(entry.grants().owner())) {
         put(ddl, entry, entry.grants().withOwner(rights().owner(to)));
@@ -100,7 +115,13 @@ public final class Owners {
                 .filter(entry -> names.contains(entry.grants().owner()))
                 .toList());
     RoleNames roles = new RoleNames(ddl);
+    LargeObjectOwners objects = new LargeObjectOwners(ddl);
     for (String name : names) {
+      objects.changeAll(
+          header ->
+              name.equals(header.grants().owner())
+                  ? null
+                  : objects.owns(header) ? header.with(header.grants().without(name)) : header);
       for (Entry entry : ddl.schema().catalog().entries()) {
         if (rights().allows(entry, Privilege.OWNER)) {
           put(ddl, entry, entry.grants().without(name));
@@ -174,11 +195,14 @@ public final class Owners {
         }
       }
     }
+    if (LargeObjectOwners.mention(ddl.statement(), name)) {
+      held.add("large objects");
+    }
     return held.stream().limit(LISTED_MAX).toList();
   }
 
   /// Returns whether a name appears anywhere in a catalog.
-  public static boolean mentions(Catalog catalog, String name) {
+  private static boolean mentions(Catalog catalog, String name) {
     return catalog.entries().stream()
         .anyMatch(
             entry ->
@@ -197,7 +221,9 @@ public final class Owners {
               + Names.quote(name)
               + " has this name; choose another, or rename or drop the role");
     }
-    retire(new DdlContext(context, new SchemaEditor(context), functions), name);
+    if (mentions(context.schema().catalog(), name) || LargeObjectOwners.mention(context, name)) {
+      retire(new DdlContext(context, new SchemaEditor(context), functions), name);
+    }
   }
 
   /// Moves all that a name holds to one that cannot log in. Dropping it instead would make its
@@ -212,6 +238,7 @@ public final class Owners {
   }
 
   static void rename(DdlContext ddl, String from, String to) {
+    new LargeObjectOwners(ddl).changeAll(header -> header.with(header.grants().move(from, to)));
     for (Entry entry : ddl.schema().catalog().entries()) {
       if (entry.definition() instanceof Role role) {
         if (!role.move(from, to).equals(role)) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
@@ -20,7 +21,10 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the caller may run a statement. A view reads its tables with its owner's privileges.
@@ -101,6 +105,22 @@ public final class Privileges {
     } else if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
       privileges.require(privileges.user, Privilege.CREATE, context.schema().entry(namespace.id()));
+    }
+  }
+
+  /// Checks that the caller may use the types on which an entry newly depends.
+  static void checkTypes(StatementContext context, @Nullable Entry old, Entry entry) {
+    if (context.caller().isAdministrator()) {
+      return;
+    }
+    Privileges privileges = new Privileges(context);
+    Set<Integer> known = new HashSet<>();
+    Optional.ofNullable(old).ifPresent(each -> each.dependencies().forEach(d -> known.add(d.on())));
+    for (Dependency dependency : entry.dependencies()) {
+      Entry type = context.schema().catalog().find(dependency.on());
+      if (type != null && type.kind().isDeclaredType() && known.add(type.id())) {
+        privileges.require(privileges.user, Privilege.USAGE, type);
+      }
     }
   }
 

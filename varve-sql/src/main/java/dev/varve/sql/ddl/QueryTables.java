@@ -18,12 +18,23 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Stores a query's rows in a new table or in a materialized view, which is a table whose entry
 /// keeps the query.
 record QueryTables(DdlContext ddl) {
   /// Returns the number of rows.
   long create(CatalogCommand.CreateFromQuery create) {
+    Ddl.Source source = create.query();
+    return create(
+        create, () -> at(source.position(), () -> ddl.prepare(source.text())), new Object[0]);
+  }
+
+  long create(
+      CatalogCommand.CreateFromQuery create,
+      Supplier<Prepared> planner,
+      @Nullable Object[] values) {
     Name name = create.name();
     Ddl.Source source = create.query();
     int namespace = ddl.home(name);
@@ -32,7 +43,7 @@ record QueryTables(DdlContext ddl) {
       return 0;
     }
     String text = ddl.newName(namespace, name);
-    Prepared query = at(source.position(), () -> ddl.prepare(source.text()));
+    Prepared query = planner.get();
     Privileges.checkQuery(ddl.statement(), query);
     Views views = new Views(ddl);
     StoredQuery stored = create.kind() == Ddl.ObjectKind.TABLE ? null : views.resolve(source);
@@ -67,7 +78,7 @@ record QueryTables(DdlContext ddl) {
               .withSource(stored)
               .with(Entry.Flag.UNPOPULATED, !create.withData()));
     }
-    return create.withData() ? fill(table, query) : 0;
+    return create.withData() ? fill(table, query, values) : 0;
   }
 
   /// The rows go into new spaces, so readers keep the old ones until the commit.
@@ -83,7 +94,7 @@ record QueryTables(DdlContext ddl) {
     Table empty = new TableDraft(ddl, table).saveEmpty(table.space().engine());
     ddl.put(ddl.schema().entry(entry.id()).with(Entry.Flag.UNPOPULATED, !refresh.withData()));
     if (refresh.withData()) {
-      ddl.editor().runAs(entry.grants().owner(), () -> fill(empty, query));
+      ddl.editor().runAs(entry.grants().owner(), () -> fill(empty, query, new Object[0]));
     }
   }
 
@@ -119,10 +130,10 @@ record QueryTables(DdlContext ddl) {
     }
   }
 
-  private long fill(Table table, Prepared query) {
+  private long fill(Table table, Prepared query, @Nullable Object[] values) {
     TableWriter writer = ddl.statement().writer(table);
     long count = 0;
-    try (Result rows = query.execute(ddl.statement(), new Object[0])) {
+    try (Result rows = query.execute(ddl.statement(), values)) {
       for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
         writer.insert(Arrays.copyOf(row, table.columns().size()));
       }

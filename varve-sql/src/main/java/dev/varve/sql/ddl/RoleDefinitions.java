@@ -1,9 +1,11 @@
 package dev.varve.sql.ddl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Role.Attribute;
@@ -189,6 +191,14 @@ record RoleDefinitions(DdlContext ddl) {
       }
       ddl.editor().set(ddl.schema().without(role.id()));
     }
+  }
+
+  /// Returns the entry of a role that the caller administers, which is created if it is missing.
+  Entry administered(Name name) {
+    Role role = roles().require(name);
+    requireAdministers(role, "alter");
+    roles().save(role);
+    return requireNonNull(ddl.schema().catalog().find(Role.key(role.name())));
   }
 
   private void requireUnused(Role role, SqlState state) {

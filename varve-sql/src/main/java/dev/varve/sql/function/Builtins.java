@@ -40,6 +40,9 @@ final class Builtins {
     SizeFunctions.addTo(this);
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
+    ActivityFunctions.addTo(this);
+    PrivilegeFunctions.addTo(this);
+    LargeObjectFunctions.addTo(this);
     Aggregates.addTo(this);
     VectorFunctions.addTo(this);
     GeometryFunctions.addTo(this);

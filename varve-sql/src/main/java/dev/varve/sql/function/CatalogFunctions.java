@@ -2,12 +2,6 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
-import dev.varve.sql.catalog.PgRoles;
-import dev.varve.sql.catalog.QueryText;
-import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.StoredQuery;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spelling;
@@ -31,10 +25,7 @@ final class CatalogFunctions {
 
     table.add("pg_is_in_recovery() boolean", _ -> false);
     table.add("quote_ident(text) text", a -> Spelling.name(a.text(0)));
-    table.add(
-        "pg_get_userbyid(bigint) text",
-        a -> PgRoles.name(a.context().schema(), a.integer(0)),
-        STABLE);
+
     DefinitionFunctions.addTo(table);
     table.add(
         "_pg_expandarray(anyarray) anyelement",

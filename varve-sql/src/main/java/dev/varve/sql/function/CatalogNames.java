@@ -4,14 +4,16 @@ import static dev.varve.sql.type.ObjectIdType.REGCLASS;
 import static dev.varve.sql.type.ObjectIdType.REGNAMESPACE;
 import static dev.varve.sql.type.ObjectIdType.REGTYPE;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
-import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
@@ -19,11 +21,8 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.ObjectNames;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The names behind `regclass` and its relatives.
-public record CatalogNames(Schema schema) implements ObjectNames {
+public record CatalogNames(Schema schema, Caller caller) implements ObjectNames {
+  /// Creates the names without a server's users.
+  public CatalogNames(Schema schema) {
+    this(schema, Caller.EMBEDDED);
+  }
+
   @Override
   public long oid(ObjectIdType kind, String text) {
     if (kind.equals(REGTYPE)) {
@@ -47,7 +51,7 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (kind.equals(REGNAMESPACE)) {
       return Oids.of(schema.namespace(name.qualified(), -1).id());
     }
-    return role(name.qualified());
+    return Role.oid(rights().require(name.qualified()).name());
   }
 
   private long type(String text) {
@@ -60,12 +64,13 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     return PgType.of(schema.type(name)).oid();
   }
 
-  private long role(String name) {
-    if (PgRoles.name(schema, PgRoles.oid(name)) == null) {
-      throw new SqlException(
-          SqlState.UNDEFINED_OBJECT, "role " + Names.quote(name) + " does not exist");
-    }
-    return PgRoles.oid(name);
+  private Rights rights() {
+    return new Rights(schema.catalog(), caller);
+  }
+
+  private @Nullable String roleName(long oid) {
+    Role role = rights().find(oid);
+    return role == null ? null : role.name();
   }
 
   private long relation(Name name) {
@@ -93,7 +98,7 @@ public record CatalogNames(Schema schema) implements ObjectNames {
     if (RoutineNames.reads(kind)) {
       return new RoutineNames(schema).name(kind, oid);
     }
-    String name = kind.equals(REGNAMESPACE) ? schemaName(oid) : PgRoles.name(schema, oid);
+    String name = kind.equals(REGNAMESPACE) ? schemaName(oid) : roleName(oid);
     return name == null ? null : Parser.quote(name);
   }
 

@@ -52,7 +52,7 @@ public interface FunctionContext extends TypeContext {
 
   @Override
   default ObjectNames objectNames() {
-    return new CatalogNames(schema());
+    return new CatalogNames(schema(), caller());
   }
 
   /// Returns the rows of a system table that have a value in a column. Integers are `Long`s.
@@ -97,6 +97,12 @@ public interface FunctionContext extends TypeContext {
   /// Returns the privileges that apply to the statement.
   default Rights rights() {
     return new Rights(schema().catalog(), caller());
+  }
+
+  /// Returns the live state of the session and the database.
+  default SessionAccess session() {
+    throw new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED, "the session's state cannot be used here");
   }
 
   /// Returns the positions of sequences.

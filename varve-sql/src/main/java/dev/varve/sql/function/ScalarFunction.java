@@ -22,7 +22,9 @@ public record ScalarFunction(
     /// The result can differ between statements, but not within one.
     STABLE,
     /// The result can differ between calls with the same arguments.
-    VOLATILE
+    VOLATILE,
+    /// The body needs its transaction to be open, so a query that calls it runs to its end at once.
+    TRANSACTIONAL
   }
 
   /// Computes the result. It must be thread-safe and must not change its arguments.

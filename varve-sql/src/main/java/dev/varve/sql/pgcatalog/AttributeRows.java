@@ -1,5 +1,6 @@
 package dev.varve.sql.pgcatalog;
 
+import dev.varve.sql.catalog.Acl;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Composite;
 import dev.varve.sql.catalog.Definition;
@@ -8,6 +9,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
+import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
@@ -48,6 +50,10 @@ final class AttributeRows {
       int number = index ? i + 1 : Oids.attnum(definition, i);
       dropped(rows, relation.oid(), last + 1, number - 1);
       add(rows, relation.oid(), number, columns.get(i));
+      Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
+      if (!acl.items().isEmpty()) {
+        rows.added.getLast().set("attacl", PgRoles.texts(relation.entry().grants(), acl));
+      }
       last = number;
     }
     dropped(rows, relation.oid(), last + 1, index ? 0 : count(definition));

@@ -22,22 +22,23 @@ final class DatabaseRows {
   private DatabaseRows() {}
 
   static void addTo(SystemCatalog catalog) {
-    catalog.fixed(
+    catalog.live(
         "pg_database",
         rows ->
             rows.add(
                 "oid datname datdba encoding datlocprovider datallowconn datconnlimit"
-                    + " dattablespace datcollate datctype",
+                    + " dattablespace datcollate datctype datacl",
                 Oids.DATABASE,
                 Parser.DATABASE,
-                PgRoles.DEFAULT,
+                PgRoles.owner(DatabaseSettings.entry(rows.schema().catalog())),
                 UTF8,
                 "c",
                 true,
                 -1,
                 DEFAULT_TABLESPACE,
                 "C",
-                "C"));
+                "C",
+                PgRoles.acl(DatabaseSettings.entry(rows.schema().catalog()))));
     catalog.fixed(
         "pg_tablespace",
         rows ->
@@ -56,13 +57,7 @@ final class DatabaseRows {
                 text);
           }
         });
-    catalog.live(
-        "pg_settings",
-        rows ->
-            rows.context()
-                .settings()
-                .showAll()
-                .forEach((name, value) -> rows.add("name setting", name, value)));
+
     catalog.live("pg_timezone_names", DatabaseRows::zones);
     catalog.live("pg_timezone_abbrevs", DatabaseRows::abbreviations);
   }

@@ -46,6 +46,9 @@ public final class SystemCatalog implements SystemRows {
     FunctionRows.addTo(this, functions);
     RuleRows.addTo(this, functions);
     DatabaseRows.addTo(this);
+    RoleRows.addTo(this);
+    PrivilegeRows.addTo(this);
+    SessionRows.addTo(this);
     CounterRows.addTo(this);
   }
 

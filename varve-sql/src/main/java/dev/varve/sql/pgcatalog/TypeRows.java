@@ -100,6 +100,7 @@ final class TypeRows {
     PgType own = new PgType(oid, entry.name(), type.definition().identity().length(), type);
     SystemRow row =
         add(rows, own, type, schema, owner, kind)
+            .set("typacl", entry.kind().isDeclaredType() ? PgRoles.acl(entry) : null)
             .set("typtype", entry.kind().isRelation() ? "c" : kind.substring(0, 1))
             .set("typrelid", entry.kind().isRelation() ? Oids.of(entry.id()) : 0)
             .set("typarray", oid + 1);

@@ -64,7 +64,9 @@ public final class Command {
     boolean declares = statement instanceof Statement.Declare;
     planned = declares || !(statement instanceof Ddl || statement instanceof Statement.Control);
     executes =
-        statement instanceof Statement.Execute execute && execute.explain() == null
+        statement instanceof Statement.Execute execute
+                && execute.explain() == null
+                && execute.into() == null
             ? execute.name().text()
             : null;
     changesRows = statement.changesRows();

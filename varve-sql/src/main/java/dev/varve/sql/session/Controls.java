@@ -11,6 +11,7 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Signals;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the statements about a session and its transaction, `SHOW` and `DESCRIBE`.
@@ -51,7 +53,11 @@ record Controls(Session session) {
       case Statement.Deallocate deallocate -> session.commands.named.deallocate(deallocate.name());
       case Statement.CloseCursor close -> session.cursors.close(close.cursor());
       case Statement.Discard discard -> discard(discard.what());
-      case Statement.Unlisten _ -> {}
+      case Statement.Listen listen ->
+          signal(signals -> signals.listen(listen.channel().text(), true));
+      case Statement.Unlisten(Name channel) -> unlisten(channel == null ? null : channel.text());
+      case Statement.Notify notify ->
+          signal(signals -> signals.send(notify.channel().text(), notify.payload()));
       case Statement.LockTable lock ->
           new TableLocking(session, transactions.require(), lock).execute();
       case Statement.Declare _, Statement.Execute _ ->
@@ -77,6 +83,22 @@ record Controls(Session session) {
 
   private SettingStatements settings() {
     return new SettingStatements(session.settings());
+  }
+
+  private void signal(Consumer<Signals> action) {
+    session.transactions.run(
+        0,
+        context -> {
+          action.accept(context.session().signals());
+          return true;
+        });
+  }
+
+  private void unlisten(@Nullable String channel) {
+    if (session.transactions.open() != null
+        || session.store.channels().hasListened(session.interrupts.activity())) {
+      signal(signals -> signals.listen(channel, false));
+    }
   }
 
   private void begin(Statement.Begin begin) {
@@ -136,6 +158,7 @@ record Controls(Session session) {
       throw new SqlException(
           SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run in a transaction");
     }
+    unlisten(null);
     session.cursors.close(null);
     session.commands.named.deallocate(null);
     session.store.advisoryLocks(session.interrupts).unlockAll();

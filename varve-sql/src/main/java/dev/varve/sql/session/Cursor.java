@@ -9,6 +9,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -32,6 +33,7 @@ final class Cursor implements AutoCloseable {
 
   final long serial;
   final boolean holds;
+  final Activity.Cursor description;
   final List<ResultColumn> columns;
   private final String name;
   private final List<Table> keyed;
@@ -55,6 +57,7 @@ final class Cursor implements AutoCloseable {
   /// Takes over the context. A query that locks rows runs at once.
   Cursor(
       Statement.Declare declare,
+      String sql,
       long serial,
       Prepared plan,
       StatementContext context,
@@ -72,6 +75,8 @@ final class Cursor implements AutoCloseable {
           SqlState.FEATURE_NOT_SUPPORTED, "a SCROLL or WITH HOLD cursor cannot lock rows");
     }
     scrolls = declare.scroll() == null ? !plan.writes() : scroll;
+    description =
+        new Activity.Cursor(name, sql, context.statementStart(), holds, declare.binary(), scrolls);
     running = new Running(plan, context, values.clone());
     plan.awaitTables(context);
     source = plan.writes() ? plan.execute(context, running.values()) : null;

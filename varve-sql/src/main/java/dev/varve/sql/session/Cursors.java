@@ -14,6 +14,7 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -54,6 +55,7 @@ final class Cursors {
 
   void declare(
       Statement.Declare declare,
+      String sql,
       Prepared plan,
       StatementContext context,
       @Nullable Object[] values) {
@@ -65,7 +67,7 @@ final class Cursors {
     store = context.store();
     memory.charge(CURSOR_BYTES);
     try {
-      open.put(name, new Cursor(declare, ++declared, plan, context, values, this::newBuffer));
+      open.put(name, new Cursor(declare, sql, ++declared, plan, context, values, this::newBuffer));
     } catch (RuntimeException | Error e) {
       memory.charge(-CURSOR_BYTES);
       throw e;
@@ -74,6 +76,10 @@ final class Cursors {
 
   private RowBuffer newBuffer(List<SqlType> types) {
     return new RowBuffer(new Workspace(requireNonNull(store), interrupts::check), types);
+  }
+
+  List<Activity.Cursor> list() {
+    return open.values().stream().map(cursor -> cursor.description).toList();
   }
 
   @Nullable Cursor find(String name) {

@@ -23,6 +23,8 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.txn.Channels;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -133,18 +135,24 @@ public final class Database implements AutoCloseable {
 
   /// Opens a session in auto-commit mode. It has the database's time zone, or else the JVM's.
   public Session session() {
-    return session(new Settings(), Zone.ofJvm(), Caller.EMBEDDED);
+    Settings settings = new Settings();
+    return session(settings, Zone.ofJvm(), Caller.EMBEDDED, new Activity(settings));
   }
 
   /// Opens a session that takes over a client's settings. The default time zone is UTC.
   public Session session(Settings settings) {
-    return session(settings, Caller.EMBEDDED);
+    return session(settings, Caller.EMBEDDED, new Activity(settings));
   }
 
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
   /// user may not connect.
-  public Session session(Settings settings, Caller user) {
-    return session(settings, Zone.UTC, user);
+  public Session session(Settings settings, Caller user, Activity activity) {
+    return session(settings, Zone.UTC, user, activity);
+  }
+
+  /// Returns the channels of `LISTEN` and `NOTIFY`.
+  public Channels channels() {
+    return shared.tables.channels();
   }
 
   /// Returns the role that has an entry with this name, or null.
@@ -152,7 +160,8 @@ public final class Database implements AutoCloseable {
     return Role.stored(shared.tables.schema().catalog(), name);
   }
 
-  private synchronized Session session(Settings settings, Zone home, Caller user) {
+  private synchronized Session session(
+      Settings settings, Zone home, Caller user, Activity activity) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
@@ -165,9 +174,11 @@ public final class Database implements AutoCloseable {
     }
     admit(catalog, user, role);
     settings.inherit(values, database.keepsUtc(), home);
-    Session session = new Session(shared.tables, shared.functions, settings, this::release);
+    Session session =
+        new Session(shared.tables, shared.functions, settings, activity, this::release);
     session.caller(user);
     sessions.add(session);
+    shared.tables.activities().add(session.interrupts);
     return session;
   }
 
@@ -182,10 +193,8 @@ public final class Database implements AutoCloseable {
     }
     int limit = role == null ? -1 : role.login().connections();
     if (limit >= 0
-        && sessions.stream()
-                .filter(
-                    each ->
-                        each.interrupts.identity(shared.tables).login().user().equals(user.user()))
+        && shared.tables.activities().all().stream()
+                .filter(each -> each.user().equals(user.user()))
                 .count()
             >= limit) {
       throw new SqlException(
@@ -197,6 +206,7 @@ public final class Database implements AutoCloseable {
   private void release(Session session) { // Until it is removed, closing the database waits for it.
     shared.temporary.release(session.interrupts);
     sessions.remove(session);
+    shared.tables.activities().remove(session.interrupts);
   }
 
   /// Compares all indexes and foreign keys with their rows. Writers are not blocked.
@@ -211,9 +221,7 @@ public final class Database implements AutoCloseable {
   /// to the name `USER (deleted N)`. If there are any, this waits for other changes of them. It
   /// throws if `CREATE ROLE` has taken the name.
   public void retire(String user) {
-    if (!Owners.mentions(shared.tables.schema().catalog(), user)) {
-      return;
-    }
+
     try (SqlTransaction transaction =
         shared.tables.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
       transaction.run(

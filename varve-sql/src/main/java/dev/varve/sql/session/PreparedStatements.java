@@ -4,13 +4,17 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,6 +32,7 @@ final class PreparedStatements {
   private final Commands commands;
   private final SqlMemory.Account memory;
   private final Map<String, Command> named = new HashMap<>();
+  private final Map<String, Activity.Prepared> descriptions = new HashMap<>();
 
   PreparedStatements(Commands commands, SqlMemory.Account memory) {
     this.commands = commands;
@@ -56,8 +61,8 @@ final class PreparedStatements {
         commands.create(" ".repeat(prepare.body().position()) + prepare.body().text());
     int used = command.parameterCount();
     types.addAll(Collections.nCopies(Math.max(0, used - types.size()), SqlType.NULL));
-    List<SqlType> inferred =
-        describer.apply(command, List.copyOf(types.subList(0, used))).parameters();
+    Description description = describer.apply(command, List.copyOf(types.subList(0, used)));
+    List<SqlType> inferred = description.parameters();
     for (int i = 0; i < used; i++) {
       if (types.get(i).domain() == null) {
         types.set(i, inferred.get(i));
@@ -66,6 +71,21 @@ final class PreparedStatements {
     command.fixTypes(types);
     memory.charge(bytes(command));
     named.put(name, command);
+    descriptions.put(
+        name,
+        new Activity.Prepared(
+            name,
+            prepare.sql(),
+            Instant.now().truncatedTo(ChronoUnit.MICROS),
+            types,
+            command.returnsRows()
+                ? description.columns().stream().map(ResultColumn::type).toList()
+                : null,
+            true));
+  }
+
+  List<Activity.Prepared> list() {
+    return List.copyOf(descriptions.values());
   }
 
   private static long bytes(Command command) {
@@ -106,6 +126,9 @@ final class PreparedStatements {
   /// Returns the command that `EXECUTE` runs.
   Command target(Statement.Execute execute) {
     Command prepared = require(execute.name());
+    if (execute.into() != null && !(prepared.statement() instanceof Query)) {
+      throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "the prepared statement is not a query");
+    }
     if (execute.explain() == null) {
       return prepared;
     }
@@ -151,5 +174,6 @@ final class PreparedStatements {
     } else {
       named.remove(name.text());
     }
+    descriptions.keySet().retainAll(named.keySet());
   }
 }

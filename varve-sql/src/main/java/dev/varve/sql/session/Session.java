@@ -21,12 +21,16 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.txn.Notification;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
@@ -64,17 +68,26 @@ public final class Session implements AutoCloseable {
   private volatile boolean closed;
 
   Session(
-      SqlStore store, FunctionRegistry functions, Settings settings, Consumer<Session> onClose) {
-    interrupts = new Interrupts(settings);
+      SqlStore store,
+      FunctionRegistry functions,
+      Settings settings,
+      Activity activity,
+      Consumer<Session> onClose) {
+    interrupts = new Interrupts(settings, activity);
     this.store = store;
     this.functions = functions;
     this.onClose = onClose;
     interrupts.logIn(store, Caller.EMBEDDED);
     memory = store.memory().of(interrupts);
     commands = new Commands(this, interrupts, memory);
-    settings.objectNames(() -> closed ? null : new CatalogNames(schema()));
+    settings.objectNames(() -> closed ? null : new CatalogNames(schema(), interrupts.caller()));
     cursors = new Cursors(this, interrupts, memory);
     transactions = new Transactions(store, functions, interrupts, results, cursors);
+    activity.attach(
+        this::cancel,
+        () -> Thread.ofPlatform().daemon().name("varve-sql-close").start(this::close),
+        cursors::list);
+    activity.listPrepared(commands.named::list);
   }
 
   /// Parses one statement, or finds it among those used recently.
@@ -165,10 +178,14 @@ public final class Session implements AutoCloseable {
       @Nullable Object[] values,
       Cancellation cancellation,
       @Nullable List<Object[]> written) {
+    if (!interrupts.isWorking()) {
+      interrupts.activity().startStatement(command.sql());
+    }
     try {
       return guarded(
           command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
     } finally {
+      interrupts.activity().endStatement();
       commands.releaseCurrent();
     }
   }
@@ -198,6 +215,7 @@ public final class Session implements AutoCloseable {
       Cancellation cancellation,
       @Nullable List<Object[]> written,
       LongConsumer counts) {
+    interrupts.activity().startStatement(command.sql());
     atomically(
         () ->
             guarded(
@@ -281,7 +299,7 @@ public final class Session implements AutoCloseable {
           command.hasRun = true;
           Privileges.check(context, plan);
           if (statement instanceof Statement.Declare declare) {
-            cursors.declare(declare, plan, context, values);
+            cursors.declare(declare, command.sql(), plan, context, values);
             return FixedResult.count(0);
           }
           // Once the changes are made, nothing may keep the caller from reading what they return.
@@ -303,7 +321,18 @@ public final class Session implements AutoCloseable {
         values = run(context -> PreparedStatements.convert(row, result.columns(), target, context));
       }
     }
-    return dispatch(target, values, cancellation, written);
+    return execute.into() == null
+        ? dispatch(target, values, cancellation, written)
+        : fill(execute.into(), target, values);
+  }
+
+  private SqlResult fill(
+      CatalogCommand.CreateFromQuery create, Command query, @Nullable Object[] values) {
+    return FixedResult.count(
+        run(
+            c ->
+                DdlExecutor.create(
+                    c, functions, create, query.plan(c, functions, values), values)));
   }
 
   private SqlResult runUnplanned(Statement statement) {
@@ -366,6 +395,25 @@ public final class Session implements AutoCloseable {
   /// Returns the session's settings. Only the thread that runs its statements may use them.
   public Settings settings() {
     return interrupts.settings();
+  }
+
+  /// Removes and returns the notifications of the channels to which the session listens. If there
+  /// are none, it waits up to `timeout` for one, without blocking the session's other calls.
+  public List<Notification> takeNotifications(Duration timeout) {
+    return takeNotifications(Integer.MAX_VALUE, timeout);
+  }
+
+  /// Like [#takeNotifications(Duration)], for at most `limit` of them.
+  public List<Notification> takeNotifications(int limit, Duration timeout) {
+    try {
+      List<Notification> taken = store.channels().take(interrupts.activity(), limit, timeout);
+      requireOpen();
+      return taken;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SqlException(
+          SqlState.QUERY_CANCELED, "interrupted while waiting for a notification", e);
+    }
   }
 
   /// Removes and returns the notices and warnings of the last statement.
@@ -503,6 +551,10 @@ public final class Session implements AutoCloseable {
   }
 
   private void requireOpen() {
+    SqlException reason = interrupts.activity().termination();
+    if (reason != null) {
+      throw new SqlException(reason.state(), reason.reason());
+    }
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the connection is closed");
     }
@@ -516,6 +568,7 @@ public final class Session implements AutoCloseable {
     rollback();
     cursors.closeAll();
     store.advisoryLocks(interrupts).unlockAll();
+    store.channels().close(interrupts.activity());
     commands.close();
     List.copyOf(results).reversed().forEach(SqlResult::close);
     onClose.accept(this);

@@ -102,6 +102,9 @@ final class Transactions {
       }
     } catch (RuntimeException | Error e) {
       settings.rollbackTo(before);
+      if (current == null) {
+        interrupts.activity().ended(false);
+      }
       throw e;
     }
   }
@@ -176,7 +179,7 @@ final class Transactions {
     if (open == null) {
       settings.commit();
       open = create();
-      var _ = open.now();
+      interrupts.activity().inTransaction(open.now());
     }
   }
 
@@ -205,6 +208,7 @@ final class Transactions {
       ending.commit();
       settings.commit();
       cursors.commit();
+      interrupts.activity().ended(true);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       store.observeAll(interrupts);
       discard(ending);
@@ -220,6 +224,7 @@ final class Transactions {
   }
 
   private void discard(SqlTransaction ending) {
+    interrupts.activity().ended(false);
     try (ending) {
       settings.rollback();
       cursors.rollback();
@@ -233,6 +238,7 @@ final class Transactions {
     if (open == null) {
       return;
     }
+    interrupts.activity().aborted(true);
     if (!savepoints.isEmpty() && !open.isEnded()) {
       undo(savepoints.getLast());
       return;
@@ -246,6 +252,7 @@ final class Transactions {
     SqlTransaction ending = open;
     open = null;
     implicit = false;
+    interrupts.activity().inTransaction(null);
     savepoints.clear();
     return ending;
   }
@@ -263,6 +270,7 @@ final class Transactions {
 
   void rollbackTo(String name) {
     savepoints.subList(find(name) + 1, savepoints.size()).clear();
+    interrupts.activity().aborted(false);
     undo(savepoints.getLast());
   }
 

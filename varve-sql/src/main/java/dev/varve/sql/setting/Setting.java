@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The definition of one setting. [SettingTable] lists them, and [Settings] holds their values.
 ///
@@ -62,6 +63,23 @@ public final class Setting<T> {
   /// Returns the name in PostgreSQL's spelling.
   public String name() {
     return name;
+  }
+
+  /// Returns the value of a session that has not set it.
+  public T initial() {
+    return initial;
+  }
+
+  /// Returns the unit in which [#plain] gives a quantity, or null.
+  public @Nullable String unit() {
+    return format.equals(Formats.MILLISECONDS)
+        ? "ms"
+        : format.equals(Formats.KILOBYTES) ? "kB" : null;
+  }
+
+  /// Returns a value as text without a unit.
+  public String plain(T value) {
+    return unit() == null ? show(value) : value.toString();
   }
 
   /// Returns whether the setting has a trait.

@@ -151,6 +151,36 @@ public final class SettingTable {
   public static final Setting<String> SEARCH_PATH =
       add("search_path", "\"$user\", public", TEXT, NAME_LIST);
 
+  /// A label for the session.
+  public static final Setting<String> APPLICATION_NAME =
+      add("application_name", "", TEXT, REPORTED);
+
+  /// How long a server lets a transaction last.
+  public static final Setting<Long> TRANSACTION_TIMEOUT =
+      add("transaction_timeout", 0L, MILLISECONDS, SERVER);
+
+  /// How long a server lets a session outside a transaction wait for its client.
+  public static final Setting<Long> IDLE_SESSION_TIMEOUT =
+      add("idle_session_timeout", 0L, MILLISECONDS, SERVER);
+
+  /// Whether the session's node runs no SQL, because it does not lead.
+  public static final Setting<Boolean> IN_HOT_STANDBY =
+      add("in_hot_standby", false, FLAG, READ_ONLY, REPORTED);
+
+  /// The most connections of a server; without one there is no limit.
+  public static final Setting<Integer> MAX_CONNECTIONS =
+      add("max_connections", Integer.MAX_VALUE, integer(0, Integer.MAX_VALUE), READ_ONLY);
+
+  /// The port of the session's connection, or 0.
+  public static final Setting<Integer> PORT = add("port", 0, integer(0, 65_535), READ_ONLY);
+
+  /// Whether the session's connection is encrypted.
+  public static final Setting<Boolean> SSL = add("ssl", false, FLAG, READ_ONLY);
+
+  /// The cost of new password verifiers.
+  public static final Setting<Integer> SCRAM_ITERATIONS =
+      add("scram_iterations", 16_384, integer(1, Integer.MAX_VALUE), READ_ONLY, REPORTED);
+
   /// The role that `SET ROLE` has chosen.
   public static final Setting<String> ROLE = add("role", "none", TEXT, Trait.IDENTITY);
 
@@ -171,14 +201,11 @@ public final class SettingTable {
       add("standard_conforming_strings", true, FLAG, REPORTED, SERVER);
 
   static {
-    add("application_name", "", TEXT, REPORTED);
-
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
     fixed("default_with_oids", "off", "off|f|false");
     fixed("session_replication_role", "origin", "origin");
-    fixed("transaction_timeout", "0", "0");
-    fixed("idle_session_timeout", "0", "0");
+
     for (String category : new String[] {"messages", "monetary", "numeric", "time"}) {
       fixed("lc_" + category, "C", "c(\\.utf-?8)?|posix");
     }
@@ -188,6 +215,21 @@ public final class SettingTable {
     add("max_identifier_length", Parser.MAX_NAME_LENGTH, integer(0, 1000), READ_ONLY);
     add("max_index_keys", 32, integer(0, 1000), READ_ONLY);
 
+    fixed("password_encryption", "scram-sha-256", "scram-sha-256");
+    fixed("array_nulls", "on", "on|true");
+    fixed("backslash_quote", "safe_encoding", "safe_encoding|on|true");
+    fixed("temp_tablespaces", "", "|pg_default");
+    fixed("timezone_abbreviations", "Default", "default");
+    for (String name :
+        new String[] {"lo_compat_privileges", "quote_all_identifiers", "transform_null_equals"}) {
+      fixed(name, "off", "off|false");
+    }
+    add("max_prepared_transactions", 0, integer(0, 0), READ_ONLY);
+    add("superuser_reserved_connections", 0, integer(0, 0), READ_ONLY);
+    add("track_activity_query_size", 1L, KILOBYTES, READ_ONLY);
+    add("wal_level", "minimal", TEXT, READ_ONLY);
+    add("cluster_name", "", TEXT, READ_ONLY);
+    add("shared_preload_libraries", "", TEXT, READ_ONLY);
     // Hints: these are checked and remembered, and nothing reads them.
     hints(
         true,
@@ -206,7 +248,23 @@ public final class SettingTable {
     hints(1.0, Formats.real(1, 1000), "hnsw.scan_mem_multiplier");
     hints(32_768, integer(1, 32_768), "ivfflat.max_probes");
     hints(1000L, MILLISECONDS, "deadlock_timeout");
-    hints("on", oneOf("on", "off", "local"), "synchronous_commit");
+    hints(
+        true,
+        FLAG,
+        "enable_async_append enable_distinct_reordering enable_group_by_reordering"
+            + " enable_partition_pruning enable_self_join_elimination track_activities"
+            + " track_counts");
+    hints(false, FLAG, "enable_partitionwise_aggregate enable_partitionwise_join track_io_timing");
+    hints(0L, MILLISECONDS, "client_connection_check_interval tcp_user_timeout vacuum_cost_delay");
+    hints("0", TEXT, "tcp_keepalives_idle tcp_keepalives_interval tcp_keepalives_count");
+    hints(16, integer(0, 1000), "effective_io_concurrency maintenance_io_concurrency");
+    hints(0.1, COST, "cursor_tuple_fraction");
+    hints("partition", oneOf("partition", "on", "off"), "constraint_exclusion");
+    hints("pglz", oneOf("pglz", "lz4"), "default_toast_compression");
+    hints(
+        "on",
+        oneOf("on", "off", "local", "remote_write", "remote_apply", "true", "false"),
+        "synchronous_commit");
     hints(4096L, KILOBYTES, "work_mem maintenance_work_mem temp_buffers effective_cache_size");
     hints(0L, KILOBYTES, "min_parallel_table_scan_size min_parallel_index_scan_size");
     hints(

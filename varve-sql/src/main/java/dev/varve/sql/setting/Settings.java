@@ -172,6 +172,11 @@ public final class Settings implements TypeContext {
     return source != null ? source.get() : setting.show(get(setting));
   }
 
+  /// Returns the value to which `RESET` returns.
+  public <T> T resetValue(Setting<T> setting) {
+    return initial.get(setting);
+  }
+
   /// Makes a setting show a value that is computed elsewhere.
   public <T> void derive(Setting<T> setting, Supplier<T> source) {
     derived.put(setting, () -> setting.show(source.get()));

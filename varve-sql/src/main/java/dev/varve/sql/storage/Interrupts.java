@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.setting.Notices;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Interrupts implements LockOwner {
   private final Settings settings;
   private final Notices notices;
+  private final Activity activity;
   private volatile Cancellation current = new Cancellation(0);
   private long limit;
   private long start;
@@ -54,6 +56,12 @@ public final class Interrupts implements LockOwner {
 
   /// Creates the state of an idle session.
   public Interrupts(Settings settings) {
+    this(settings, new Activity(settings));
+  }
+
+  /// Creates the state of an idle session whose client already knows its process id.
+  public Interrupts(Settings settings, Activity activity) {
+    this.activity = activity;
     this.settings = settings;
     notices = new Notices(settings);
   }
@@ -61,6 +69,7 @@ public final class Interrupts implements LockOwner {
   /// Starts or resumes an execution's clock.
   public void enter(Cancellation execution) {
     working = true;
+    activity.inCall(true);
     memoryWaitNanos = 0;
     if (current != execution) {
       current = execution;
@@ -79,6 +88,7 @@ public final class Interrupts implements LockOwner {
 
   /// Stops the clock.
   public void exit() {
+    activity.inCall(false);
     working = false;
     if (limit != 0) {
       current.spentNanos = System.nanoTime() - start;
@@ -110,6 +120,7 @@ public final class Interrupts implements LockOwner {
   /// it reads.
   public void logIn(SqlStore store, Caller user) {
     identity(store).logIn(user);
+    activity.user(user.user());
     caller = identity(store);
   }
 
@@ -150,6 +161,11 @@ public final class Interrupts implements LockOwner {
   }
 
   @Override
+  public Activity activity() {
+    return activity;
+  }
+
+  @Override
   public long lockTimeoutMillis() {
     return settings.get(SettingTable.LOCK_TIMEOUT);
   }
@@ -164,6 +180,10 @@ public final class Interrupts implements LockOwner {
   @Override
   public void check() {
     if (current.isCancelled()) {
+      SqlException reason = activity.termination();
+      if (reason != null) {
+        throw new SqlException(reason.state(), reason.reason());
+      }
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
     }
     if (limit != 0 && System.nanoTime() - start >= limit) {

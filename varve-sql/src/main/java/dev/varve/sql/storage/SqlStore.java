@@ -16,7 +16,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.UnsyncedCommits;
 import dev.varve.sql.txn.WriteSet;
@@ -45,7 +47,9 @@ public final class SqlStore {
   final Storage storage;
   private final Function<Schema, RowRules.Compiler> compiler;
   final LockWaits lockWaits = new LockWaits();
-  private final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
+  final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
+  private final Activities activities = new Activities(lockWaits);
+  private final Channels channels;
 
   /// The number of transactions that keep readers out of a table.
   final AtomicInteger readBlockers = new AtomicInteger();
@@ -76,6 +80,7 @@ public final class SqlStore {
     this.storage = storage;
     this.compiler = compiler;
     memory = new SqlMemory(storage);
+    channels = new Channels(storage.store().options().memory().bytes());
     for (SpatialKind kind : SpatialKind.values()) {
       register(kind.registration());
     }
@@ -140,6 +145,16 @@ public final class SqlStore {
   /// Returns the committed schema, without temporary objects and with `public` as its search path.
   public Schema schema() {
     return schema;
+  }
+
+  /// Returns the open sessions.
+  public Activities activities() {
+    return activities;
+  }
+
+  /// Returns the channels of `LISTEN` and `NOTIFY`.
+  public Channels channels() {
+    return channels;
   }
 
   /// Returns a session's advisory locks.

@@ -6,9 +6,12 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
@@ -78,6 +81,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private @Nullable ReadView view;
   @Nullable Instant now;
 
+  private @Nullable Signals signals;
+  private Channels.@Nullable Ticket ticket;
+  private @Nullable List<LargeObjects.@Nullable Descriptor> descriptors;
   private boolean ended;
   private boolean submitted;
   private boolean retentionDue;
@@ -105,6 +111,21 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Returns the transaction's table and advisory locks.
   public TransactionLocks locks() {
     return locks;
+  }
+
+  Signals signals() {
+    requireOpen();
+    if (signals == null) {
+      signals = store.channels().signals(this);
+    }
+    return signals;
+  }
+
+  List<LargeObjects.@Nullable Descriptor> descriptors() {
+    if (descriptors == null) {
+      descriptors = new ArrayList<>();
+    }
+    return descriptors;
   }
 
   /// Returns whether a statement has run or a table was locked.
@@ -232,6 +253,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private void undo(Mark mark) {
     undoAfter(mark.writes());
+    if (signals != null) {
+      signals.undoAfter(mark.statement());
+    }
     changedSchema = mark.schema();
     deferred.undoAfter(mark.statement());
   }
@@ -335,14 +359,39 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Commits and waits for the store's durability level. The transaction ends even on failure.
   public void commit() {
     requireOpen();
+    boolean durable = false;
+    try {
+      commitChanges();
+      if (ticket != null) {
+        // A message may speak of anything that the transaction has read.
+        store.observeAll(interrupts);
+        store.awaitDurable(interrupts);
+      }
+      durable = true;
+    } finally {
+      if (ticket != null) {
+        ticket.decide(durable);
+      }
+    }
+  }
+
+  private void takeTicket() {
+    if (signals != null) {
+      ticket = store.channels().ticket(signals, interrupts.activity());
+    }
+  }
+
+  private void commitChanges() {
     CompletableFuture<Void> durable;
     boolean working = interrupts.working;
     interrupts.working = true;
     try {
       if (written().isEmpty() && changedSchema == null) {
+        takeTicket();
         return;
       }
       deferred.checkBeforeCommit(this);
+      takeTicket();
       durable = apply();
     } catch (OutOfMemoryError e) {
       if (!submitted) {

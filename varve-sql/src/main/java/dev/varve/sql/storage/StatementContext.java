@@ -17,6 +17,7 @@ import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.SequenceAccess;
+import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -89,6 +90,11 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   /// Returns the session's users.
   public Identity identity() {
     return transaction.interrupts.identity(transaction.store);
+  }
+
+  @Override
+  public SessionAccess session() {
+    return new LiveState(this);
   }
 
   @Override

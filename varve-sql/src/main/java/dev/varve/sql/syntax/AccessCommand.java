@@ -89,6 +89,9 @@ public sealed interface AccessCommand {
   /// `DROP OWNED`.
   record DropOwned(List<Name> roles, boolean cascade) implements AccessCommand {}
 
+  /// `COMMENT ON` a `role`, a `database` or a `large object`.
+  record Comment(String kind, Name name, @Nullable String text) implements AccessCommand {}
+
   /// `ALTER DATABASE ... OWNER TO` or `ALTER LARGE OBJECT ... OWNER TO`.
   record SetOwner(String kind, Name name, Name owner) implements AccessCommand {}
 }

@@ -47,6 +47,15 @@ record AccessParser(Tokens in) {
       List<Name> roles = in.list(this::roleName);
       return of("DROP OWNED", roles.getFirst(), new AccessCommand.DropOwned(roles, cascade()));
     }
+    if (in.at("comment") && Stream.of("role", "database", "large").anyMatch(in.peek(2)::is)) {
+      in.expect("comment", "on");
+      String kind = in.accept("large", "object") ? "large object" : in.next().text();
+      Name name = kind.equals("large object") ? number() : in.label();
+      in.expect("is");
+      String text = in.accept("null") ? "" : string();
+      return of(
+          "COMMENT", name, new AccessCommand.Comment(kind, name, text.isEmpty() ? null : text));
+    }
     if (in.accept("alter", "large")) {
       in.expect("object");
       return setOwner("large object", number());

@@ -24,8 +24,8 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
     if (in.accept("close")) {
       return new Statement.CloseCursor(in.accept("all") ? null : in.name());
     }
-    if (in.accept("prepare")) {
-      return prepare();
+    if (in.at("prepare")) {
+      return prepare(in.next().start());
     }
     if (in.accept("execute")) {
       return execute(null);
@@ -37,18 +37,19 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
     return in.accept("lock") ? lock() : null;
   }
 
-  Statement execute(@Nullable String explain) {
+  Statement.Execute execute(@Nullable String explain) {
     Name name = in.name();
     List<String> arguments = in.at("(") ? texts(queries.exprs::expression) : List.of();
-    return new Statement.Execute(name, arguments, explain);
+    return new Statement.Execute(name, arguments, explain, null);
   }
 
   private Statement declare() {
     Name name = in.name();
     Boolean scroll = null;
+    boolean binary = false;
     while (!in.accept("cursor")) {
-      if (in.at("binary")) {
-        throw in.unsupported("a BINARY cursor");
+      if (in.accept("binary")) {
+        binary = true;
       } else if (in.accept("no", "scroll")) {
         scroll = false;
       } else if (in.accept("scroll")) {
@@ -62,7 +63,7 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
       in.accept("without", "hold");
     }
     in.expect("for");
-    return new Statement.Declare(name, scroll, hold, queries.query());
+    return new Statement.Declare(name, binary, scroll, hold, queries.query());
   }
 
   private Statement fetch(boolean move) {
@@ -97,14 +98,15 @@ record CursorParser(Tokens in, QueryParser queries, Runnable preparable) {
     return sign * in.integer(Integer.MAX_VALUE);
   }
 
-  private Statement prepare() {
+  private Statement prepare(int start) {
     if (in.at("transaction") && in.peek(1).kind() == Token.Kind.STRING) {
       throw in.unsupported("PREPARE TRANSACTION");
     }
     Name name = in.name();
     List<String> types = in.at("(") ? texts(queries.exprs::type) : List.of();
     in.expect("as");
-    return new Statement.Prepare(name, types, in.ownParameters(preparable));
+    Ddl.Source body = in.ownParameters(preparable);
+    return new Statement.Prepare(name, types, body, in.sourceFrom(start).text());
   }
 
   private List<String> texts(Runnable element) {

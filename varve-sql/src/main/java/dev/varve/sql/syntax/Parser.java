@@ -64,7 +64,7 @@ public final class Parser {
   /// Parses one statement, and reports the changes in the estimated size of its tree as it goes.
   public static Parsed parse(String sql, LongConsumer memory) {
     Parser parser = new Parser(sql, memory);
-    Statement statement = parser.finish(parser.statement());
+    Statement statement = QueryTableParser.lifted(parser.finish(parser.statement()));
     parser.in.report();
     return new Parsed(statement, sql, parser.in.parameterCount());
   }

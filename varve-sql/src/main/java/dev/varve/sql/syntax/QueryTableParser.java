@@ -48,9 +48,35 @@ record QueryTableParser(Tokens in, QueryParser queries) {
     if (!in.accept("as")) {
       throw in.expected("a list of columns with their types, or AS");
     }
-    Ddl.Source query = in.source(() -> queries.query(queries.with(kind == ObjectKind.TABLE)));
+    boolean executes = kind == ObjectKind.TABLE && in.at("execute");
+    Ddl.Source query =
+        in.source(
+            () -> {
+              if (executes) {
+                var _ = execute();
+              } else {
+                queries.query(queries.with(kind == ObjectKind.TABLE));
+              }
+            });
     return new CatalogCommand.CreateFromQuery(
         kind, persistence, name, ifNotExists, columns, options, query, withData());
+  }
+
+  private Statement.Execute execute() {
+    in.expect("execute");
+    return new CursorParser(in, queries, () -> {}).execute(null);
+  }
+
+  /// Turns `CREATE TABLE AS EXECUTE` into the `EXECUTE` that the session runs, and returns any
+  /// other statement unchanged.
+  static Statement lifted(Statement statement) {
+    if (statement instanceof Ddl.OfCatalog(CatalogCommand.CreateFromQuery create)
+        && create.query().text().regionMatches(true, 0, "execute", 0, 7)) {
+      Tokens in = new Tokens(create.query().text(), 0, _ -> {});
+      Statement.Execute execute = new QueryTableParser(in, new QueryParser(in)).execute();
+      return new Statement.Execute(execute.name(), execute.arguments(), null, create);
+    }
+    return statement;
   }
 
   /// Parses what follows `REFRESH`.

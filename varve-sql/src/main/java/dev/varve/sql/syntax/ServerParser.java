@@ -7,12 +7,19 @@ record ServerParser(Tokens in, QueryParser queries) {
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Statement statement() {
 
-    if (in.at("listen") || in.at("notify")) {
-      throw in.unsupported("LISTEN or NOTIFY");
+    if (in.accept("listen")) {
+      return new Statement.Listen(in.name());
     }
     if (in.accept("unlisten")) {
-      var _ = in.accept("*") ? null : in.name();
-      return new Statement.Unlisten();
+      return new Statement.Unlisten(in.accept("*") ? null : in.name());
+    }
+    if (in.accept("notify")) {
+      Name channel = in.name();
+      boolean hasPayload = in.accept(",");
+      if (hasPayload && in.peek().kind() != Token.Kind.STRING) {
+        throw in.expected("a string");
+      }
+      return new Statement.Notify(channel, hasPayload ? in.next().text() : "");
     }
     return in.accept("discard") ? discard() : null;
   }

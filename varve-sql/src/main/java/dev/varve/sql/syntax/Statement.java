@@ -1,5 +1,6 @@
 package dev.varve.sql.syntax;
 
+
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -161,19 +162,32 @@ public sealed interface Statement
   /// `DISCARD all`, `plans`, `sequences` or `temp`.
   record Discard(String what) implements Control {}
 
-  /// `UNLISTEN`, which finds nothing to end.
-  record Unlisten() implements Control {}
+  /// `LISTEN channel`.
+  record Listen(Name channel) implements Control {}
+
+  /// `UNLISTEN channel`, or `UNLISTEN *` without a name.
+  record Unlisten(@Nullable Name channel) implements Control {}
+
+  /// `NOTIFY channel, payload`.
+  record Notify(Name channel, String payload) implements Control {}
 
   /// `PREPARE name (types) AS body`. The types are SQL text.
-  record Prepare(Name name, List<String> types, Ddl.Source body) implements Control {}
+  record Prepare(Name name, List<String> types, Ddl.Source body, String sql) implements Control {}
 
   /// `[EXPLAIN] EXECUTE name (arguments)`. The arguments are SQL text.
   ///
   /// @param explain the text of `EXPLAIN` with its options, if the statement starts with that
-  record Execute(Name name, List<String> arguments, @Nullable String explain) implements Control {}
+  /// @param into the table of `CREATE TABLE AS EXECUTE`
+  record Execute(
+      Name name,
+      List<String> arguments,
+      @Nullable String explain,
+      CatalogCommand.@Nullable CreateFromQuery into)
+      implements Control {}
 
-  /// `DECLARE name [[NO] SCROLL] CURSOR [WITH HOLD] FOR query`. It is planned like its query.
-  record Declare(Name name, @Nullable Boolean scroll, boolean hold, Query query)
+  /// `DECLARE name [BINARY] [[NO] SCROLL] CURSOR [WITH HOLD] FOR query`. It is planned like its
+  /// query.
+  record Declare(Name name, boolean binary, @Nullable Boolean scroll, boolean hold, Query query)
       implements Control {}
 
   /// What the count of `FETCH` means: a number of rows, or the position of one row.

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One session's advisory locks, whose keys mean something only to the application. A lock that is
@@ -37,6 +38,20 @@ public final class AdvisoryLocks {
     /// Creates an empty table.
     public Table(LockWaits waits) {
       this.waits = waits;
+    }
+
+    /// Reports each grant and each waiting request.
+    public void forEach(BiConsumer<Request, ModeLock.Claim> action) {
+      entries.forEach(
+          (key, entry) ->
+              entry
+                  .lock()
+                  .claims()
+                  .forEach(
+                      claim ->
+                          action.accept(
+                              new Request(key.value(), key.pair(), claim.mode() == LockMode.SHARE),
+                              claim)));
     }
 
     private ModeLock retain(Request request) {

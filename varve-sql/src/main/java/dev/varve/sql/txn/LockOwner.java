@@ -5,6 +5,9 @@ public interface LockOwner {
   /// Throws if the running statement was cancelled or has timed out.
   void check();
 
+  /// Returns what other sessions see of this one.
+  Activity activity();
+
   /// Returns the longest wait for one lock; 0 means no limit.
   long lockTimeoutMillis();
 

@@ -17,6 +17,16 @@ public final class LockWaits {
 
   private final Map<LockOwner, List<LockOwner>> waitsFor = new ConcurrentHashMap<>();
 
+  private long deadlocks;
+
+  synchronized long deadlocks() {
+    return deadlocks;
+  }
+
+  List<LockOwner> blockers(LockOwner waiter) {
+    return waitsFor.getOrDefault(waiter, List.of());
+  }
+
   /// Waits on `monitor`, which the caller holds, until `holders` returns nobody. The timeout counts
   /// from `start`.
   public void await(
@@ -57,6 +67,7 @@ public final class LockWaits {
     for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
       LockOwner next = open.remove();
       if (next == waiter) {
+        deadlocks++;
         throw new SqlException(
             SqlState.DEADLOCK_DETECTED,
             "deadlock detected; the transaction was rolled back and can be retried");

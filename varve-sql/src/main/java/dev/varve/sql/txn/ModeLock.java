@@ -49,6 +49,17 @@ public final class ModeLock {
   private final List<Hold> holds = new ArrayList<>(0);
   private final List<Hold> queue = new ArrayList<>(0);
 
+  /// A grant or a waiting request.
+  public record Claim(Activity session, LockMode mode, boolean granted) {}
+
+  /// Returns the grants, followed by the waiting requests.
+  public synchronized List<Claim> claims() {
+    List<Claim> claims = new ArrayList<>(0);
+    holds.forEach(hold -> claims.add(new Claim(hold.owner.activity(), hold.mode, true)));
+    queue.forEach(hold -> claims.add(new Claim(hold.owner.activity(), hold.mode, false)));
+    return claims;
+  }
+
   /// Takes the lock, or returns null if that would have to wait.
   public synchronized @Nullable Hold tryAcquire(LockOwner owner, LockMode mode) {
     Hold request = new Hold(owner, mode);

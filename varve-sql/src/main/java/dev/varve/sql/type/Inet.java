@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import java.math.BigInteger;
+import java.net.InetSocketAddress;
 import java.util.StringJoiner;
 
 /// A value of `inet` or `cidr`: an address, of which the first `prefix` bits name a network.
@@ -8,6 +9,12 @@ import java.util.StringJoiner;
 /// @param width 32 for IPv4, and 128 for IPv6
 /// @param isNetwork whether the type is `cidr`, whose other bits are zero
 public record Inet(BigInteger address, int width, int prefix, boolean isNetwork) implements Datum {
+  /// Returns the address of a socket's host.
+  public static Inet of(InetSocketAddress socket) {
+    byte[] bytes = socket.getAddress().getAddress();
+    return new Inet(new BigInteger(1, bytes), 8 * bytes.length, 8 * bytes.length, false);
+  }
+
   @Override
   public SqlType type() {
     return isNetwork ? InetType.CIDR : InetType.INET;

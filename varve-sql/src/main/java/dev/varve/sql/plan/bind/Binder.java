@@ -61,6 +61,9 @@ public final class Binder {
   final Set<Write> writes = new LinkedHashSet<>();
   final ColumnUses columnUses = new ColumnUses();
 
+  /// Whether the statement calls a function that must run before the transaction ends.
+  boolean needsTransaction;
+
   /// The changes in `WITH`, each after those that it reads.
   final List<Command.Nested> nested = new ArrayList<>();
 
@@ -135,7 +138,10 @@ public final class Binder {
     Relation rows = queries.bindOutermost(query, Scope.empty());
     SelectList list = new SelectList(List.copyOf(rows.columns()), rows.names());
     return new Command(
-        rows.plan(), locking.isUsed() ? new Command.Lock() : null, list.values(), list.describe());
+        rows.plan(),
+        locking.isUsed() || needsTransaction ? new Command.Lock() : null,
+        list.values(),
+        list.describe());
   }
 
   /// Like [#bind(Statement)], and reports the estimated size of the plan as it grows.

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.function.BoundFunction;
+import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -427,6 +428,8 @@ final class ExprBinder {
 
   private Scalar resolved(String name, List<Scalar> args) {
     BoundFunction function = binder.functions.resolve(name, types.argumentTypes(args));
+    binder.needsTransaction |=
+        function.overload().traits().contains(ScalarFunction.Trait.TRANSACTIONAL);
     for (int i = 0; i < args.size(); i++) {
       args.set(i, types.adopt(args.get(i), function.parameterTypes().get(i)));
     }

@@ -1,0 +1,24 @@
+package dev.varve.sql.function;
+
+import dev.varve.sql.txn.Activities;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.txn.Channels;
+import dev.varve.sql.txn.Signals;
+
+/// The live state that a statement's functions reach.
+public interface SessionAccess {
+  /// Returns the statement's own session.
+  Activity activity();
+
+  /// Returns all sessions.
+  Activities activities();
+
+  /// Returns the channels of notifications.
+  Channels channels();
+
+  /// Returns what the statement's transaction sends when it commits.
+  Signals signals();
+
+  /// Returns the large objects as the statement sees them.
+  LargeObjects largeObjects();
+}

@@ -1,0 +1,66 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.LargeObjects;
+import dev.varve.sql.function.SessionAccess;
+import dev.varve.sql.txn.Activities;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.txn.Channels;
+import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.Signals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A statement's access to the state of sessions and locks.
+public record LiveState(StatementContext context) implements SessionAccess {
+  /// A lock that a session holds or waits for.
+  ///
+  /// @param target a [Table] or an [AdvisoryLocks.Request]
+  public record Lock(Object target, ModeLock.Claim claim) {}
+
+  private SqlStore store() {
+    return context.transaction.store;
+  }
+
+  @Override
+  public Activity activity() {
+    return context.transaction.interrupts.activity();
+  }
+
+  @Override
+  public Activities activities() {
+    return store().activities();
+  }
+
+  @Override
+  public Channels channels() {
+    return store().channels();
+  }
+
+  @Override
+  public Signals signals() {
+    return context.transaction.signals();
+  }
+
+  @Override
+  public LargeObjects largeObjects() {
+    return new LargeObjectPages(context);
+  }
+
+  /// Returns the advisory locks and the locks on tables.
+  public List<Lock> locks() {
+    List<Lock> locks = new ArrayList<>();
+    store().advisoryLocks.forEach((key, claim) -> locks.add(new Lock(key, claim)));
+    for (Entry entry : context.latestSchema().catalog().entries()) {
+      if (entry.definition() instanceof Table table) {
+        Optional.ofNullable(store().find(table.space()))
+            .ifPresent(
+                state ->
+                    state.tableLock.claims().forEach(claim -> locks.add(new Lock(table, claim))));
+      }
+    }
+    return locks;
+  }
+}

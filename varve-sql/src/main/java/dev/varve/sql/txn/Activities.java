@@ -1,0 +1,97 @@
+package dev.varve.sql.txn;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The open sessions of a store, and its counts of transactions.
+///
+/// @threads safe
+public final class Activities {
+  /// 2025-01-01, from which transaction ids count microseconds.
+  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
+
+  /// Counts since the store's tables were opened.
+  public record Totals(long sessions, long commits, long rollbacks) {}
+
+  private final Map<Integer, LockOwner> open = new ConcurrentSkipListMap<>();
+  private final LockWaits waits;
+  private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
+
+  /// Starting from the clock keeps ids increasing across restarts without storing them.
+  private final AtomicLong lastTransactionId =
+      new AtomicLong(Math.max(2, started.toEpochMilli() - EPOCH_MILLIS) * 1000);
+
+  private Totals closed = new Totals(0, 0, 0);
+
+  /// Creates an empty list.
+  public Activities(LockWaits waits) {
+    this.waits = waits;
+  }
+
+  /// Adds a session.
+  public void add(LockOwner session) {
+    open.put(session.activity().pid(), session);
+  }
+
+  /// Removes a session.
+  public synchronized void remove(LockOwner session) {
+    if (open.remove(session.activity().pid()) != null) {
+      closed = plus(closed, session.activity());
+    }
+  }
+
+  private static Totals plus(Totals sum, Activity each) {
+    return new Totals(sum.sessions + 1, sum.commits + each.commits, sum.rollbacks + each.rollbacks);
+  }
+
+  /// Returns the counts of all sessions so far.
+  public synchronized Totals totals() {
+    Totals sum = closed;
+    for (Activity each : all()) {
+      sum = plus(sum, each);
+    }
+    return sum;
+  }
+
+  /// Returns the number of deadlocks so far.
+  public long deadlocks() {
+    return waits.deadlocks();
+  }
+
+  /// Returns when the store's tables were opened.
+  public Instant started() {
+    return started;
+  }
+
+  /// Returns the open sessions.
+  public List<Activity> all() {
+    return open.values().stream().map(LockOwner::activity).toList();
+  }
+
+  /// Returns the open session with a process id, or null.
+  public @Nullable Activity find(long pid) {
+    LockOwner session = pid == (int) pid ? open.get((int) pid) : null;
+    return session == null ? null : session.activity();
+  }
+
+  /// Returns the sessions for whose locks one waits.
+  public List<Activity> blockers(long pid) {
+    LockOwner session = pid == (int) pid ? open.get((int) pid) : null;
+    return session == null
+        ? List.of()
+        : waits.blockers(session).stream().map(LockOwner::activity).distinct().toList();
+  }
+
+  /// Returns the id of a session's transaction, which gets one now if it has none.
+  public long transactionId(Activity session) {
+    if (session.transactionId() == 0) {
+      session.transactionId(lastTransactionId.incrementAndGet());
+    }
+    return session.transactionId();
+  }
+}

@@ -1,0 +1,270 @@
+package dev.varve.sql.txn;
+
+import dev.varve.sql.catalog.Role;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What one session is doing, as other sessions see it.
+///
+/// The session writes the fields without synchronization, to keep statements cheap. A reader may
+/// therefore see a mix of two successive states.
+///
+/// @threads safe
+public final class Activity {
+  /// The most characters of a statement that are kept.
+  private static final int QUERY_LENGTH_MAX = 1024;
+
+  private static final AtomicInteger LAST_PID = new AtomicInteger(1000);
+
+  /// A statement that the wire protocol has prepared under a name.
+  public record Prepared(
+      String name,
+      String sql,
+      Instant time,
+      List<SqlType> parameters,
+      @Nullable List<SqlType> results,
+      boolean fromSql) {}
+
+  /// An open cursor.
+  public record Cursor(
+      String name, String sql, Instant time, boolean holds, boolean binary, boolean scrolls) {}
+
+  private final int pid = LAST_PID.updateAndGet(last -> last == Integer.MAX_VALUE ? 1 : last + 1);
+  private final Instant opened = Instant.now().truncatedTo(ChronoUnit.MICROS);
+  private final Settings settings;
+  private final List<Supplier<List<Prepared>>> prepared = new ArrayList<>();
+  private Supplier<List<Cursor>> cursors = List::of;
+  private volatile String user = Role.DEFAULT;
+  private volatile @Nullable InetSocketAddress client;
+  private volatile @Nullable InetSocketAddress server;
+  private volatile @Nullable String cipher;
+  private volatile Runnable canceller = () -> {};
+  private volatile @Nullable Runnable closer;
+  private volatile @Nullable SqlException termination;
+
+  private String query = "";
+  private long queryMillis;
+  private long changeMillis = opened.toEpochMilli();
+  private @Nullable Instant transactionStart;
+  private boolean inRequest;
+  private boolean inCall;
+  private boolean aborted;
+  private long transactionId;
+  long commits;
+  long rollbacks;
+
+  /// Creates the state of an idle session with a new process id.
+  public Activity(Settings settings) {
+    this.settings = settings;
+  }
+
+  /// Notes the two ends of a client's connection, and how to close it without blocking.
+  public void connected(InetSocketAddress remote, InetSocketAddress local, Runnable close) {
+    client = remote;
+    server = local;
+    closer = close;
+  }
+
+  /// Notes the connection's TLS cipher suite.
+  public void cipher(@Nullable String name) {
+    cipher = name;
+  }
+
+  /// Returns the TLS cipher suite, or null.
+  public @Nullable String cipher() {
+    return cipher;
+  }
+
+  /// Notes how to cancel the session's statement, and how to close a session that has no
+  /// connection. Neither may block.
+  public void attach(Runnable cancel, Runnable close, Supplier<List<Cursor>> openCursors) {
+    canceller = cancel;
+    closer = closer != null ? closer : close;
+    cursors = openCursors;
+  }
+
+  /// Adds a source of [#prepared].
+  public void listPrepared(Supplier<List<Prepared>> source) {
+    prepared.add(source);
+  }
+
+  /// Notes the user that logged in.
+  public void user(String name) {
+    user = name;
+  }
+
+  /// Notes a client's request, which lasts until [#endRequest] and hides its statements.
+  public void startRequest(String sql) {
+    inRequest = false;
+    startStatement(sql);
+    inRequest = true;
+  }
+
+  /// Notes that the session waits for its client.
+  public void endRequest() {
+    inRequest = false;
+    endStatement();
+  }
+
+  /// Notes a statement.
+  public void startStatement(String sql) {
+    if (!inRequest) {
+      query = sql.length() > QUERY_LENGTH_MAX ? sql.substring(0, QUERY_LENGTH_MAX) : sql;
+      changeMillis = queryMillis = System.currentTimeMillis();
+    }
+  }
+
+  /// Notes that a statement has returned.
+  public void endStatement() {
+    if (!inRequest) {
+      changeMillis = System.currentTimeMillis();
+    }
+  }
+
+  /// Notes whether the session's thread is inside Varve.
+  public void inCall(boolean value) {
+    inCall = value;
+  }
+
+  /// Notes the start of an explicit transaction, or with null its end.
+  public void inTransaction(@Nullable Instant since) {
+    transactionStart = since;
+    aborted = false;
+  }
+
+  /// Notes whether the open transaction awaits its rollback.
+  public void aborted(boolean value) {
+    aborted = value;
+  }
+
+  /// Counts a transaction that has ended.
+  public void ended(boolean committed) {
+    transactionId = 0;
+    if (committed) {
+      commits++;
+    } else {
+      rollbacks++;
+    }
+  }
+
+  /// Returns the id of the current transaction, or 0 if nothing has asked for one.
+  public long transactionId() {
+    return transactionId;
+  }
+
+  void transactionId(long value) {
+    transactionId = value;
+  }
+
+  /// Returns the number by which other sessions know this one.
+  public int pid() {
+    return pid;
+  }
+
+  /// Returns the user that logged in.
+  public String user() {
+    return user;
+  }
+
+  /// Returns the setting `application_name`.
+  public String application() {
+    return settings.get(SettingTable.APPLICATION_NAME);
+  }
+
+  /// Returns the client's address, or null without a connection.
+  public @Nullable InetSocketAddress client() {
+    return client;
+  }
+
+  /// Returns the server's address, or null without a connection.
+  public @Nullable InetSocketAddress server() {
+    return server;
+  }
+
+  /// Returns when the session began.
+  public Instant opened() {
+    return opened;
+  }
+
+  /// Returns the start of the running or last statement, without a role's password.
+  public String query() {
+    return Parser.redact(query);
+  }
+
+  /// Returns when that statement began, or null if there was none.
+  public @Nullable Instant queryStart() {
+    return queryMillis == 0 ? null : Instant.ofEpochMilli(queryMillis);
+  }
+
+  /// Returns when [#state] last changed.
+  public Instant stateChange() {
+    return Instant.ofEpochMilli(changeMillis);
+  }
+
+  /// Returns when the open transaction began, or null.
+  public @Nullable Instant transactionStart() {
+    Instant explicit = transactionStart;
+    return explicit == null && isActive() ? queryStart() : explicit;
+  }
+
+  /// Returns whether a transaction is open beyond one statement.
+  public boolean inTransaction() {
+    return transactionStart != null;
+  }
+
+  /// Returns whether a statement is running.
+  public boolean isActive() {
+    return inRequest || inCall;
+  }
+
+  /// Returns the state in PostgreSQL's words.
+  public String state() {
+    if (isActive()) {
+      return "active";
+    }
+    return transactionStart == null
+        ? "idle"
+        : "idle in transaction" + (aborted ? " (aborted)" : "");
+  }
+
+  /// Returns the session's named statements. Only its own thread may ask.
+  public List<Prepared> prepared() {
+    return prepared.stream().flatMap(source -> source.get().stream()).toList();
+  }
+
+  /// Returns the session's cursors. Only its own thread may ask.
+  public List<Cursor> cursors() {
+    return cursors.get();
+  }
+
+  /// Cancels the running statement, if there is one.
+  public void cancel() {
+    if (isActive()) {
+      canceller.run();
+    }
+  }
+
+  /// Ends the session, without waiting for that.
+  public void terminate(SqlException reason) {
+    termination = reason;
+    canceller.run();
+    Optional.ofNullable(closer).ifPresent(Runnable::run);
+  }
+
+  /// Returns why the session was told to end, or null.
+  public @Nullable SqlException termination() {
+    return termination;
+  }
+}
