@@ -12,7 +12,8 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
-import dev.varve.sql.session.Database;
+import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.session.Command;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes the schema that a connection sees. Catalog arguments are ignored, as there is only
 /// one.
-final class JdbcDatabaseMetaData extends DialectMetaData {
+final class JdbcDatabaseMetaData extends RoutineMetaData {
   private static final String TABLE = "TABLE_CAT TABLE_SCHEM TABLE_NAME ";
   private static final String ROW_COLUMNS =
       "#SCOPE COLUMN_NAME #DATA_TYPE TYPE_NAME #COLUMN_SIZE #BUFFER_LENGTH #DECIMAL_DIGITS"
@@ -36,11 +37,31 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
 
   private static final List<String> TABLE_TYPES =
       List.of(
-          "MATERIALIZED VIEW", "SEQUENCE", "TABLE", "TEMPORARY TABLE", "TEMPORARY VIEW", "VIEW");
+          "MATERIALIZED VIEW",
+          "SEQUENCE",
+          "SYSTEM TABLE",
+          "SYSTEM VIEW",
+          "TABLE",
+          "TEMPORARY TABLE",
+          "TEMPORARY VIEW",
+          "VIEW");
 
-  private record Relation(String schema, String name, String type, Entry entry) {
-    List<Column> columns() {
-      return entry.definition().columns();
+  /// A search finds the system's relations only if it names their schema or their type.
+  private static final String SYSTEM_SCHEMAS = "pg\\\\?_catalog|information\\\\?_schema";
+
+  private static final String SYSTEM_RELATIONS =
+      """
+      SELECT nspname, relname, CASE relkind WHEN 'r' THEN 'SYSTEM TABLE' ELSE 'SYSTEM VIEW' END
+      FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+      WHERE nspname IN ('pg_catalog', 'information_schema') AND relkind IN ('r', 'v')
+      """;
+
+  /// A relation; one of the system has no entry.
+  private record Relation(String schema, String name, String type, @Nullable Entry entry) {
+    @Nullable String comment(@Nullable Column column) {
+      return entry == null
+          ? null
+          : entry.comments().get(column == null ? Entry.SELF : Entry.part(column));
     }
   }
 
@@ -58,7 +79,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         : like(pattern, schema.namespace(entry).name());
   }
 
-  private List<Relation> relations(@Nullable String schemaPattern, @Nullable String pattern)
+  private List<Relation> relations(
+      @Nullable String schemaPattern, @Nullable String pattern, boolean system)
       throws SQLException {
     Schema schema = connection.open().schema();
     List<Relation> relations = new ArrayList<>();
@@ -72,7 +94,35 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
         relations.add(new Relation(schema.namespace(entry).name(), entry.name(), type, entry));
       }
     }
+    if (system || (schemaPattern != null && schemaPattern.matches(SYSTEM_SCHEMAS))) {
+      for (List<@Nullable Object> row : connection.query(SYSTEM_RELATIONS)) {
+        Relation found =
+            new Relation(
+                String.valueOf(row.get(0)),
+                String.valueOf(row.get(1)),
+                String.valueOf(row.get(2)),
+                null);
+        if (like(schemaPattern, found.schema()) && like(pattern, found.name())) {
+          relations.add(found);
+        }
+      }
+    }
     return relations;
+  }
+
+  private List<Column> columns(Relation relation) throws SQLException {
+    if (relation.entry() != null) {
+      return relation.type().equals("SEQUENCE")
+          ? List.of()
+          : relation.entry().definition().columns();
+    }
+    Command all = connection.parse("TABLE " + relation.schema() + "." + relation.name()).getFirst();
+    List<Column> columns = new ArrayList<>();
+    for (ResultColumn c :
+        Errors.call(() -> connection.session.describe(all, List.of())).columns()) {
+      columns.add(new Column(c.name(), c.type(), columns.size()));
+    }
+    return columns;
   }
 
   private List<Table> tables(@Nullable String schemaPattern, @Nullable String name)
@@ -196,9 +246,11 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   @Override
   public ResultSet getSchemas(String catalog, String schema) throws SQLException {
     MetaRows rows = new MetaRows("TABLE_SCHEM TABLE_CATALOG");
-    for (Namespace each : connection.open().schema().all(Namespace.class)) {
-      if ("".equals(schema) || like(schema, each.name())) {
-        rows.add(each.name(), Parser.DATABASE);
+    List<String> names = new ArrayList<>(List.of("information_schema", "pg_catalog"));
+    connection.open().schema().all(Namespace.class).forEach(each -> names.add(each.name()));
+    for (String name : names) {
+      if ("".equals(schema) || like(schema, name)) {
+        rows.add(name, Parser.DATABASE);
       }
     }
     return rows.result(connection, "TABLE_SCHEM");
@@ -219,12 +271,13 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
             TABLE
                 + "TABLE_TYPE REMARKS TYPE_CAT TYPE_SCHEM TYPE_NAME SELF_REFERENCING_COL_NAME"
                 + " REF_GENERATION");
-    for (Relation r : relations(schema, table)) {
+    boolean system =
+        types != null && Arrays.stream(types).anyMatch(type -> type.startsWith("SYSTEM"));
+    for (Relation r : relations(schema, table, system)) {
       // Programs that ask for every type expect tables and views, not the sequences of serial
       // columns.
       if (types == null ? !r.type().equals("SEQUENCE") : Arrays.asList(types).contains(r.type())) {
-        rows.add(
-            Parser.DATABASE, r.schema(), r.name(), r.type(), r.entry().comments().get(Entry.SELF));
+        rows.add(Parser.DATABASE, r.schema(), r.name(), r.type(), r.comment(null));
       }
     }
     return rows.result(connection, "TABLE_TYPE", "TABLE_SCHEM", "TABLE_NAME");
@@ -240,9 +293,10 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
                 + " #NUM_PREC_RADIX #NULLABLE REMARKS COLUMN_DEF #SQL_DATA_TYPE #SQL_DATETIME_SUB"
                 + " #CHAR_OCTET_LENGTH #ORDINAL_POSITION IS_NULLABLE SCOPE_CATALOG SCOPE_SCHEMA"
                 + " SCOPE_TABLE #SOURCE_DATA_TYPE IS_AUTOINCREMENT IS_GENERATEDCOLUMN");
-    for (Relation r : relations(schema, table)) {
-      for (int i = 0; i < r.columns().size() && !r.type().equals("SEQUENCE"); i++) {
-        Column c = r.columns().get(i);
+    for (Relation r : relations(schema, table, false)) {
+      List<Column> columns = columns(r);
+      for (int i = 0; i < columns.size(); i++) {
+        Column c = columns.get(i);
         if (like(column, c.name())) {
           rows.add(
               Parser.DATABASE,
@@ -256,7 +310,7 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
               product.scale(c.type()),
               10,
               c.notNull() ? columnNoNulls : columnNullable,
-              r.entry().comments().get(Entry.part(c)),
+              r.comment(c),
               c.defaultSql(),
               null,
               null,
@@ -396,26 +450,6 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   }
 
   @Override
-  public ResultSet getFunctions(String catalog, String schema, String pattern) throws SQLException {
-    MetaRows rows =
-        new MetaRows(
-            "FUNCTION_CAT FUNCTION_SCHEM FUNCTION_NAME REMARKS #FUNCTION_TYPE SPECIFIC_NAME");
-    for (String name : connection.unwrap(Database.class).functions().names()) {
-      if (("".equals(schema) || like(schema, Namespace.PUBLIC.name())) && like(pattern, name)) {
-        rows.add(Parser.DATABASE, Namespace.PUBLIC.name(), name, null, functionNoTable, name);
-      }
-    }
-    return rows.result(connection);
-  }
-
-  @Override
-  public ResultSet getProcedureColumns(
-      String catalog, String schemaPattern, String procedureNamePattern, String columnNamePattern)
-      throws SQLException {
-    throw Errors.unsupported("getProcedureColumns");
-  }
-
-  @Override
   public ResultSet getAttributes(
       String catalog, String schemaPattern, String typeNamePattern, String attributeNamePattern)
       throws SQLException {
@@ -423,35 +457,8 @@ final class JdbcDatabaseMetaData extends DialectMetaData {
   }
 
   @Override
-  public ResultSet getFunctionColumns(
-      String catalog, String schemaPattern, String functionNamePattern, String columnNamePattern)
-      throws SQLException {
-    throw Errors.unsupported("getFunctionColumns");
-  }
-
-  @Override
   public ResultSet getVersionColumns(String catalog, String schema, String table) {
     return empty(ROW_COLUMNS);
-  }
-
-  @Override
-  public ResultSet getProcedures(
-      String catalog, String schemaPattern, String procedureNamePattern) {
-    return empty(
-        "PROCEDURE_CAT PROCEDURE_SCHEM PROCEDURE_NAME RESERVED1 RESERVED2 RESERVED3 REMARKS"
-            + " #PROCEDURE_TYPE SPECIFIC_NAME");
-  }
-
-  @Override
-  public ResultSet getColumnPrivileges(
-      String catalog, String schema, String table, String columnNamePattern) {
-    return empty(TABLE + "COLUMN_NAME GRANTOR GRANTEE PRIVILEGE IS_GRANTABLE");
-  }
-
-  @Override
-  public ResultSet getTablePrivileges(
-      String catalog, String schemaPattern, String tableNamePattern) {
-    return empty(TABLE + "GRANTOR GRANTEE PRIVILEGE IS_GRANTABLE");
   }
 
   @Override

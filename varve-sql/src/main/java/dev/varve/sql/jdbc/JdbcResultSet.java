@@ -3,6 +3,7 @@ package dev.varve.sql.jdbc;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
@@ -18,6 +19,7 @@ import java.sql.Clob;
 import java.sql.Date;
 import java.sql.NClob;
 import java.sql.Ref;
+import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.RowId;
 import java.sql.SQLException;
@@ -26,6 +28,7 @@ import java.sql.SQLXML;
 import java.sql.Statement;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.util.Calendar;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +109,12 @@ final class JdbcResultSet extends LabelledResultSet {
       throws SQLException {
     JdbcConnection connection = statement.connection;
     Class<?> chosen = target;
-    if (target == Object.class && !(value instanceof Number)) {
+    if ((target == Object.class || target == ResultSet.class)
+        && JdbcTypes.code(type) == Types.REF_CURSOR) {
+      Statement fetch = connection.createStatement();
+      fetch.closeOnCompletion();
+      return fetch.executeQuery("FETCH ALL FROM " + Parser.quote(value.toString()));
+    } else if (target == Object.class && !(value instanceof Number)) {
       chosen = connection.product.javaClass(type);
     } else if (target == String.class
         && value instanceof Boolean truth

@@ -1,5 +1,7 @@
 package dev.varve.sql.jdbc;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.ScrollableResult;
 import dev.varve.sql.type.SqlType;
@@ -33,10 +35,19 @@ final class MetaRows {
     return this;
   }
 
+  /// Sets a value of the last row.
+  MetaRows set(String column, Object value) {
+    rows.getLast()[index(column)] = requireNonNull(Values.of(value));
+    return this;
+  }
+
+  private int index(String name) {
+    return columns.stream().map(ResultColumn::name).toList().indexOf(name);
+  }
+
   ResultSet result(JdbcConnection connection, String... orderBy) {
-    List<String> names = columns.stream().map(ResultColumn::name).toList();
     for (String name : List.of(orderBy).reversed()) {
-      int column = names.indexOf(name);
+      int column = index(name);
       rows.sort((a, b) -> Values.compare(a[column], b[column]));
     }
     return new JdbcResultSet(

@@ -13,6 +13,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.sql.BatchUpdateException;
 import java.sql.Blob;
+import java.sql.CallableStatement;
 import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -56,6 +57,7 @@ final class ScriptValues {
       List.of(
           java.sql.Array.class,
           Connection.class,
+          CallableStatement.class,
           PreparedStatement.class,
           Statement.class,
           ResultSet.class,
