@@ -114,14 +114,18 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   /// Parses the statements of a text with escapes.
   List<Command> parse(String text) throws SQLException {
-    String sql = nativeSQL(text);
-    List<Command> commands = new ArrayList<>(1);
-    if (!Splitter.isSingle(sql)) {
-      for (Splitter script = new Splitter(sql); script.hasNext(); ) {
-        commands.add(Errors.call(() -> session.prepare(script.next())));
-      }
+String sql = nativeSQL(text);
+    if (Splitter.isSingle(sql)) {
+      return List.of(Errors.call(() -> session.prepare(sql)));
     }
-    return commands.size() > 1 ? commands : List.of(Errors.call(() -> session.prepare(sql)));
+    List<Command> commands = new ArrayList<>(1);
+    for (Splitter script = new Splitter(sql); script.hasNext(); ) {
+      String next = script.next();
+      // A single statement keeps its comments, so that an error's position refers to the text.
+      String statement = commands.isEmpty() && !script.hasNext() ? sql : next;
+      commands.add(Errors.call(() -> session.prepare(statement)));
+    }
+    return commands;
   }
 
   JdbcPreparedStatement prepare(String sql, @Nullable GeneratedKeys keys, boolean scrolls)

@@ -223,7 +223,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public long[] executeLargeBatch() throws SQLException {
     Cancellation execution = start();
-    if (commands.size() > 1) {
+    if (commands.size() != 1) {
       return runBatch(
           counts -> session.atomically(() -> rows.forEach(row -> counts.accept(batchEntry(row)))));
     }
@@ -247,7 +247,10 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public @Nullable ResultSetMetaData getMetaData() throws SQLException {
     requireOpen();
-    return describe(commands.getLast())
+if (commands.isEmpty()) {
+return null;
+}
+return describe(commands.getLast())
         .filter(Prepared::returnsRows)
         .map(plan -> new JdbcResultSetMetaData(plan.columns(), connection))
         .orElse(null);

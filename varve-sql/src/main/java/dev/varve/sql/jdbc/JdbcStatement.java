@@ -291,7 +291,7 @@ class JdbcStatement extends StatementSettings {
 
   final ResultSet query(List<Command> commands, Object[] values) throws SQLException {
     start();
-    if (!commands.getLast().returnsRows()) {
+    if (commands.isEmpty() || !commands.getLast().returnsRows()) {
       throw noRows();
     }
     for (int i = 0; i < commands.size() - 1; i++) {
