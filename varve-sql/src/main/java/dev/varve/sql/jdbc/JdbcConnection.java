@@ -114,7 +114,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   /// Parses the statements of a text with escapes.
   List<Command> parse(String text) throws SQLException {
-String sql = nativeSQL(text);
+    String sql = nativeSQL(text);
     if (Splitter.isSingle(sql)) {
       return List.of(Errors.call(() -> session.prepare(sql)));
     }

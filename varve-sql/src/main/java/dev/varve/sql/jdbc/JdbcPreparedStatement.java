@@ -247,10 +247,10 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
   @Override
   public @Nullable ResultSetMetaData getMetaData() throws SQLException {
     requireOpen();
-if (commands.isEmpty()) {
-return null;
-}
-return describe(commands.getLast())
+    if (commands.isEmpty()) {
+      return null;
+    }
+    return describe(commands.getLast())
         .filter(Prepared::returnsRows)
         .map(plan -> new JdbcResultSetMetaData(plan.columns(), connection))
         .orElse(null);
