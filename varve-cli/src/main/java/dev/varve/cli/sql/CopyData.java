@@ -113,6 +113,10 @@ final class CopyData {
     session.suspendChecks(true);
     long count = 0;
     for (String line = nextLine(); line != null; line = nextLine()) {
+      if (width == 0 && line.isEmpty()) {
+        count += run("INSERT INTO " + table + " DEFAULT VALUES");
+        continue;
+      }
       long number = script.number();
       List<@Nullable String> fields = csv ? csvFields(line) : textFields(line);
       if (fields.size() != width) {

@@ -29,14 +29,15 @@ final class CopyLoad {
   /// Checks the privilege and the condition, before the client sends any data.
   CopyLoad(SqlCalls client, Statement.Copy copy, List<ResultColumn> columns) {
     this.client = client;
-    StringJoiner names = new StringJoiner(", ", " (", ")");
+    StringJoiner names =
+        new StringJoiner(", ", " (", ") OVERRIDING SYSTEM VALUE").setEmptyValue("");
     StringJoiner typed = new StringJoiner(", ", "SELECT FROM (SELECT ", ") ");
     for (ResultColumn column : columns) {
       names.add(Parser.quote(column.name()));
       typed.add("? AS " + Parser.quote(column.name()));
     }
     Name table = requireNonNull(copy.table());
-    head = "INSERT INTO " + table.sql() + names + " OVERRIDING SYSTEM VALUE";
+    head = "INSERT INTO " + table.sql() + names;
     Object[] nulls = new Object[columns.size()];
     client.execute(client.prepare("EXPLAIN " + insertText(nulls)), nulls).close();
     insert = client.prepare(insertText(nulls));
@@ -54,7 +55,8 @@ final class CopyLoad {
   }
 
   private String insertText(@Nullable Object[] row) {
-    StringJoiner values = new StringJoiner(", ", head + " VALUES (", ")");
+    StringJoiner values =
+        new StringJoiner(", ", head + " VALUES (", ")").setEmptyValue(head + " DEFAULT VALUES");
     for (Object value : row) {
       values.add(value == CopyReader.DEFAULT ? "DEFAULT" : "?");
     }

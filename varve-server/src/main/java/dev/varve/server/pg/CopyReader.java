@@ -132,6 +132,9 @@ final class CopyReader {
       if (column == 0 && last && !quoted && length == 2 && field[0] == '\\' && field[1] == '.') {
         return false;
       }
+      if (columns.isEmpty() && last && length == 0) {
+        return true;
+      }
       if ((row != null || options.matchesHeader()) && last != (column == columns.size() - 1)) {
         throw malformed(
             "expected " + columns.size() + " columns, found " + (last ? column + 1 : "more"));

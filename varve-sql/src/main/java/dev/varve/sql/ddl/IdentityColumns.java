@@ -86,6 +86,7 @@ record IdentityColumns(TableDraft draft) {
               .ddl
               .schema()
               .entry(sequence.id())
+              .with(Entry.Flag.UNLOGGED, table.flags().contains(Entry.Flag.UNLOGGED))
               .with(draft.ddl.statement().rights().forPartOf(table, Securable.SEQUENCE)));
     }
     draft.change(name, c -> c.withSequence(sequence.id(), true));

@@ -6,6 +6,7 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spelling;
 import dev.varve.sql.type.ArrayValue;
+import dev.varve.sql.type.Casts;
 import java.util.Iterator;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -23,6 +24,7 @@ final class CatalogFunctions {
     table.add("current_user current_role() text", a -> a.context().caller().user(), STABLE);
     table.add("session_user() text", a -> a.context().sessionUser(), STABLE);
 
+    table.add("[](name, bigint) \"char\"", CatalogFunctions::letter);
     table.add("pg_is_in_recovery() boolean", _ -> false);
     table.add("quote_ident(text) text", a -> Spelling.name(a.text(0)));
 
@@ -39,6 +41,16 @@ final class CatalogFunctions {
                 new TreeSet<>(Parser.keywords())
                     .stream().map(CatalogFunctions::keyword).iterator()));
     table.add("pg_encoding_to_char(bigint) text", _ -> "UTF8");
+  }
+
+  /// The subscripts of a name start at 0.
+  private static @Nullable Object letter(Arguments a) {
+    String name = a.get(0).toString();
+    long at = a.integer(1);
+    return at < 0
+        ? null
+        : Casts.parse(
+            name.substring((int) Math.min(at, name.length())), a.resultType(), a.context());
   }
 
   private static Iterator<?> numbered(Arguments a) {

@@ -5,6 +5,7 @@ import static dev.varve.sql.type.ObjectIdType.REGNAMESPACE;
 import static dev.varve.sql.type.ObjectIdType.REGTYPE;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Index;
@@ -74,6 +75,10 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
   }
 
   private long relation(Name name) {
+    CounterSequence counter = CounterSequence.find(schema, name);
+    if (counter != null) {
+      return counter.oid();
+    }
     Table owner = schema.findIndexOwner(name);
     for (Index index : owner == null ? List.<Index>of() : owner.indexes()) {
       if (index.name().equals(name.text())) {
@@ -126,6 +131,10 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
   }
 
   private @Nullable String relationName(long oid) {
+    CounterSequence counter = CounterSequence.find(schema, oid);
+    if (counter != null) {
+      return counter.displayName(schema);
+    }
     SystemTable system = SystemTable.find(oid);
     if (system != null) {
       return name(schema.isOnPath(system), system.namespace(), system.name());

@@ -76,11 +76,6 @@ public interface FunctionContext extends TypeContext {
     return SqlText.AS_WRITTEN;
   }
 
-  /// Returns the last value of a table's own counter, or 0.
-  default long lastAutoIncrement(Table table) {
-    return 0;
-  }
-
   /// Estimates the size of the committed keys and values in a space.
   default long estimateBytes(Space space) {
     return 0;

@@ -1,5 +1,6 @@
 package dev.varve.sql.function;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,13 @@ public interface SequenceAccess {
 
   /// Moves a sequence, durably.
   void set(int id, Position position);
+
+  /// Returns the last value of a table's own counter, or 0.
+  long counter(Entry table);
+
+  /// Makes a table's own counter continue after a value once the transaction commits. It cannot go
+  /// back.
+  void raiseCounter(Entry table, long last);
 
   /// Returns the latest position.
   Position position(int id);

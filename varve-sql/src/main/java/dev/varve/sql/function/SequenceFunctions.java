@@ -112,6 +112,13 @@ final class SequenceFunctions {
 
   private static Object set(Arguments a) {
     boolean called = a.count() < 3 || (Boolean) a.get(2);
+    CounterSequence counter = counter(a);
+    if (counter != null) {
+      access(a)
+          .raiseCounter(
+              require(a, counter.entry(), Privilege.UPDATE), a.integer(1) - (called ? 0 : 1));
+      return a.integer(1);
+    }
     access(a)
         .set(find(a, Privilege.UPDATE).id(), new SequenceAccess.Position(a.integer(1), called));
     return a.integer(1);
@@ -132,13 +139,15 @@ final class SequenceFunctions {
   }
 
   private static @Nullable CounterSequence counter(Arguments a) {
-    return a.get(0) instanceof Long oid ? CounterSequence.find(a.context().schema(), oid) : null;
+    return a.get(0) instanceof Long oid
+        ? CounterSequence.find(a.context().schema(), oid)
+        : CounterSequence.find(a.context().schema(), Name.parse(a.text(0)));
   }
 
   /// Returns 0 before the first value, and null if the user may not read the table.
   private static @Nullable Long lastValue(Arguments a, CounterSequence counter) {
     return access(a).allows(counter.table().id(), Privilege.SELECT)
-        ? a.context().lastAutoIncrement(counter.table())
+        ? access(a).counter(counter.entry())
         : null;
   }
 

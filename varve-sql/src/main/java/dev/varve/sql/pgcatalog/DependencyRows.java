@@ -76,6 +76,15 @@ final class DependencyRows {
   }
 
   private void comments() {
+    if (entry.id() == Namespace.PUBLIC.id() && entry.comments().isEmpty()) {
+      // A dump clears this comment unless it finds it.
+      rows.add(
+          "objoid classoid objsubid description",
+          self.oid,
+          self.catalogOid(),
+          0,
+          "standard public schema");
+    }
     if (entry.comments().isEmpty()) {
       return;
     }

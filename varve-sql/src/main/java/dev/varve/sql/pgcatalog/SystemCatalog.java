@@ -50,6 +50,7 @@ public final class SystemCatalog implements SystemRows {
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
     CounterRows.addTo(this);
+    perEntry("pg_depend", new GroupingKeyRows(functions)::add);
   }
 
   /// Adds rows that never change. They are computed once.

@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -107,6 +108,28 @@ record Sequences(StatementContext context) implements SequenceAccess {
     if (position.called()) {
       session().set(id, position.last());
     }
+  }
+
+  private SpaceState rows(Entry table) {
+    return context.transaction.state(((Table) table.definition()).space());
+  }
+
+  @Override
+  public long counter(Entry table) {
+    return rows(table).lastAutoIncrement.get();
+  }
+
+  @Override
+  public void raiseCounter(Entry table, long last) {
+    requireWritable(table.id(), "setval");
+    if (last < counter(table)) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "the counter of " + Names.quote(table.name()) + " cannot go back")
+          .withHint("ALTER TABLE ... ALTER COLUMN ... RESTART WITH gives the column a sequence.");
+    }
+    rows(table).lastAutoIncrement.accumulateAndGet(last, Math::max);
+    context.transaction.saveCounters(context.transaction.writes(rows(table)));
   }
 
   @Override

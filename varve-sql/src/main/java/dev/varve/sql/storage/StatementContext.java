@@ -288,11 +288,6 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   }
 
   @Override
-  public long lastAutoIncrement(Table table) {
-    return transaction.state(table.space()).lastAutoIncrement.get();
-  }
-
-  @Override
   public List<SystemRow> findSystemRows(String table, String column, Object value) {
     SystemTable declared = SystemTable.named(table);
     int position = declared.table().columnIndex(column);

@@ -36,6 +36,9 @@ final class Grouping {
   /// The grouping sets; empty without `GROUP BY`.
   private List<Set<Scalar>> sets = List.of();
 
+  /// The ids of the tables whose primary key stands for their other columns.
+  final List<Integer> keyedTables = new ArrayList<>(0);
+
   Grouping(Rel from, Scope scope) {
     this.from = from;
     this.scope = scope;
@@ -115,12 +118,18 @@ final class Grouping {
   private boolean dependsOnKeys(Rel rel, Var column) {
     if (rel instanceof Rel.Scan scan && scan.columns().contains(column)) {
       Index key = scan.table().primaryKey();
-      return key != null
-          && key.columns().stream()
-              .allMatch(
-                  i ->
-                      !sets.isEmpty()
-                          && sets.stream().allMatch(set -> set.contains(scan.columns().get(i))));
+      boolean depends =
+          key != null
+              && key.columns().stream()
+                  .allMatch(
+                      i ->
+                          !sets.isEmpty()
+                              && sets.stream()
+                                  .allMatch(set -> set.contains(scan.columns().get(i))));
+      if (depends) {
+        keyedTables.add(scan.table().id());
+      }
+      return depends;
     }
     return Rels.inputs(rel).stream().anyMatch(input -> dependsOnKeys(input, column));
   }

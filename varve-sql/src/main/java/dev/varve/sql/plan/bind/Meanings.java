@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ public final class Meanings {
   private final IdentityHashMap<Query.Body, Relation> results = new IdentityHashMap<>();
   private final IdentityHashMap<Query.Select, Scope> blocks = new IdentityHashMap<>();
   private final Map<Integer, StoredQuery.Binding> bindings = new HashMap<>();
+
+  private final Set<Integer> keyedTables = new TreeSet<>();
 
   private Meanings() {}
 
@@ -75,6 +79,12 @@ public final class Meanings {
   /// Returns an expression's value, or null if the binder read it as part of another.
   public @Nullable Scalar value(Expr expr) {
     return values.get(expr);
+  }
+
+  /// Returns the ids of the tables whose other columns `GROUP BY` allows because it has their
+  /// primary key.
+  public Set<Integer> keyedTables() {
+    return keyedTables;
   }
 
   /// Returns the binding of the name of a table, type or function at an offset, or null.

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Oids;
@@ -35,6 +36,10 @@ record RelationBinder(Binder binder) {
   /// Binds an entry of `FROM`.
   Relation read(Query.Named from) {
     Name name = from.name();
+    CounterSequence counter = binder.resolver.counter(name);
+    if (counter != null) {
+      return position(counter.oid());
+    }
     Entry entry = binder.resolver.relation(name);
     if (entry.id() != 0) {
       binder.uses.add(new Use(entry.id(), binder.view));
@@ -45,7 +50,7 @@ record RelationBinder(Binder binder) {
           case Table table when table.isVirtual() ->
               new SystemViews(binder).read(SystemTable.of(table), from.alias().text());
           case Table table -> scan(table, from.alias().text());
-          case Sequence sequence -> position(sequence);
+          case Sequence sequence -> position(Oids.of(sequence.id()));
           default -> throw wrongKind(entry, name, "read");
         };
     if (entry.id() != 0) {
@@ -80,13 +85,11 @@ record RelationBinder(Binder binder) {
         .at(name.position());
   }
 
-  private Relation position(Sequence sequence) {
+  private Relation position(long sequence) {
     String sql = "SELECT last_value, 0::bigint AS log_cnt, is_called FROM pg_get_sequence_data(%d)";
     return binder
         .queries()
-        .bind(
-            (Query) Parser.parse(sql.replace("%d", "" + Oids.of(sequence.id()))).statement(),
-            Scope.empty());
+        .bind((Query) Parser.parse(sql.replace("%d", "" + sequence)).statement(), Scope.empty());
   }
 
   static Relation scan(Table table, String alias) {

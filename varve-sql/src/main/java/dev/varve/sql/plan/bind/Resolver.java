@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.bind;
 
+import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Schema;
@@ -86,6 +87,11 @@ final class Resolver {
         : schema().relation(name);
   }
 
+  /// Returns the table's counter that a name means, or null. Stored text cannot depend on one.
+  @Nullable CounterSequence counter(Name name) {
+    return pinned != null || recorded != null ? null : CounterSequence.find(binder.schema(), name);
+  }
+
   SqlType type(TypeName name) {
     Name written = new Name(name.schema(), name.name(), name.position());
     Binding binding = binding(true, written);
@@ -123,6 +129,9 @@ final class Resolver {
     }
     Name parsed = Name.parse(text);
     Name name = new Name(parsed.schema(), parsed.text(), position);
+    if (!type && counter(name) != null) {
+      return null;
+    }
     Binding binding = binding(type, name);
     Entry entry =
         binding != null
@@ -147,7 +156,7 @@ final class Resolver {
   /// Returns the schema by which a column can name a table in `FROM`. Inside a view the table may
   /// have moved, so the empty string then stands for any.
   String qualifier(Name table) {
-    return pinned != null
+    return pinned != null || counter(table) != null
         ? Objects.requireNonNullElse(table.schema(), "")
         : binder.schema().namespace(relation(table)).name();
   }

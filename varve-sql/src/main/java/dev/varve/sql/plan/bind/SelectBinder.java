@@ -117,6 +117,9 @@ final class SelectBinder {
     list.values().replaceAll(grouping::grouped);
     having.replaceAll(grouping::grouped);
     windows.group(grouping);
+    if (binder.meanings != null && binder.view == 0) {
+      binder.meanings.keyedTables().addAll(grouping.keyedTables);
+    }
     return Rels.filter(grouping.plan(input), having);
   }
 

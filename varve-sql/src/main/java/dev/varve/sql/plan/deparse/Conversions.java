@@ -36,14 +36,10 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   }
 
   String name(SqlType type) {
-    if (UserTypes.id(type) != 0 || ExtensionKind.of(type) != null) {
+    if (UserTypes.id(type) != 0) {
       return UserTypes.declaration(schema, type);
     }
-    String name = PgType.of(type).format(PgType.modifier(type));
-    boolean bare = PgType.modifier(type) < 0;
-    return bare && name.matches("character(\\[])?")
-        ? name.replace("character", "bpchar")
-        : bare && name.matches("bit(\\[])?") ? name.replace("bit", "\"bit\"") : name;
+    return prefix(schema, ExtensionKind.of(type)) + PgType.of(type).format(PgType.modifier(type));
   }
 
   /// Returns the name of a function or operator class, with the schema of its extension if needed.
@@ -153,8 +149,8 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
         (own.isString() && parameter.kind() == Kind.TEXT)
             || (own.isNumeric()
                 && parameter.isNumeric()
-                && !parameter.isInteger()
-                && !own.isFloat())
+                && parameter.kind().compareTo(own.kind()) > 0
+                && !parameter.isInteger())
             || (own.kind() == Kind.DATE && parameter.kind() == Kind.TIMESTAMPTZ);
     return converts ? implicit(term, plain(parameter)) : based(term);
   }
