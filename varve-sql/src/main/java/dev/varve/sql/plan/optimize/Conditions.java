@@ -3,11 +3,13 @@ package dev.varve.sql.plan.optimize;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -69,6 +71,33 @@ final class Conditions {
       args.addAll(branch.args().subList(args.isEmpty() ? 0 : 1, branch.args().size()));
     }
     return new Scalar.Apply(Op.IN, args, SqlType.BOOLEAN);
+  }
+
+  /// Returns `b = 1` for the equality `a = b` and the known condition `a = 1`, where `b` is one of
+  /// the columns. `IN` lists and parameters carry over too.
+  static List<Scalar> carriedOver(Scalar equality, List<Scalar> known, Set<Var> columns) {
+    if (!equality.is(Op.EQ)
+        || !(equality.arg(0) instanceof Var a && equality.arg(1) instanceof Var b)
+        || !a.type().isSame(b.type())) {
+      return List.of();
+    }
+    Var to = columns.contains(a) ? a : b;
+    Var from = to == a ? b : a;
+    return known.stream()
+        .filter(
+            c ->
+                columns.contains(to)
+                    && (c.is(Op.EQ) || c.is(Op.IN))
+                    && c.args().contains(from)
+                    && Scalars.columns(List.of(c)).size() == 1
+                    && c.args().stream().allMatch(arg -> arg == from || isFixed(arg)))
+        .map(c -> Scalars.replace(c, Map.of(from, to)))
+        .toList();
+  }
+
+  private static boolean isFixed(Scalar value) {
+    return !Scalars.isVolatile(value)
+        && !Scalars.any(value, part -> part instanceof Var || part instanceof Subquery);
   }
 
   /// Returns whether a condition cannot be true when all the columns are null.

@@ -35,6 +35,10 @@ final class JoinOrder {
   private final List<Rel.Join> postponed = new ArrayList<>();
   private final List<Edge> edges = new ArrayList<>();
   private final List<Part> singles = new ArrayList<>();
+
+  /// The conditions whose selectivity is already in the filters of the leaves.
+  private final Set<Scalar> carried = new HashSet<>();
+
   private int inputs = 2;
 
   JoinOrder(Optimizer optimizer, JoinPlanner joins, Estimates estimates) {
@@ -60,6 +64,7 @@ final class JoinOrder {
     conditions.forEach(
         c -> leaves.get(Long.numberOfTrailingZeros(leavesOf(c)) % Long.SIZE).filters.add(c));
     joining.forEach(this::deriveFilters);
+    joining.forEach(this::carryOver);
     for (Leaf leaf : leaves) {
       singles.add(
           new Part(
@@ -141,6 +146,17 @@ final class JoinOrder {
     }
   }
 
+  /// Gives a view or subquery, which no index join can probe, the values that the other side of an
+  /// equality is limited to.
+  private void carryOver(Scalar condition) {
+    for (Leaf leaf : leaves) {
+      if (!JoinPlanner.canProbe(leaf.plan)
+          && leaf.filters.addAll(Conditions.carriedOver(condition, conditions, leaf.columns))) {
+        carried.add(condition);
+      }
+    }
+  }
+
   /// Several equalities between two tables usually form one key, so together they leave at least
   /// one match for each row of the larger table.
   private void addEdge(Scalar condition) {
@@ -155,7 +171,7 @@ final class JoinOrder {
       double smaller = Math.min(size(Long.lowestOneBit(mask)), size(Long.highestOneBit(mask)));
       selectivity = Math.min(1, Math.max(selectivity, 1 / (smaller * earlier)));
     }
-    edges.add(new Edge(condition, mask, selectivity));
+    edges.add(new Edge(condition, mask, carried.contains(condition) ? 1 : selectivity));
   }
 
   private double size(long leaf) {

@@ -44,6 +44,9 @@ final class JoinPlanner {
     Candidate loopSide = full ? null : probe(join.right(), on, leftColumns);
     List<Scalar> rightFilters =
         Conditions.take(on, c -> !full && !Scalars.reads(c, leftColumns) && !Scalars.isVolatile(c));
+    for (int i = 0; !full && loopSide == null && i < on.size(); i++) {
+      rightFilters.addAll(Conditions.carriedOver(on.get(i), leftFilters, rightColumns));
+    }
     Goal leftGoal = loopSide != null && goal.isLimited() ? goal.within(leftColumns) : Goal.NONE;
     Candidate left = optimizer.plan(join.left(), leftFilters, leftGoal);
     Candidate right = optimizer.plan(join.right(), rightFilters, Goal.NONE);
@@ -102,18 +105,22 @@ final class JoinPlanner {
 
   /// Plans the inner side of an index join, or returns null if no index applies.
   @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer) {
-    Rel base = inner;
-    while ((base instanceof Rel.Filter || base instanceof Rel.Compute)
-        && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
-      base = ((Rel.Unary) base).input();
-    }
-    if (!(base instanceof Rel.Scan || (base instanceof Rel.Barrier && isSmall(base)))
+    if (!canProbe(inner)
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
     Candidate candidate = optimizer.plan(inner, conditions, Goal.NONE);
     return seeksBy(candidate.plan(), outer) ? candidate : null;
+  }
+
+  static boolean canProbe(Rel inner) {
+    Rel base = inner;
+    while ((base instanceof Rel.Filter || base instanceof Rel.Compute)
+        && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {
+      base = ((Rel.Unary) base).input();
+    }
+    return base instanceof Rel.Scan || (base instanceof Rel.Barrier && isSmall(base));
   }
 
   /// A view behind a barrier is planned again for each join order, so it must be quick to plan.
