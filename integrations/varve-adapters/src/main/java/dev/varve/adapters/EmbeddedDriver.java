@@ -1,5 +1,6 @@
 package dev.varve.adapters;
 
+import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.jdbc.VarveDriver;
 import dev.varve.sql.setting.Settings;
 
@@ -13,6 +14,18 @@ final class EmbeddedDriver {
   static final String NAME = "Varve JDBC";
 
   private EmbeddedDriver() {}
+
+  /// Converts a name such as `integer[]` to `_int4`, and leaves other names alone.
+  static String postgreSqlArrayName(String name) {
+    if (!name.endsWith("[]")) {
+      return name;
+    }
+    return PgType.values().stream()
+        .filter(type -> type.type().name().equals(name))
+        .map(PgType::typeName)
+        .findFirst()
+        .orElse("_" + name.substring(0, name.length() - 2));
+  }
 
   /// Returns the major version of PostgreSQL whose SQL the tools should write.
   static int postgreSqlVersion() {

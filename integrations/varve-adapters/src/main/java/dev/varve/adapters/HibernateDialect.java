@@ -1,5 +1,7 @@
 package dev.varve.adapters;
 
+import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
+import org.hibernate.type.descriptor.jdbc.JdbcType;
 import org.hibernate.boot.model.FunctionContributions;
 import org.hibernate.dialect.DatabaseVersion;
 import org.hibernate.dialect.Dialect;
@@ -33,6 +35,13 @@ public final class HibernateDialect extends PostgreSQLDialect {
   public boolean equivalentTypes(int mapped, int found) {
     boolean isLob = mapped == SqlTypes.BLOB || mapped == SqlTypes.CLOB || mapped == SqlTypes.NCLOB;
     return super.equivalentTypes(mapped, found) || (isLob && found == SqlTypes.BIGINT);
+  }
+
+  @Override
+  public JdbcType resolveSqlTypeDescriptor(
+      String name, int code, int precision, int scale, JdbcTypeRegistry registry) {
+    return super.resolveSqlTypeDescriptor(
+        EmbeddedDriver.postgreSqlArrayName(name), code, precision, scale, registry);
   }
 
   /// Replaces the functions that would read a large object.

@@ -175,7 +175,7 @@ final class JdbcValues {
               isSpecial(value) ? Double.class : JdbcTypes.javaClass(type),
               zone,
               session);
-      case "java.lang.String" -> Values.toText(value, type, session);
+      case "java.lang.String" -> output(value, type, session);
       case "java.lang.Long" -> integer(value, Long.MAX_VALUE);
       case "java.lang.Integer" -> (int) integer(value, Integer.MAX_VALUE);
       case "java.lang.Short" -> (short) integer(value, Short.MAX_VALUE);
@@ -187,17 +187,22 @@ final class JdbcValues {
       case "float[]" -> ((float[]) Casts.convert(value, SqlType.VECTOR)).clone();
       case "java.time.Duration" -> duration((Interval) Casts.convert(value, SqlType.INTERVAL));
       case "java.io.InputStream" -> new ByteArrayInputStream(binary(value));
-      case "java.io.Reader" -> new StringReader(Values.toText(value, type, session));
+      case "java.io.Reader" -> new StringReader(output(value, type, session));
       case "java.sql.Blob" -> new BytesBlob(binary(value));
-      case "java.sql.Clob", "java.sql.NClob" -> new TextClob(Values.toText(value, type, session));
+      case "java.sql.Clob", "java.sql.NClob" -> new TextClob(output(value, type, session));
       default -> {
         if (!PgObjects.isPgObject(target)) {
           throw Errors.of(
               SqlState.CANNOT_COERCE, "cannot convert " + type + " to " + target.getTypeName());
         }
-        yield PgObjects.out(Values.toText(value, type, session), type, target);
+        yield PgObjects.out(output(value, type, session), type, target);
       }
     };
+  }
+
+  /// Returns the text that a client of the server receives, except that a boolean is a word.
+  private static String output(Object value, SqlType type, TypeContext session) {
+    return value instanceof Boolean ? value.toString() : Values.output(value, type, session);
   }
 
   /// As in PostgreSQL's driver, a `numeric` NaN or infinity is a `Double`.
