@@ -5,6 +5,7 @@ import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.TableFunction;
 import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -248,12 +249,20 @@ public final class Optimizer {
   private Candidate lateral(Rel.LoopJoin join, List<Scalar> filters, Goal goal) {
     Set<Var> rightColumns = Rels.columns(join.right());
     List<Scalar> after = new ArrayList<>(filters);
+    Rel inner = join.right();
+    if (join.type() == JoinType.INNER && inner instanceof Rel.Filter on) {
+      // A condition on the left rows may guard a function that would fail for the others.
+      List<Scalar> rest = new ArrayList<>(on.conditions());
+      Set<Var> own = Rels.columns(on.input());
+      after.addAll(Conditions.take(rest, f -> !Scalars.reads(f, own) && !Scalars.isVolatile(f)));
+      inner = Rels.filter(on.input(), rest);
+    }
     Candidate left =
         plan(
             join.left(),
             Conditions.take(after, f -> !Scalars.reads(f, rightColumns)),
             goal.within(Rels.columns(join.left())));
-    Candidate right = plan(join.right(), List.of(), Goal.NONE);
+    Candidate right = plan(inner, List.of(), Goal.NONE);
     return estimates.filter(
         joins.loop(join.type(), left, right, left.rows() * right.rows()), after);
   }
