@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.SchemaManagementProvider;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -24,6 +25,7 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
           "spring.quartz.jdbc.initialize-schema",
           "spring.session.jdbc.initialize-schema");
 
+  private static final String LOCATIONS = "spring.flyway.locations";
   private static final String JPA_ACTION =
       "spring.jpa.properties.jakarta.persistence.schema-generation.database.action";
 
@@ -52,6 +54,23 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
       }
     }
     environment.getPropertySources().addLast(new MapPropertySource("varveDefaults", defaults));
+    if (replaced
+        || url.startsWith("jdbc:varve:")
+        || isDefinedBy(beans, "dataSource", VarveAutoConfiguration.class.getName())) {
+      resolveVendor();
+    }
+  }
+
+  /// Spring Boot replaces `{vendor}` in Flyway's locations only for the URLs that it knows.
+  private void resolveVendor() {
+    List<String> locations =
+        Binder.get(environment).bind(LOCATIONS, Bindable.listOf(String.class)).orElse(null);
+    if (locations != null && !environment.containsProperty("spring.flyway.url")) {
+      String resolved = String.join(",", locations).replace("{vendor}", "postgresql");
+      environment
+          .getPropertySources()
+          .addFirst(new MapPropertySource("varveVendor", Map.of(LOCATIONS, resolved)));
+    }
   }
 
   /// Returns true only if the data source is certainly in memory, since `create-drop` deletes data.

@@ -99,7 +99,7 @@ class ReplacingH2Test {
       try (var context =
           start(
               "varve.directory=" + directory,
-              "spring.flyway.locations=classpath:library/migration",
+              "spring.flyway.locations=classpath:library/{vendor}",
               "spring.flyway.baseline-on-migrate=true",
               "spring.flyway.baseline-version=0",
               "spring.liquibase.change-log=classpath:library/changes.sql",
@@ -131,7 +131,7 @@ class ReplacingH2Test {
         NO_FLYWAY,
         NO_LIQUIBASE,
         "spring.datasource.url=jdbc:unknown:production",
-        "spring.sql.init.schema-locations=classpath:library/migration/V1__title.sql",
+        "spring.sql.init.schema-locations=classpath:library/postgresql/V1__title.sql",
         "spring.sql.init.data-locations=classpath:library/data.sql"
       })
   class JdbcSlice {
