@@ -26,7 +26,7 @@ public final class Tags {
       case Statement.Rollback _ -> "ROLLBACK";
       case Statement.Savepoint _ -> "SAVEPOINT";
       case Statement.Release _ -> "RELEASE";
-      case Statement.SetTransaction _, Statement.SetOption _ -> "SET";
+      case Statement.SetTransaction _, Statement.SetOption _, Statement.SetSnapshot _ -> "SET";
       case Statement.SetConstraints _ -> "SET CONSTRAINTS";
       case Statement.Reset _ -> "RESET";
       case Statement.Show _ -> "SHOW";

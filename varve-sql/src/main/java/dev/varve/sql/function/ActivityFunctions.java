@@ -35,6 +35,7 @@ final class ActivityFunctions {
 
   static void addTo(Builtins table) {
     table.add("pg_backend_pid() integer", a -> (long) self(a).pid(), STABLE);
+    table.add("pg_export_snapshot() text", a -> a.context().session().exportSnapshot(), VOLATILE);
     table.add("pg_cancel_backend(integer) boolean", a -> signal(a, Activity::cancel), VOLATILE);
     table.add(
         "pg_terminate_backend(integer, bigint?) boolean", ActivityFunctions::terminate, VOLATILE);

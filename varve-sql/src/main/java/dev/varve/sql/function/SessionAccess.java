@@ -19,6 +19,9 @@ public interface SessionAccess {
   /// Returns what the statement's transaction sends when it commits.
   Signals signals();
 
+  /// Offers the statement's snapshot to other transactions, and returns its identifier.
+  String exportSnapshot();
+
   /// Returns the large objects as the statement sees them.
   LargeObjects largeObjects();
 }

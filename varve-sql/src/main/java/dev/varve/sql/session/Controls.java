@@ -45,6 +45,7 @@ record Controls(Session session) {
       case Statement.Release release -> transactions.release(release.name().text());
       case Statement.SetTransaction set when set.session() -> settings().execute(set);
       case Statement.SetTransaction set -> set(set, "SET TRANSACTION");
+      case Statement.SetSnapshot set -> transactions.require().importSnapshot(set.id());
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
       case Statement.SetConstraints set -> setConstraints(set);
       case Statement.Reset reset -> set(reset, null);

@@ -45,6 +45,11 @@ public record LiveState(StatementContext context) implements SessionAccess {
   }
 
   @Override
+  public String exportSnapshot() {
+    return context.transaction.exportSnapshot();
+  }
+
+  @Override
   public LargeObjects largeObjects() {
     return new LargeObjectPages(context);
   }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot and the schema that describes it, shared by a transaction and its open results.
@@ -26,6 +27,10 @@ final class ReadView {
   private final SqlStore store;
   private final Snapshot snapshot;
   private int users = 1;
+
+  /// The number of open views of the snapshot, if there has been more than this one.
+  private @Nullable AtomicInteger sharers;
+
   private @Nullable Map<Space, SeriesView> series;
   private @Nullable EngineKind lastEngine;
   private @Nullable KeyspaceView lastView;
@@ -104,8 +109,19 @@ final class ReadView {
     return this;
   }
 
+  /// Returns a view of the same snapshot for another thread.
+  ReadView share() {
+    if (sharers == null) {
+      sharers = new AtomicInteger(1);
+    }
+    sharers.incrementAndGet();
+    ReadView other = new ReadView(store, schema, commit, snapshot);
+    other.sharers = sharers;
+    return other;
+  }
+
   void release() {
-    if (--users == 0) {
+    if (--users == 0 && (sharers == null || sharers.decrementAndGet() == 0)) {
       snapshot.close();
     }
   }

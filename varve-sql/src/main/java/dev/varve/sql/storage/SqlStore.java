@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlStore {
   private static final Space CATALOG = new Space(0, EngineKind.RBTREE);
 
+  final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   final Storage storage;
   private final Function<Schema, RowRules.Compiler> compiler;
   final LockWaits lockWaits = new LockWaits();

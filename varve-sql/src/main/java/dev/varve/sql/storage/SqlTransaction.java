@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Isolation;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
@@ -84,6 +86,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private @Nullable Signals signals;
   private Channels.@Nullable Ticket ticket;
   private @Nullable List<LargeObjects.@Nullable Descriptor> descriptors;
+  private List<String> exports = List.of();
   private boolean ended;
   private boolean submitted;
   private boolean retentionDue;
@@ -209,6 +212,35 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       view = fresh;
     }
     return view;
+  }
+
+  /// Offers the running statement's snapshot to other transactions until this one ends.
+  String exportSnapshot() {
+    requireOpen();
+    if (exports.size() == ExportedSnapshots.PER_TRANSACTION_MAX) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a transaction can export at most " + exports.size() + " snapshots");
+    }
+    exports = new ArrayList<>(exports);
+    exports.add(store.exportedSnapshots.add(requireNonNull(view)));
+    return exports.getLast();
+  }
+
+  /// Makes this transaction read a snapshot that another has exported.
+  public void importSnapshot(String id) {
+    if (isStarted() || view != null) {
+      throw new SqlException(
+          SqlState.ACTIVE_SQL_TRANSACTION, "SET TRANSACTION SNAPSHOT must come before any query");
+    }
+    if (!hasFixedSnapshot() || !readOnly) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a transaction that imports a snapshot must be READ ONLY, and REPEATABLE READ or"
+              + " SERIALIZABLE");
+    }
+    view = store.exportedSnapshots.open(id);
+    nextStatement();
   }
 
   int nextStatement() {
@@ -478,6 +510,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     ended = true;
     if (interrupts.changing == this) {
       interrupts.changing = null;
+    }
+    if (!exports.isEmpty()) {
+      exports.forEach(store.exportedSnapshots::remove);
     }
     store.forget(obsolete);
     if (isWriter()) {

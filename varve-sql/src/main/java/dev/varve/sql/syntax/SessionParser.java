@@ -99,7 +99,10 @@ record SessionParser(Tokens in) {
       in.accept("session");
     }
     if (in.accept("transaction", "snapshot")) {
-      throw in.unsupported("SET TRANSACTION SNAPSHOT");
+      if (in.peek().kind() != Token.Kind.STRING) {
+        throw in.expected("the identifier of a snapshot");
+      }
+      return new Statement.SetSnapshot(in.next().text());
     }
     if (in.accept("transaction")) {
       return new Statement.SetTransaction(modes(""), false);

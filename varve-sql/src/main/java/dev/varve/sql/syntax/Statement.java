@@ -135,6 +135,9 @@ public sealed interface Statement
   /// `SET TRANSACTION`, or `SET SESSION CHARACTERISTICS AS TRANSACTION`.
   record SetTransaction(List<Mode> modes, boolean session) implements Control {}
 
+  /// `SET TRANSACTION SNAPSHOT`.
+  record SetSnapshot(String id) implements Control {}
+
   /// `COMMIT [AND CHAIN]` or `END`.
   record Commit(boolean chain) implements Control {}
 

@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
@@ -96,7 +97,14 @@ final class Coercion {
   }
 
   /// Evaluates `CAST`.
-  Scalar castExplicitly(Scalar value, SqlType type) {
+  Scalar castExplicitly(Scalar value, SqlType target) {
+    // A cast among text types keeps the collation.
+    SqlType type =
+        value.type().definition() instanceof CollatedType text
+                && target.kind() == SqlType.Kind.TEXT
+                && target.domain() == null
+            ? text.collation().apply(target)
+            : target;
     if (!Casts.canCast(value.type(), type)) {
       throw new SqlException(
           SqlState.CANNOT_COERCE, "cannot cast type " + value.type() + " to " + type);

@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.deparse;
 
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.deparse.Term.Form;
@@ -7,6 +8,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
@@ -79,6 +81,7 @@ record CallWriter(ExprWriter exprs) {
       case "grouping" -> {
         return keyword(name, Term.list(arguments), type);
       }
+      case "setweight" -> arguments.set(1, types().adopt(arguments.get(1), NameType.BYTE));
       case "nextval", "currval", "setval" -> {
         if (call.arguments().getFirst() instanceof Expr.Literal(String _, int _)) {
           arguments.set(
@@ -90,7 +93,11 @@ record CallWriter(ExprWriter exprs) {
       default -> {}
     }
     BoundFunction function = function(call, arguments);
-    List<Term> converted = function == null ? arguments : arguments(arguments, function);
+    // Varve's JSON functions also take text, which PostgreSQL's do not.
+    boolean document =
+        name.startsWith("json") && !arguments.isEmpty() && arguments.getFirst().isUntyped();
+    List<Term> converted =
+        function == null || document ? arguments : arguments(arguments, function);
     String special = special(call, word, converted);
     if (special != null) {
       return new Term(special, type, Form.CALL);
@@ -104,8 +111,10 @@ record CallWriter(ExprWriter exprs) {
     }
     String order = keys.toString();
     boolean within = !order.isEmpty() && ORDERED_SETS.contains(name);
+    ExtensionKind overload = name.matches("sum|avg") ? ExtensionKind.of(type) : null;
     return new Term(
-        name(call)
+        Conversions.prefix(types().schema(), overload)
+            + name(call)
             + (call.distinct() ? "(DISTINCT " : "(")
             + Term.list(converted)
             + (order.isEmpty() ? "" : (within ? ") WITHIN GROUP (" : " ") + order)
@@ -156,10 +165,22 @@ record CallWriter(ExprWriter exprs) {
           any && !shared
               ? argument
               : any || parameter.definition() instanceof PseudoType
-                  ? types().adopt(argument, resolved)
+                  ? types().adopt(argument, like(arguments, resolved))
                   : types().argument(argument, resolved));
     }
     return converted;
+  }
+
+  /// A polymorphic function of `varchar` values takes `varchar`, which the binder calls `text`.
+  private static SqlType like(List<Term> arguments, SqlType resolved) {
+    for (Term argument : arguments) {
+      SqlType own = Conversions.plain(argument.type());
+      SqlType element = own.isArray() ? own.element() : own;
+      if (element.equals(SqlType.VARCHAR) && own.array().isSame(resolved.array())) {
+        return resolved.isArray() ? element.array() : element;
+      }
+    }
+    return resolved;
   }
 
   /// Writes a call that was written with keywords in that way again, or returns null.

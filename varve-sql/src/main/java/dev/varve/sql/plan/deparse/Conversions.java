@@ -50,6 +50,9 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   /// Returns an operator, with the schema of its extension if needed.
   String operator(String symbol, SqlType left, SqlType right) {
     ExtensionKind owner = left.isSame(right) || left.isString() ? ExtensionKind.of(left) : null;
+    if (symbol.matches("<[~%]>")) {
+      owner = ExtensionKind.VECTOR;
+    }
     if (owner == null && left.isString() && right.isString() && symbol.matches("<*%>*|<+->+")) {
       owner = ExtensionKind.PG_TRGM;
     }
@@ -57,7 +60,8 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     return prefix.isEmpty() ? symbol : "OPERATOR(" + prefix + symbol + ")";
   }
 
-  private static String prefix(Schema schema, @Nullable ExtensionKind owner) {
+  /// Returns the schema of an extension and a dot, unless the search path has that schema.
+  static String prefix(Schema schema, @Nullable ExtensionKind owner) {
     Namespace home = owner == null ? Namespace.PG_CATALOG : owner.home(schema);
     return schema.searchedSchemas(true).contains(home) ? "" : Spelling.name(home.name()) + ".";
   }
@@ -135,7 +139,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
   }
 
   private static boolean same(SqlType a, SqlType b) {
-    return a.isSame(b) && PgType.of(a).oid() == PgType.of(b).oid();
+    return (a.isSame(b) || a.isString()) && PgType.of(a).oid() == PgType.of(b).oid();
   }
 
   /// Converts an argument to its parameter. Integers keep their width, since Varve's functions take
@@ -146,7 +150,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
       return adopt(term, parameter.isInteger() ? SqlType.INTEGER : parameter);
     }
     boolean converts =
-        (own.isString() && parameter.kind() == Kind.TEXT)
+        (own.isString() && !own.isSame(NameType.BYTE) && parameter.kind() == Kind.TEXT)
             || (own.isNumeric()
                 && parameter.isNumeric()
                 && parameter.kind().compareTo(own.kind()) > 0
@@ -169,7 +173,7 @@ record Conversions(Schema schema, TypeContext session, Layout layout) {
     }
     if (own.isString()
         && partner.isString()
-        && (ExtensionKind.of(own) == null || !own.isSame(partner))) {
+        && (ExtensionKind.of(own.base()) == null || !own.isSame(partner))) {
       boolean padded =
           (own.isSame(CharType.CHAR) || partner.isSame(CharType.CHAR))
               && !same(own, SqlType.TEXT)

@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.deparse;
 
+
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
