@@ -76,7 +76,7 @@ public final class Implication {
     List<Scalar> args = swap ? apply.args().reversed() : apply.args();
     List<Scalar.Constant> values = new ArrayList<>();
     for (Scalar value : args.subList(1, args.size())) {
-      if (!(value instanceof Scalar.Constant constant)
+      if (!(unwidened(value) instanceof Scalar.Constant constant)
           || constant.value() == null
           || !isExact(constant.type(), args.getFirst().type())) {
         return null;
@@ -87,6 +87,12 @@ public final class Implication {
         args.getFirst(),
         apply.is(Op.IN) ? Op.EQ : swap ? apply.op().mirrored() : apply.op(),
         values);
+  }
+
+  /// A dump writes the integers that it compares with wider columns as `(0)::numeric`.
+  private static Scalar unwidened(Scalar value) {
+    boolean widens = value.type().equals(SqlType.DECIMAL) || value.type().equals(SqlType.BIGINT);
+    return widens && value.is(Op.CAST) && value.arg(0).type().isInteger() ? value.arg(0) : value;
   }
 
   /// Returns whether the two compare without rounding or another conversion.

@@ -85,6 +85,7 @@ public final class Scalars {
     SqlType type = value.type();
     boolean alike =
         (type.isInteger() && other.isInteger())
+            || (type.kind() == SqlType.Kind.TEXT && type.isSame(other))
             || (type.isSame(other)
                 && type.layout() == other.layout()
                 && type.scale() == other.scale());

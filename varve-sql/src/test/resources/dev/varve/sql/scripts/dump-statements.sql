@@ -25,3 +25,17 @@ ALTER PROCEDURAL LANGUAGE plpgsql OWNER TO postgres => @varve ok
 CREATE LANGUAGE plperl => @varve error 0A000
 CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION f() => @varve error 0A000
 ALTER INDEX i ATTACH PARTITION j => @varve error 0A000
+## indexes in a dump's spelling match the application's
+CREATE TABLE u (email varchar(50), status varchar(10), n bigint, k numeric) => ok
+CREATE UNIQUE INDEX ON u (lower((email)::text)) => ok
+CREATE UNIQUE INDEX ON u (n) WHERE ((status)::text = ANY ((ARRAY['a'::character varying, 'b'::character varying])::text[])) => ok
+CREATE UNIQUE INDEX ON u (k) WHERE ((k > (0)::numeric) AND ((status)::text <> ALL (ARRAY[('x'::character varying)::text, ('y'::character varying)::text]))) => ok
+INSERT INTO u VALUES ('Ann', 'a', 1, 1) => ok 1
+INSERT INTO u VALUES ('ANN') ON CONFLICT (lower(email)) DO NOTHING => ok
+INSERT INTO u VALUES ('b', 'b', 1) ON CONFLICT (n) WHERE status IN ('a', 'b') DO NOTHING => ok
+INSERT INTO u VALUES ('c', 'c', 2, 1) ON CONFLICT (k) WHERE k > 0 AND status NOT IN ('x', 'y') DO NOTHING => ok
+SELECT 1 = ANY (ARRAY[2, NULL]), 1 <> ALL (ARRAY[2, 3]), NULL::int = ANY (ARRAY[1]), pg_typeof(email::text) FROM u => NULL|t|NULL|text
+## a cast to text keeps the collation
+CREATE TABLE u (name varchar(9) COLLATE "und-x-icu") => ok
+INSERT INTO u VALUES ('a') => ok 1
+SELECT (name)::text < 'B'::text FROM u => t

@@ -176,6 +176,7 @@ final class Coercion {
       return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
     }
     List<Scalar> result = new ArrayList<>(values);
+    result.replaceAll(TextOperands::unlabelled);
     for (Scalar value : values) {
       if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {
         result.replaceAll(other -> other.type().isInteger() ? cast(other, value.type()) : other);

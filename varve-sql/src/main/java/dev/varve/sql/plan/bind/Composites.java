@@ -9,6 +9,7 @@ import dev.varve.sql.function.ArrayAccess;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
@@ -220,6 +221,14 @@ record Composites(Binder binder, Scope scope) {
         ACCEPTS_NULL);
   }
 
+  private static boolean isListOfConstants(Scalar array) {
+    return array instanceof Scalar.Call call
+        && call.name().equals("ARRAY")
+        && !call.args().isEmpty()
+        && call.args().stream()
+            .allMatch(each -> each instanceof Scalar.Constant && !each.type().isArray());
+  }
+
   /// Binds `value operator ANY (array)`, or the same with `ALL`.
   private Scalar quantified(boolean all, String operator, Expr left, Expr right) {
     Scalar value = exprs().bind(left);
@@ -232,6 +241,15 @@ record Composites(Binder binder, Scope scope) {
     }
     SqlType element = array.type().element().unconstrained();
     value = binder.types.adopt(value, element);
+    if (operator.equals(all ? "<>" : "=")
+        && isListOfConstants(array)
+        && value.type().isSame(element)) {
+      // This is how a dump spells IN, and a partial index must match either spelling.
+      List<Scalar> values =
+          binder.types.comparable(Rels.concat(List.of(value), array.args()), "ANY");
+      Scalar in = new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN);
+      return all ? Scalars.not(in) : in;
+    }
     Scalar test =
         exprs()
             .operator(

@@ -257,7 +257,10 @@ final class ExprBinder {
     boolean bytes = operands.getFirst().type().kind() == SqlType.Kind.BYTES;
     Scalar[] texts = {BACKSLASH, BACKSLASH, BACKSLASH};
     for (int i = 0; i < operands.size(); i++) {
-      Scalar operand = bytes ? types.adopt(operands.get(i), SqlType.BYTES) : operands.get(i);
+      Scalar operand =
+          bytes
+              ? types.adopt(operands.get(i), SqlType.BYTES)
+              : TextOperands.unlabelled(operands.get(i));
       texts[i] =
           types.require(
               bytes || i == 0 ? TextOperands.forLike(operand) : operand,
@@ -431,7 +434,10 @@ final class ExprBinder {
     binder.needsTransaction |=
         function.overload().traits().contains(ScalarFunction.Trait.TRANSACTIONAL);
     for (int i = 0; i < args.size(); i++) {
-      args.set(i, types.adopt(args.get(i), function.parameterTypes().get(i)));
+      SqlType parameter = function.parameterTypes().get(i);
+      boolean text = parameter.equals(SqlType.TEXT);
+      args.set(
+          i, types.adopt(text ? TextOperands.unlabelled(args.get(i)) : args.get(i), parameter));
     }
     return SetReturning.lift(new Scalar.Call(name, function, args), scope);
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CitextType;
@@ -18,6 +19,19 @@ import java.util.List;
 /// The rules for operands of JSON and text types that overloads and casts cannot express.
 final class TextOperands {
   private TextOperands() {}
+
+  /// Removes a cast from `varchar` to `text`, which changes no value. Dumps have one around every
+  /// such column, and it would keep an index from matching the application's queries.
+  static Scalar unlabelled(Scalar value) {
+    return value.is(Op.CAST)
+            && value.type().equals(value.type().unconstrained())
+            && (value.type().kind() == SqlType.Kind.TEXT
+                || value.type().definition() instanceof CollatedType)
+            && value.arg(0).type().isSame(value.type())
+            && !Coercion.isUntyped(value.arg(0))
+        ? value.arg(0)
+        : value;
+  }
 
   static boolean isJson(Scalar value) {
     return value.type().isJson();
