@@ -1,8 +1,11 @@
 package dev.varve.cli.sql;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Table;
 import dev.varve.cli.sql.Display.Expanded;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -18,6 +21,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the backslash commands of the shell and of scripts. Each takes the rest of its line.
@@ -84,8 +89,9 @@ final class ShellCommands {
       case "\\unset" -> variable(new String[] {argument, "off"});
       case "\\restrict" -> restrict(argument);
       case "\\c", "\\connect" -> {
-        // Every name means the only database, so all that remains is to start afresh.
-        return runner.run(runner.inTransaction() ? "ROLLBACK; DISCARD ALL" : "DISCARD ALL", number);
+        String database = databaseName(argument);
+        String sql = database.matches("-?") ? "DISCARD ALL" : "USE " + Parser.quote(database);
+        return runner.run(runner.inTransaction() ? "ROLLBACK; " + sql : sql, number);
       }
       case "\\encoding" -> {
         if (!argument.matches("(?i)'?(utf-?8|sql_ascii)'?")) {
@@ -98,6 +104,19 @@ final class ShellCommands {
       default -> throw new SqlException(SqlState.SYNTAX_ERROR, "unknown command; \\? lists them");
     }
     return null;
+  }
+
+  /// Reads the database of `\connect`, which a dump may write as a connection string.
+  private static String databaseName(String argument) {
+    Matcher name =
+        Pattern.compile(
+                "(?:-reuse-previous=\\S+\\s+)?(?:\"?dbname=)?(?:'((?:\\\\.|[^'])*+)'|\"([^\"]*)\"|([^\\s\";]*))")
+            .matcher(argument);
+    return !name.lookingAt()
+        ? ""
+        : name.group(1) != null
+            ? name.group(1).replaceAll("\\\\(.)", "$1")
+            : requireNonNullElse(name.group(2), name.group(3));
   }
 
   private void restrict(String key) {

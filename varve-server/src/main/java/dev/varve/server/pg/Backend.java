@@ -351,6 +351,10 @@ final class Backend {
     Statement statement = command.target().statement();
     long count = 0;
     switch (statement) {
+      // A pool would pass the connection on as one to its first database.
+      case Statement.Use _ ->
+          throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED, "USE is not available here; connect to the database");
       case Statement.Copy copy -> {
         client.beginImplicit();
         count =

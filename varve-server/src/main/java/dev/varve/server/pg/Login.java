@@ -135,7 +135,12 @@ final class Login {
     }
   }
 
-  /// Applies the remaining parameters. Any database name selects the only database.
+  /// Returns the name of the database, which by default is the user's.
+  String database() {
+    return parameters.getOrDefault("database", parameters.getOrDefault("user", ""));
+  }
+
+  /// Applies the remaining parameters.
   void configure(Settings settings) {
     parameters.forEach(
         (name, value) -> {

@@ -210,7 +210,7 @@ final class PgConnection {
             () -> stop(opened.brokenReason()));
         activity.cipher(secured == null ? null : secured.getSession().getCipherSuite());
         login.configure(opened.settings());
-        opened.open();
+        opened.open(login.database());
         in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
         out.guard(
             () -> confirm(opened),

@@ -64,6 +64,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   private volatile Cancellation cancellation = new Cancellation(0);
   private volatile boolean aborted;
   private boolean administrator;
+  private String database = Parser.DATABASE;
 
   /// Whether a statement has read since the leadership was last confirmed.
   private boolean unconfirmed;
@@ -87,8 +88,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         SettingTable.IS_SUPERUSER, () -> principal.role() == Principal.Role.ADMINISTRATOR);
   }
 
-  /// Opens the session if this node leads, so that a login fails if the user may not connect.
-  public void open() {
+  /// Selects a database, and opens the session if this node leads, so that a login fails if the
+  /// user may not connect.
+  public void open(String name) {
+    database = name;
     if (isLeader() && principal.role() != Principal.Role.NONE) {
       var _ = session();
     }
@@ -145,7 +148,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     if (session == null) {
       SqlService.Tables opened = service.tables();
       administrator = principal.role() == Principal.Role.ADMINISTRATOR;
-      session = opened.database().session(settings, this, activity);
+      session = opened.database().session(settings, database, this, activity);
       tables = opened;
     }
     return session;

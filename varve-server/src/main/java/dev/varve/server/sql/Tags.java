@@ -34,6 +34,7 @@ public final class Tags {
       case Statement.Deallocate deallocate ->
           deallocate.name() == null ? "DEALLOCATE ALL" : "DEALLOCATE";
       case Statement.Discard discard -> "DISCARD " + discard.what().toUpperCase(Locale.ROOT);
+      case Statement.Use _ -> "USE";
       case Statement.Listen _ -> "LISTEN";
       case Statement.Unlisten _ -> "UNLISTEN";
       case Statement.Notify _ -> "NOTIFY";

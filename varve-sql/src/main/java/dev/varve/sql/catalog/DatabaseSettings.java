@@ -3,49 +3,117 @@ package dev.varve.sql.catalog;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The settings that `ALTER DATABASE` gives to new sessions.
+/// A database: a set of schemas that only its own sessions see. Roles belong to all databases.
 ///
-/// @param values by the setting's name
+/// A store starts with the *main* database, which any name selects that no other one has or had.
+///
+/// @param values the settings that `ALTER DATABASE` gives to new sessions, by name
 /// @param keepsUtc whether sessions start in UTC whatever their client's zone is. That holds for a
 ///   database of a release without time zones, whose `timestamp` values are in UTC, until its owner
 ///   sets or resets the zone.
-public record DatabaseSettings(Map<String, String> values, boolean keepsUtc) implements Definition {
-  /// The id of the only such entry.
+/// @param formerNames in the main database, the latest names that others have given up
+public record DatabaseSettings(
+    int id, String name, Map<String, String> values, boolean keepsUtc, List<String> formerNames)
+    implements Definition {
+  /// The id of the main database, whose entry may be missing.
   public static final int ID = -4;
 
-  /// The settings of a database without that entry.
-  public static final DatabaseSettings NONE = new DatabaseSettings(Map.of(), false);
+  /// The main database without that entry.
+  public static final DatabaseSettings NONE = new DatabaseSettings(ID, Parser.DATABASE);
 
-  /// The settings of a database that an earlier release created.
-  public static final DatabaseSettings RELEASED = new DatabaseSettings(Map.of(), true);
+  /// The main database of a store that an earlier release created.
+  public static final DatabaseSettings RELEASED = NONE.with(Map.of(), true);
 
-  /// Returns the settings in a catalog.
-  public static DatabaseSettings of(Catalog catalog) {
-    Entry entry = catalog.find(ID);
-    return entry == null ? NONE : (DatabaseSettings) entry.definition();
+  private static final int FORMER_NAMES_MAX = 1000;
+
+  /// Creates a database without settings.
+  public DatabaseSettings(int id, String name) {
+    this(id, name, Map.of(), false, List.of());
   }
 
-  /// Returns the entry of the database, which has its owner and privileges.
-  public static Entry entry(Catalog catalog) {
-    return requireNonNullElse(catalog.find(ID), NONE.entry());
+  static Catalog.Key key(String name) {
+    return new Catalog.Key(Namespace.ROOT, true, "\0database " + name);
   }
 
-  /// Returns the catalog entry.
+  /// Returns the definition in a database's entry.
+  public static DatabaseSettings of(Entry entry) {
+    return (DatabaseSettings) entry.definition();
+  }
+
+  /// Returns the entry of a database, which has its owner and privileges, or throws.
+  public static Entry entry(Catalog catalog, int id) {
+    Entry entry = catalog.find(id);
+    if (entry == null && id != ID) {
+      throw new SqlException(SqlState.INVALID_CATALOG_NAME, "the session's database was dropped");
+    }
+    return entry != null ? entry : NONE.entry();
+  }
+
+  /// Returns the database that `CREATE DATABASE` has given this name, or null.
+  public static @Nullable Entry created(Catalog catalog, String name) {
+    return name.equals(Parser.DATABASE) ? null : catalog.find(key(name));
+  }
+
+  /// Returns the database that a name selects, or throws.
+  public static Entry selected(Catalog catalog, String name) {
+    Entry entry = created(catalog, name);
+    if (entry == null && of(entry(catalog, ID)).formerNames.contains(name)) {
+      throw missing(name);
+    }
+    return entry != null ? entry : entry(catalog, ID);
+  }
+
+  /// Returns the error for a name that no database has.
+  public static SqlException missing(String name) {
+    return new SqlException(
+        SqlState.INVALID_CATALOG_NAME, "database " + Names.quote(name) + " does not exist");
+  }
+
+  /// Returns all databases.
+  public static List<Entry> all(Catalog catalog) {
+    return Stream.concat(
+            Stream.of(entry(catalog, ID)),
+            catalog.entries().stream()
+                .filter(entry -> entry.kind() == EntryKind.DATABASE && entry.id() != ID))
+        .toList();
+  }
+
+  /// Returns a copy with other settings.
+  public DatabaseSettings with(Map<String, String> changed, boolean utc) {
+    return new DatabaseSettings(id, name, changed, utc, formerNames);
+  }
+
+  /// Returns a copy with another name.
+  public DatabaseSettings named(String newName) {
+    return new DatabaseSettings(id, newName, values, keepsUtc, formerNames);
+  }
+
+  /// Returns a copy that a name no longer selects.
+  public DatabaseSettings withFormerName(String former) {
+    List<String> names = new ArrayList<>(formerNames);
+    names.remove(former);
+    names.add(former);
+    return new DatabaseSettings(
+        id,
+        name,
+        values,
+        keepsUtc,
+        names.subList(Math.max(0, names.size() - FORMER_NAMES_MAX), names.size()));
+  }
+
+  /// Returns a new entry for the database.
   public Entry entry() {
     return new Entry(this, Namespace.ROOT);
-  }
-
-  @Override
-  public int id() {
-    return ID;
-  }
-
-  @Override
-  public String name() {
-    return Parser.DATABASE;
   }
 
   @Override
@@ -56,13 +124,32 @@ public record DatabaseSettings(Map<String, String> values, boolean keepsUtc) imp
   void write(TaggedRecord.Writer out) {
     out.records(
             1, values.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()))
-        .flag(2, keepsUtc);
+        .flag(2, keepsUtc)
+        .number(3, storedId(id))
+        .text(4, id == ID ? null : name)
+        .texts(5, formerNames);
   }
 
   static DatabaseSettings read(TaggedRecord.Reader in) {
     Map<String, String> values = new TreeMap<>();
     in.records(1, each -> Map.entry(each.text(1), each.text(2)))
         .forEach(each -> values.put(each.getKey(), each.getValue()));
-    return new DatabaseSettings(values, in.flag(2));
+    return new DatabaseSettings(
+        readId(in, 3),
+        requireNonNullElse(in.optionalText(4), Parser.DATABASE),
+        values,
+        in.flag(2),
+        in.texts(5));
+  }
+
+  /// Reads a database's id, which is absent for the main one.
+  static int readId(TaggedRecord.Reader in, int tag) {
+    int id = in.integer(tag);
+    return id == 0 ? ID : id;
+  }
+
+  /// Returns the number that [#readId] reads.
+  static int storedId(int id) {
+    return id == ID ? 0 : id;
   }
 }

@@ -103,14 +103,20 @@ public record Entry(
     if (kind() == EntryKind.ROLE) {
       names.add(Role.key(name()));
     }
-    if (kind().isRelation() || kind() == EntryKind.SCHEMA) {
+    if (kind() == EntryKind.DATABASE) {
+      names.add(DatabaseSettings.key(name()));
+    }
+    if (definition instanceof Namespace schema) {
+      names.add(Namespace.key(schema.database(), name()));
+    }
+    if (kind().isRelation()) {
       names.add(new Catalog.Key(namespace, false, name()));
     }
     if (kind() == EntryKind.COLLATION) {
       names.add(UserCollation.key(namespace, name()));
     }
     if (kind() == EntryKind.EXTENSION) {
-      names.add(InstalledExtension.key(name()));
+      names.add(InstalledExtension.key(((InstalledExtension) definition).database(), name()));
     }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));

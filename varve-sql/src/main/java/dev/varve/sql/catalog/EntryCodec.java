@@ -106,8 +106,14 @@ public final class EntryCodec {
       case Sequence sequence -> sequence.write(out);
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
-      case InstalledExtension extension -> out.number(1, extension.id()).text(2, extension.name());
-      case Namespace namespace -> out.number(1, namespace.id()).text(2, namespace.name());
+      case InstalledExtension extension ->
+          out.number(1, extension.id())
+              .text(2, extension.name())
+              .number(3, DatabaseSettings.storedId(extension.database()));
+      case Namespace namespace ->
+          out.number(1, namespace.id())
+              .text(2, namespace.name())
+              .number(3, DatabaseSettings.storedId(namespace.database()));
       case View view ->
           out.number(1, view.id())
               .text(2, view.name())
@@ -150,8 +156,9 @@ public final class EntryCodec {
       case ROLE -> Role.read(in);
       case SEQUENCE -> Sequence.read(in);
       case COLLATION -> new UserCollation(in.record(1, UserCollation::read), in.text(2));
-      case EXTENSION -> new InstalledExtension(in.integer(1), in.text(2));
-      case SCHEMA -> new Namespace(in.integer(1), in.text(2));
+      case EXTENSION ->
+          new InstalledExtension(in.integer(1), in.text(2), DatabaseSettings.readId(in, 3));
+      case SCHEMA -> new Namespace(in.integer(1), in.text(2), DatabaseSettings.readId(in, 3));
       case VIEW ->
           new View(
               in.integer(1),
@@ -240,8 +247,8 @@ public final class EntryCodec {
     return constants;
   }
 
-  private static <V> Map<String, V> map(List<Map.Entry<String, V>> pairs) {
-    Map<String, V> map = new TreeMap<>();
+  static <K extends Comparable<K>, V> Map<K, V> map(List<Map.Entry<K, V>> pairs) {
+    Map<K, V> map = new TreeMap<>();
     pairs.forEach(pair -> map.put(pair.getKey(), pair.getValue()));
     return map;
   }

@@ -79,7 +79,7 @@ public enum ExtensionKind {
   /// installed, and otherwise `pg_catalog`.
   public static Namespace schemaOf(Schema schema, SqlType type) {
     ExtensionKind kind = of(type);
-    Entry entry = kind == null ? null : kind.find(schema.catalog());
+    Entry entry = kind == null ? null : kind.find(schema);
     return entry == null ? Namespace.PG_CATALOG : schema.namespace(entry);
   }
 
@@ -99,14 +99,14 @@ public enum ExtensionKind {
   }
 
   /// Returns the entry that records the installation, or null.
-  public @Nullable Entry find(Catalog catalog) {
-    return catalog.find(InstalledExtension.key(sqlName));
+  public @Nullable Entry find(Schema schema) {
+    return schema.catalog().find(InstalledExtension.key(schema.path().database(), sqlName));
   }
 
   /// Returns the schema of the extension's objects, which is `public` unless it is installed in
   /// another one.
   public Namespace home(Schema schema) {
-    Entry entry = find(schema.catalog());
+    Entry entry = find(schema);
     if (entry != null) {
       return schema.namespace(entry);
     }

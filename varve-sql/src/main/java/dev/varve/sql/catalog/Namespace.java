@@ -3,7 +3,9 @@ package dev.varve.sql.catalog;
 import java.util.List;
 
 /// What SQL calls a schema: a named group of entries.
-public record Namespace(int id, String name) implements Definition {
+///
+/// @param database the id of its database
+public record Namespace(int id, String name, int database) implements Definition {
   /// The id that stands for the parent of all schemas.
   public static final int ROOT = 0;
 
@@ -24,9 +26,18 @@ public record Namespace(int id, String name) implements Definition {
 
   private static final String TEMPORARY_PREFIX = TEMPORARY + "_";
 
+  private Namespace(int id, String name) {
+    this(id, name, DatabaseSettings.ID);
+  }
+
+  /// Returns the key under which the catalog finds a database's schema.
+  public static Catalog.Key key(int database, String name) {
+    return new Catalog.Key(database, false, name);
+  }
+
   /// Returns the schema for one session's temporary objects.
-  public static Namespace temporary(int id) {
-    return new Namespace(id, TEMPORARY_PREFIX + id);
+  public static Namespace temporary(int id, int database) {
+    return new Namespace(id, TEMPORARY_PREFIX + id, database);
   }
 
   /// Returns whether the schema belongs to a session.
@@ -37,6 +48,11 @@ public record Namespace(int id, String name) implements Definition {
   /// Returns whether the schema is built in and cannot change.
   public boolean isSystem() {
     return id < PUBLIC.id;
+  }
+
+  @Override
+  public List<Dependency> dependencies() {
+    return database == DatabaseSettings.ID ? List.of() : List.of(Dependency.on(database));
   }
 
   @Override

@@ -11,8 +11,8 @@ public final class Oids {
   /// The least identifier of a user's object.
   public static final long FIRST = 16_384;
 
-  /// The identifier of the only database.
-  public static final long DATABASE = 1;
+  /// The identifier of the main database.
+  private static final long DATABASE = 1;
 
   /// The identifiers of each id: the entry, an index, a type and its array type.
   private static final int STRIDE = 4;
@@ -33,6 +33,9 @@ public final class Oids {
 
   /// Returns the identifier of a schema, a relation or another entry that is not a type.
   public static long of(int id) {
+    if (id == DatabaseSettings.ID) {
+      return DATABASE;
+    }
     if (id == Namespace.PUBLIC.id()) {
       return PUBLIC;
     }

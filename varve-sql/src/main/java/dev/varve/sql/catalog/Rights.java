@@ -249,25 +249,25 @@ public record Rights(Catalog catalog, Caller caller) {
   }
 
   /// Returns the owner and privileges of an object that the caller creates in a schema.
-  public Grants forNew(Securable kind, int namespace) {
-    return forNew(caller.user(), kind, namespace).withOwner(owner(caller.user()));
+  public Grants forNew(Securable kind, int database, int namespace) {
+    return forNew(caller.user(), kind, database, namespace).withOwner(owner(caller.user()));
   }
 
   /// Returns the owner and privileges of a new object that belongs to an entry.
-  public Grants forPartOf(Entry whole, Securable kind) {
+  public Grants forPartOf(Entry whole, Securable kind, int database) {
     String owner = whole.grants().owner();
-    return forNew(requireNonNullElse(owner, caller.user()), kind, whole.namespace())
+    return forNew(requireNonNullElse(owner, caller.user()), kind, database, whole.namespace())
         .withOwner(owner);
   }
 
-  private Grants forNew(String creator, Securable kind, int namespace) {
+  private Grants forNew(String creator, Securable kind, int database, int namespace) {
     Role role = external(creator);
     if (role.defaults().isEmpty()) {
       return Grants.NONE;
     }
-    Acl list = role.defaults(Namespace.ROOT, kind);
+    Acl list = role.defaults(database, Namespace.ROOT, kind);
     if (namespace != Namespace.ROOT) {
-      for (Acl.Item item : role.defaults(namespace, kind).items()) {
+      for (Acl.Item item : role.defaults(database, namespace, kind).items()) {
         list = list.plus(item);
       }
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id 0 if the role has no entry
 /// @param memberships the roles of which this one is a member
-/// @param settings the values with which its sessions start, by the setting's name
+/// @param settings the values with which its sessions start, by the database's id and the setting's
+///   name
 /// @param defaults the privileges on the objects that it will create
 public record Role(
     int id,
@@ -28,7 +29,7 @@ public record Role(
     Set<Attribute> attributes,
     Login login,
     List<Membership> memberships,
-    Map<String, String> settings,
+    Map<Integer, Map<String, String>> settings,
     List<Defaults> defaults)
     implements Definition {
 
@@ -38,6 +39,9 @@ public record Role(
 
   /// The object identifier of [#DEFAULT].
   public static final long DEFAULT_OID = 10;
+
+  /// Stands for all databases among the settings.
+  public static final int ALL_DATABASES = 0;
 
   /// The built-in groups, with PostgreSQL's identifiers.
   public static final Map<String, Long> PREDEFINED =
@@ -82,8 +86,25 @@ public record Role(
   /// The result of `ALTER DEFAULT PRIVILEGES`.
   ///
   /// @param namespace the schema whose objects also get `acl`, or [Namespace#ROOT] if it replaces
-  ///   the initial list everywhere
-  public record Defaults(int namespace, Securable kind, Acl acl) {}
+  ///   the initial list in the whole database
+  public record Defaults(int database, int namespace, Securable kind, Acl acl) {
+    /// Returns whether these are the defaults for a place and a class of objects.
+    public boolean isFor(int inDatabase, int inNamespace, Securable ofKind) {
+      return database == inDatabase && namespace == inNamespace && kind == ofKind;
+    }
+
+    /// Returns whether the database and the schema still exist.
+    public boolean existsIn(Catalog catalog) {
+      return namespace != Namespace.ROOT
+          ? catalog.find(namespace) != null
+          : database == DatabaseSettings.ID || catalog.find(database) != null;
+    }
+
+    /// Returns a copy with another list.
+    public Defaults with(Acl list) {
+      return new Defaults(database, namespace, kind, list);
+    }
+  }
 
   /// Creates a role without memberships or settings.
   public Role(int id, String name, Set<Attribute> attributes) {
@@ -145,9 +166,16 @@ public record Role(
     return new Role(id, name, attributes, login, value, settings, defaults);
   }
 
-  /// Returns a copy with other settings.
-  public Role withSettings(Map<String, String> value) {
-    return new Role(id, name, attributes, login, memberships, value, defaults);
+  /// Returns the settings for one database, or for [#ALL_DATABASES].
+  public Map<String, String> settingsIn(int database) {
+    return settings.getOrDefault(database, Map.of());
+  }
+
+  /// Returns a copy with other settings for one database, or for [#ALL_DATABASES].
+  public Role withSettings(int database, Map<String, String> value) {
+    Map<Integer, Map<String, String>> changed = new TreeMap<>(settings);
+    changed.compute(database, (_, _) -> value.isEmpty() ? null : value);
+    return new Role(id, name, attributes, login, memberships, changed, defaults);
   }
 
   /// Returns a copy with other default privileges.
@@ -156,9 +184,9 @@ public record Role(
   }
 
   /// Returns the default privileges for a class of objects in a schema or everywhere.
-  public Acl defaults(int namespace, Securable kind) {
+  public Acl defaults(int database, int namespace, Securable kind) {
     return defaults.stream()
-        .filter(each -> each.namespace == namespace && each.kind == kind)
+        .filter(each -> each.isFor(database, namespace, kind))
         .map(Defaults::acl)
         .findFirst()
         .orElse(namespace == Namespace.ROOT ? kind.initial() : Acl.EMPTY);
@@ -178,10 +206,7 @@ public record Role(
                             m.inherit,
                             m.set))
                 .toList())
-        .withDefaults(
-            defaults.stream()
-                .map(each -> new Defaults(each.namespace, each.kind, each.acl.move(from, to)))
-                .toList())
+        .withDefaults(defaults.stream().map(each -> each.with(each.acl.move(from, to))).toList())
         .as(id, renamed.apply(name));
   }
 
@@ -202,19 +227,35 @@ public record Role(
                     .flag(4, m.inherit)
                     .flag(5, m.set))
         .records(
-            8, settings.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()))
+            8,
+            settings.entrySet(),
+            (o, scope) ->
+                o.number(1, scope.getKey())
+                    .records(
+                        2,
+                        scope.getValue().entrySet(),
+                        (p, each) -> p.text(1, each.getKey()).text(2, each.getValue())))
         .records(
             9,
             defaults,
             (o, each) ->
-                each.acl.write(o.number(2, each.namespace).choice(3, each.kind, Securable.TABLE)));
+                each.acl.write(
+                    o.number(2, each.namespace)
+                        .choice(3, each.kind, Securable.TABLE)
+                        .number(4, DatabaseSettings.storedId(each.database))));
   }
 
   static Role read(TaggedRecord.Reader in) {
     String until = in.optionalText(5);
-    Map<String, String> settings = new TreeMap<>();
-    in.records(8, each -> Map.entry(each.text(1), each.text(2)))
-        .forEach(each -> settings.put(each.getKey(), each.getValue()));
+    Map<Integer, Map<String, String>> settings =
+        EntryCodec.map(
+            in.records(
+                8,
+                scope ->
+                    Map.entry(
+                        scope.integer(1),
+                        EntryCodec.map(
+                            scope.records(2, each -> Map.entry(each.text(1), each.text(2)))))));
     return new Role(
         in.integer(1),
         in.text(2),
@@ -225,6 +266,13 @@ public record Role(
             (int) (in.number(6) - 1)),
         in.records(7, m -> new Membership(m.text(1), m.text(2), m.flag(3), m.flag(4), m.flag(5))),
         settings,
-        in.records(9, d -> new Defaults(d.integer(2), d.choice(3, Securable.TABLE), Acl.read(d))));
+        in.records(
+            9,
+            d ->
+                new Defaults(
+                    DatabaseSettings.readId(d, 4),
+                    d.integer(2),
+                    d.choice(3, Securable.TABLE),
+                    Acl.read(d))));
   }
 }

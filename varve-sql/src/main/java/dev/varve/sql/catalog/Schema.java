@@ -47,7 +47,26 @@ public final class Schema {
   /// Returns the view in which defaults, checks and index expressions are compiled. It is the same
   /// for all sessions.
   public Schema forStoredText() {
-    return new Schema(catalog, SearchPath.STORED_TEXT);
+    return new Schema(catalog, SearchPath.STORED_TEXT.in(path.database()));
+  }
+
+  /// Returns the entry of the session's database.
+  public Entry database() {
+    return DatabaseSettings.entry(catalog, path.database());
+  }
+
+  /// Returns the view from the database that holds a stored object.
+  public Schema homeOf(Definition member) {
+    Entry entry = catalog.find(member.id());
+    int database = entry == null ? path.database() : namespace(entry).database();
+    return database == path.database() ? this : new Schema(catalog, path.in(database));
+  }
+
+  /// Returns the stored tables of all databases, apart from other sessions' temporary ones.
+  public List<Table> tablesOfAllDatabases() {
+    return DatabaseSettings.all(catalog).stream()
+        .flatMap(each -> new Schema(catalog, path.in(each.id())).tables().stream())
+        .toList();
   }
 
   /// Returns the visible entries in order of creation.
@@ -61,6 +80,9 @@ public final class Schema {
       return false;
     }
     Namespace home = entry.definition() instanceof Namespace self ? self : namespace(entry);
+    if (home.database() != path.database() && !home.isSystem()) {
+      return false;
+    }
     return !home.isTemporary()
         || home.id() == path.temporary()
         || path.temporary() == SearchPath.ANY_SESSION;
@@ -129,7 +151,7 @@ public final class Schema {
     Entry entry =
         name.equals(Namespace.TEMPORARY)
             ? catalog.find(path.temporary())
-            : catalog.find(new Catalog.Key(Namespace.ROOT, false, name));
+            : catalog.find(Namespace.key(path.database(), name));
     return entry != null && isVisible(entry) ? (Namespace) entry.definition() : null;
   }
 

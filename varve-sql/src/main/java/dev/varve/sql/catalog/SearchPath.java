@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param names in order; some may not exist
 /// @param temporary the id of the session's temporary schema, or 0 if it has none
-public record SearchPath(List<String> names, int temporary) {
+/// @param database the id of the session's database
+public record SearchPath(List<String> names, int temporary, int database) {
   /// The path of work that belongs to no session.
   public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
 
@@ -19,6 +20,16 @@ public record SearchPath(List<String> names, int temporary) {
 
   /// The path that finds only built-in objects.
   public static final SearchPath SYSTEM = new SearchPath(List.of(), 0);
+
+  /// Creates a path in the main database.
+  public SearchPath(List<String> names, int temporary) {
+    this(names, temporary, DatabaseSettings.ID);
+  }
+
+  /// Returns the same path in a database.
+  public SearchPath in(int other) {
+    return other == database ? this : new SearchPath(names, temporary, other);
+  }
 
   /// Reads the value of the setting `search_path`.
   public static SearchPath parse(String setting, String user, int temporary) {

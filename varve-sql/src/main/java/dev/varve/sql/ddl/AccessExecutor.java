@@ -20,6 +20,9 @@ record AccessExecutor(DdlContext ddl) {
       case AccessCommand.ReassignOwned reassign -> new Owners(ddl).reassign(reassign);
       case AccessCommand.DropOwned drop -> new Owners(ddl).drop(drop);
       case AccessCommand.SetOwner set -> new Owners(ddl).set(set);
+      case AccessCommand.CreateDatabase create -> new Databases(ddl).create(create);
+      case AccessCommand.RenameDatabase rename -> new Databases(ddl).rename(rename);
+      case AccessCommand.DropDatabase drop -> new Databases(ddl).drop(drop);
       case AccessCommand.Comment comment -> comment(comment);
     }
   }

@@ -2,21 +2,18 @@ package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.Namespace;
-import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Executes the statements about databases. As at login, any name means the only database.
+/// Changes the settings of a database. A name selects it as at login.
 record AlterDatabase(DdlContext ddl) {
   void apply(CatalogCommand.SetDatabase command) {
     Entry entry = lock(ddl, command.name());
@@ -34,40 +31,15 @@ record AlterDatabase(DdlContext ddl) {
         .set(
             ddl.schema()
                 .with(
-                    entry.with(
-                        new DatabaseSettings(
-                            changed(old.values(), command), old.keepsUtc() && !zone))));
+                    entry.with(old.with(changed(old.values(), command), old.keepsUtc() && !zone))));
   }
 
-  /// A dump made with `--create` drops and creates its database before it connects to that name.
-  /// While there are no objects, the only database can stand for it.
-  void requireEmpty(CatalogCommand.UseEmptyDatabase command) {
-    Privileges.requireAdministrator(ddl.statement(), "create or drop a database");
-    if (ddl.schema().entries().stream()
-        .anyMatch(
-            entry -> entry.namespace() != Namespace.ROOT && !ddl.schema().isTemporary(entry))) {
-      throw new SqlException(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              command.tag()
-                  + " is not supported, because a store has one database and this one is in use")
-          .withHint("Use a schema or another directory.");
-    }
-    ddl.statement()
-        .notice(
-            Notice.of(
-                "a store has one database, and "
-                    + Names.quote(command.name().text())
-                    + " means that one"));
-  }
-
-  void comment(CatalogCommand.CommentOnDatabase command) {
-    Entry entry = lock(ddl, command.name());
-    Privileges.requireOwner(ddl.statement(), entry);
-    ddl.editor().set(ddl.schema().with(entry.withComment(Entry.SELF, command.text())));
-  }
-
-  /// Returns the entry of a database, which is created if it is missing, and locks it.
+  /// Returns the entry of a database, and first creates that of the main one if it is missing.
   static Entry lock(DdlContext ddl, Name name) {
+    Entry selected = DatabaseSettings.selected(ddl.schema().catalog(), name.text());
+    if (selected.id() != DatabaseSettings.ID) {
+      return selected;
+    }
     ddl.editor().lockDatabaseSettings();
     if (ddl.schema().catalog().find(DatabaseSettings.ID) == null) {
       ddl.editor().set(ddl.schema().with(DatabaseSettings.NONE.entry()));

@@ -42,8 +42,7 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.SetSchema set -> setSchema(set);
       case CatalogCommand.SetDatabase set -> new AlterDatabase(ddl).apply(set);
       case CatalogCommand.Access access -> new AccessExecutor(ddl).execute(access.command());
-      case CatalogCommand.UseEmptyDatabase use -> new AlterDatabase(ddl).requireEmpty(use);
-      case CatalogCommand.CommentOnDatabase comment -> new AlterDatabase(ddl).comment(comment);
+
       case CatalogCommand.Ignored ignored ->
           ddl.statement().notice(Notice.of(ignored.reason() + "; skipping"));
       case CatalogCommand.SetLogged set -> setLogged(set);
@@ -72,7 +71,8 @@ record CatalogExecutor(DdlContext ddl) {
       ddl.skipExisting(SqlState.DUPLICATE_SCHEMA, "schema", name);
       return;
     }
-    Namespace namespace = new Namespace(ddl.editor().newId(), newSchemaName(name));
+    Namespace namespace =
+        new Namespace(ddl.editor().newId(), newSchemaName(name), ddl.schema().path().database());
     ddl.add(Namespace.ROOT, namespace);
     DdlContext inside = ddl.inside(namespace);
     ddl.editor()
@@ -118,7 +118,9 @@ record CatalogExecutor(DdlContext ddl) {
       return;
     }
     Privileges.requireOnDatabase(ddl.statement(), Privilege.CREATE);
-    ddl.put(entry.with(new Namespace(entry.id(), newSchemaName(rename.to()))));
+    ddl.put(
+        entry.with(
+            new Namespace(entry.id(), newSchemaName(rename.to()), ddl.schema().path().database())));
   }
 
   private void setSchema(CatalogCommand.SetSchema set) {

@@ -140,7 +140,10 @@ record DdlContext(
 
     Entry entry =
         new Entry(definition, namespace)
-            .with(statement.rights().forNew(Securable.of(definition.kind()), namespace))
+            .with(
+                statement
+                    .rights()
+                    .forNew(Securable.of(definition.kind()), schema().path().database(), namespace))
             .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
             .with(
                 Entry.Flag.DELETE_ROWS_ON_COMMIT,
@@ -179,7 +182,7 @@ record DdlContext(
           .at(name.position());
     }
     if (chosen.equals(Namespace.TEMPORARY) && schema().findNamespace(chosen) == null) {
-      add(Namespace.ROOT, Namespace.temporary(editor.temporaryId()));
+      add(Namespace.ROOT, Namespace.temporary(editor.temporaryId(), schema().path().database()));
     }
     Namespace home = schema().namespace(chosen, name.position());
     if (persistence != Persistence.PERMANENT && persistence.isTemporary() != home.isTemporary()) {

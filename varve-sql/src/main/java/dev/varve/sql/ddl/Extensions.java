@@ -35,7 +35,7 @@ record Extensions(DdlContext ddl) {
                   .map(ExtensionKind::sqlName)
                   .collect(Collectors.joining(", ", "Varve has ", ".")));
     }
-    if (kind == ExtensionKind.PLPGSQL || kind.find(ddl.schema().catalog()) != null) {
+    if (kind == ExtensionKind.PLPGSQL || kind.find(ddl.schema()) != null) {
       if (!create.ifNotExists()) {
         throw error(SqlState.DUPLICATE_OBJECT, "extension", name, "already exists");
       }
@@ -48,7 +48,10 @@ record Extensions(DdlContext ddl) {
 
   private Entry install(ExtensionKind kind, int namespace) {
     Entry entry =
-        ddl.add(namespace, new InstalledExtension(ddl.editor().newId(), kind.sqlName()))
+        ddl.add(
+                namespace,
+                new InstalledExtension(
+                    ddl.editor().newId(), kind.sqlName(), ddl.schema().path().database()))
             .withComment(Entry.SELF, kind.description());
     ddl.put(entry);
     return entry;
@@ -116,7 +119,7 @@ record Extensions(DdlContext ddl) {
 
   private @Nullable Entry find(Name name) {
     ExtensionKind kind = name.schema() == null ? ExtensionKind.named(name.text()) : null;
-    return kind == null ? null : kind.find(ddl.schema().catalog());
+    return kind == null ? null : kind.find(ddl.schema());
   }
 
   /// Returns an installed extension that the caller owns.
@@ -136,14 +139,14 @@ record Extensions(DdlContext ddl) {
   /// Returns the id of the installed extension that has a type, or 0.
   static int providing(Schema schema, SqlType type) {
     ExtensionKind kind = ExtensionKind.of(type);
-    Entry entry = kind == null ? null : kind.find(schema.catalog());
+    Entry entry = kind == null ? null : kind.find(schema);
     return entry == null ? 0 : entry.id();
   }
 
   /// Returns the ids of the entries that use an extension's types. They record no dependency,
   /// because they may be older than the installation.
   static List<Integer> users(Schema schema, Entry extension) {
-    return schema.catalog().entries().stream()
+    return schema.forStoredText().entries().stream()
         .filter(
             entry ->
                 entry.definition() instanceof Domain domain

@@ -243,9 +243,10 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
 
   private Role withDefaults(
       Role role, List<Integer> namespaces, Securable kind, List<String> grantees) {
+    int database = ddl.schema().path().database();
     List<Role.Defaults> all = new ArrayList<>(role.defaults());
     for (int namespace : namespaces) {
-      Acl list = role.defaults(namespace, kind);
+      Acl list = role.defaults(database, namespace, kind);
       for (AccessCommand.Right right : grant.rights()) {
         list =
             change(
@@ -254,8 +255,8 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
                 new Grantor(Acl.OWNER, privileges(right, kind)),
                 grantees);
       }
-      all.removeIf(each -> each.namespace() == namespace && each.kind() == kind);
-      all.add(new Role.Defaults(namespace, kind, list));
+      all.removeIf(each -> each.isFor(database, namespace, kind));
+      all.add(new Role.Defaults(database, namespace, kind, list));
     }
     return role.withDefaults(all.stream().filter(GrantChange::differsFromInitial).toList());
   }

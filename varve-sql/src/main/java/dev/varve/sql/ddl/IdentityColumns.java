@@ -87,7 +87,12 @@ record IdentityColumns(TableDraft draft) {
               .schema()
               .entry(sequence.id())
               .with(Entry.Flag.UNLOGGED, table.flags().contains(Entry.Flag.UNLOGGED))
-              .with(draft.ddl.statement().rights().forPartOf(table, Securable.SEQUENCE)));
+              .with(
+                  draft
+                      .ddl
+                      .statement()
+                      .rights()
+                      .forPartOf(table, Securable.SEQUENCE, draft.ddl.schema().path().database())));
     }
     draft.change(name, c -> c.withSequence(sequence.id(), true));
     return sequence;

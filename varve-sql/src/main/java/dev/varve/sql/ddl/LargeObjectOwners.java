@@ -1,5 +1,7 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.function.LargeObjects;
@@ -12,9 +14,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the owners, privileges and comments of large objects, which are not catalog entries.
-record LargeObjectOwners(DdlContext ddl) {
+record LargeObjectOwners(DdlContext ddl, int database) {
+  LargeObjectOwners(DdlContext ddl) {
+    this(ddl, ddl.schema().path().database());
+  }
+
   private LargeObjects objects() {
-    return ddl.statement().session().largeObjects();
+    return ddl.statement().session().largeObjects(database);
   }
 
   /// Changes the header of one object.
@@ -55,9 +61,12 @@ record LargeObjectOwners(DdlContext ddl) {
 
   /// Returns whether a role owns an object or appears in its privileges.
   static boolean mention(StatementContext context, String role) {
-    for (Iterator<Header> all = context.session().largeObjects().all(); all.hasNext(); ) {
-      if (all.next().grants().roles().contains(role)) {
-        return true;
+    for (Entry database : DatabaseSettings.all(context.schema().catalog())) {
+      for (Iterator<Header> all = context.session().largeObjects(database.id()).all();
+          all.hasNext(); ) {
+        if (all.next().grants().roles().contains(role)) {
+          return true;
+        }
       }
     }
     return false;

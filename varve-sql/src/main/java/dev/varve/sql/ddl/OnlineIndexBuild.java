@@ -60,7 +60,7 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
 
   /// Drops the indexes whose build a crash interrupted. No build may be running.
   public void dropUnfinished() {
-    for (Table table : store.schema().tables()) {
+    for (Table table : store.schema().tablesOfAllDatabases()) {
       if (store.mayChangeSchema() && !table.indexes().stream().allMatch(Index::ready)) {
         edit(table, indexes -> indexes.removeIf(i -> !i.ready()));
       }

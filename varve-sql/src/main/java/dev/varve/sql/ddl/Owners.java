@@ -2,12 +2,15 @@ package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Acl;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
@@ -51,6 +54,15 @@ public final class Owners {
       Entry database = AlterDatabase.lock(ddl, command.name());
       Privileges.requireOwner(ddl.statement(), database);
       set(database, command.owner());
+      // As in PostgreSQL, the owner of a database controls its schema public.
+      Entry schema =
+          ddl.schema().catalog().find(Namespace.key(database.id(), Namespace.PUBLIC.name()));
+      if (schema != null && Objects.equals(schema.grants().owner(), database.grants().owner())) {
+        put(
+            ddl,
+            schema,
+            schema.grants().withOwner(ddl.schema().entry(database.id()).grants().owner()));
+      }
     } else {
       RoleNames roles = new RoleNames(ddl);
       if (!roles.skips(command.owner())) {
@@ -100,7 +112,7 @@ public final class Owners {
                 from.contains(header.grants().owner())
                     ? header.with(header.grants().withOwner(rights().owner(to)))
                     : header);
-    for (Entry entry : ddl.schema().catalog().entries()) {
+    for (Entry entry : inReach()) {
       if (from.contains(entry.grants().owner())) {
         put(ddl, entry, entry.grants().withOwner(rights().owner(to)));
       }
@@ -115,6 +127,7 @@ public final class Owners {
                 .filter(entry -> names.contains(entry.grants().owner()))
                 .toList());
     RoleNames roles = new RoleNames(ddl);
+    int database = ddl.schema().path().database();
     LargeObjectOwners objects = new LargeObjectOwners(ddl);
     for (String name : names) {
       objects.changeAll(
@@ -122,7 +135,7 @@ public final class Owners {
               name.equals(header.grants().owner())
                   ? null
                   : objects.owns(header) ? header.with(header.grants().without(name)) : header);
-      for (Entry entry : ddl.schema().catalog().entries()) {
+      for (Entry entry : inReach()) {
         if (rights().allows(entry, Privilege.OWNER)) {
           put(ddl, entry, entry.grants().without(name));
         }
@@ -135,8 +148,8 @@ public final class Owners {
                         .toList())
                 .withDefaults(
                     role.defaults().stream()
-                        .filter(_ -> !role.name().equals(name))
-                        .map(d -> new Role.Defaults(d.namespace(), d.kind(), d.acl().without(name)))
+                        .filter(d -> !role.name().equals(name) || d.database() != database)
+                        .map(d -> d.database() == database ? d.with(d.acl().without(name)) : d)
                         .filter(GrantChange::differsFromInitial)
                         .toList());
         if (!rest.equals(role)) {
@@ -144,6 +157,14 @@ public final class Owners {
         }
       }
     }
+  }
+
+  /// Returns the entries of the session's database, and those of the databases themselves.
+  private List<Entry> inReach() {
+    Schema all = ddl.schema().forStoredText();
+    return all.catalog().entries().stream()
+        .filter(entry -> entry.kind() == EntryKind.DATABASE || all.isVisible(entry))
+        .toList();
   }
 
   /// Returns the names of roles whose privileges the caller holds. Deleted accounts count.
@@ -182,10 +203,7 @@ public final class Owners {
       }
       if (entry.definition() instanceof Role other) {
         if (other.defaults().stream()
-            .filter(
-                d ->
-                    d.namespace() == Namespace.ROOT
-                        || rights().catalog().find(d.namespace()) != null)
+            .filter(d -> d.existsIn(rights().catalog()))
             .anyMatch(d -> other.id() == role.id() || d.acl().mentions(name))) {
           held.add("default privileges of role " + other.name());
         }
@@ -238,7 +256,10 @@ public final class Owners {
   }
 
   static void rename(DdlContext ddl, String from, String to) {
-    new LargeObjectOwners(ddl).changeAll(header -> header.with(header.grants().move(from, to)));
+    for (Entry database : DatabaseSettings.all(ddl.schema().catalog())) {
+      new LargeObjectOwners(ddl, database.id())
+          .changeAll(header -> header.with(header.grants().move(from, to)));
+    }
     for (Entry entry : ddl.schema().catalog().entries()) {
       if (entry.definition() instanceof Role role) {
         if (!role.move(from, to).equals(role)) {

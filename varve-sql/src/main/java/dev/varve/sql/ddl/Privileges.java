@@ -3,7 +3,6 @@ package dev.varve.sql.ddl;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -126,7 +125,7 @@ public final class Privileges {
 
   static void requireOnDatabase(StatementContext context, Privilege privilege) {
     Rights rights = context.rights();
-    if (!rights.allows(DatabaseSettings.entry(rights.catalog()), privilege)) {
+    if (!rights.allows(context.schema().database(), privilege)) {
       throw denied(
           "user "
               + Names.quote(context.caller().user())

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
@@ -159,7 +160,15 @@ record RoleDefinitions(DdlContext ddl) {
     if (!role.name().equals(caller().user())) {
       requireAdministers(role, "alter");
     }
-    roles().save(role.withSettings(AlterDatabase.changed(role.settings(), set.change())));
+    String named = set.change().name().text();
+    int database =
+        named.isEmpty()
+            ? Role.ALL_DATABASES
+            : DatabaseSettings.selected(ddl.schema().catalog(), named).id();
+    roles()
+        .save(
+            role.withSettings(
+                database, AlterDatabase.changed(role.settingsIn(database), set.change())));
   }
 
   void drop(AccessCommand.DropRoles drop) {

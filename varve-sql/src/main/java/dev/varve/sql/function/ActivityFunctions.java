@@ -28,7 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The functions about sessions, transactions and notifications.
-final class ActivityFunctions {
+public final class ActivityFunctions {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private ActivityFunctions() {}
@@ -119,8 +119,16 @@ final class ActivityFunctions {
               Notice.warning(SqlState.WARNING, "no session has the process id " + a.integer(0)));
       return false;
     }
-    Rights rights = a.context().rights();
-    String user = a.context().caller().user();
+    requireMaySignal(a.context(), target);
+    action.accept(target);
+    a.context().checkCancelled();
+    return true;
+  }
+
+  /// Throws unless the caller may cancel or end a session.
+  public static void requireMaySignal(FunctionContext context, Activity target) {
+    Rights rights = context.rights();
+    String user = context.caller().user();
     if (!rights.isSuperuser(user)
         && (rights.isSuperuser(target.user())
             || !(rights.actsFor(user, target.user())
@@ -129,9 +137,6 @@ final class ActivityFunctions {
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied: the session belongs to " + Names.quote(target.user()));
     }
-    action.accept(target);
-    a.context().checkCancelled();
-    return true;
   }
 
   private static boolean terminate(Arguments a) {
@@ -144,19 +149,20 @@ final class ActivityFunctions {
         new SqlException(
             SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
     return signal(a, target -> target.terminate(reason))
-        && (millis == 0 || await(a, millis / 1e3, () -> all(a).find(a.integer(0)) == null));
+        && (millis == 0
+            || await(a.context(), millis / 1e3, () -> all(a).find(a.integer(0)) == null));
   }
 
   private static Object sleep(Arguments a, double seconds) {
-    var _ = await(a, seconds, () -> false);
+    var _ = await(a.context(), seconds, () -> false);
     return SessionFunctions.VOID;
   }
 
-  /// Returns whether the condition came true in time.
-  private static boolean await(Arguments a, double seconds, BooleanSupplier condition) {
+  /// Waits for a condition, and returns whether it came true in time.
+  public static boolean await(FunctionContext context, double seconds, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      a.context().checkCancelled();
+      context.checkCancelled();
       long left = (long) (seconds * 1e9 - (double) (System.nanoTime() - start));
       if (left <= 0) {
         return false;

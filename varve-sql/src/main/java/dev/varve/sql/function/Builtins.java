@@ -4,7 +4,6 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -74,7 +73,7 @@ final class Builtins {
         ACCEPTS_NULL);
     add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE);
 
-    add("current_database current_catalog() text", _ -> Parser.DATABASE);
+    add("current_database current_catalog() text", a -> a.context().schema().database().name());
     return table;
   }
 

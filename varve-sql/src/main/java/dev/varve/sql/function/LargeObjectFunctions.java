@@ -112,7 +112,14 @@ final class LargeObjectFunctions {
     }
     Header header =
         new Header(
-            oid, 0, a.context().rights().forNew(Securable.LARGE_OBJECT, Namespace.ROOT), null, 0);
+            oid,
+            0,
+            a.context()
+                .rights()
+                .forNew(
+                    Securable.LARGE_OBJECT, a.context().schema().path().database(), Namespace.ROOT),
+            null,
+            0);
     objects.put(header);
     return header;
   }

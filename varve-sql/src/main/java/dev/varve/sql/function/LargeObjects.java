@@ -77,6 +77,11 @@ public interface LargeObjects {
   /// Deletes a locked object.
   void delete(Header header);
 
+  /// Deletes all objects.
+  default void deleteAll() {
+    all().forEachRemaining(header -> delete(require(lock(header.oid()), header.oid())));
+  }
+
   /// Returns the header, or throws if it is null.
   static Header require(@Nullable Header header, long oid) {
     if (header == null) {

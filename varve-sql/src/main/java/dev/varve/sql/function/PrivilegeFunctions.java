@@ -137,9 +137,13 @@ final class PrivilegeFunctions {
         return relation(a, value);
       }
       case DATABASE -> {
-        return value instanceof String || oid(value) == Oids.DATABASE
-            ? subject(a, DatabaseSettings.entry(schema.catalog()))
-            : null;
+        return value instanceof String name
+            ? subject(a, DatabaseSettings.selected(schema.catalog(), name))
+            : DatabaseSettings.all(schema.catalog()).stream()
+                .filter(each -> Oids.of(each) == oid(value))
+                .map(each -> subject(a, each))
+                .findFirst()
+                .orElse(null);
       }
       case LARGE_OBJECT -> {
         LargeObjects.Header header = a.context().session().largeObjects().find(oid(value));

@@ -22,6 +22,11 @@ public interface SessionAccess {
   /// Offers the statement's snapshot to other transactions, and returns its identifier.
   String exportSnapshot();
 
-  /// Returns the large objects as the statement sees them.
-  LargeObjects largeObjects();
+  /// Returns a database's large objects as the statement sees them.
+  LargeObjects largeObjects(int database);
+
+  /// Returns the large objects of the session's database.
+  default LargeObjects largeObjects() {
+    return largeObjects(activity().database());
+  }
 }

@@ -2,8 +2,11 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
@@ -78,7 +81,7 @@ final class SizeFunctions {
     return size(a, a.text(1).equals("main"), false);
   }
 
-  /// The only database, and its only tablespace, hold all relations.
+  /// The only tablespace holds the relations of all databases.
   private static Object whole(Arguments a, String catalog, String column) {
     if (a.context().findSystemRows(catalog, column, a.get(0)).isEmpty()) {
       boolean database = catalog.equals("pg_database");
@@ -88,7 +91,14 @@ final class SizeFunctions {
               : SqlState.UNDEFINED_OBJECT,
           (database ? "database " : "tablespace ") + Values.describe(a.get(0)) + " does not exist");
     }
-    return a.context().schema().catalog().entries().stream()
+    Schema all = a.context().schema().forStoredText();
+    return DatabaseSettings.all(all.catalog()).stream()
+        .filter(
+            each ->
+                !catalog.equals("pg_database")
+                    || a.get(0).equals(each.name())
+                    || a.get(0).equals(Oids.of(each)))
+        .flatMap(each -> new Schema(all.catalog(), all.path().in(each.id())).entries().stream())
         .flatMap(entry -> entry.definition().spaces().stream())
         .mapToLong(a.context()::estimateBytes)
         .sum();

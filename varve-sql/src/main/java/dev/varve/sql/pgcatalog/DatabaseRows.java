@@ -4,8 +4,6 @@ import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRoles;
-import dev.varve.sql.catalog.SystemTable;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Zone;
 import dev.varve.sql.type.ZoneAbbreviations;
 import java.time.Duration;
@@ -25,38 +23,11 @@ final class DatabaseRows {
     catalog.live(
         "pg_database",
         rows ->
-            rows.add(
-                "oid datname datdba encoding datlocprovider datallowconn datconnlimit"
-                    + " dattablespace datcollate datctype datacl",
-                Oids.DATABASE,
-                Parser.DATABASE,
-                PgRoles.owner(DatabaseSettings.entry(rows.schema().catalog())),
-                UTF8,
-                "c",
-                true,
-                -1,
-                DEFAULT_TABLESPACE,
-                "C",
-                "C",
-                PgRoles.acl(DatabaseSettings.entry(rows.schema().catalog()))));
+            DatabaseSettings.all(rows.schema().catalog()).forEach(each -> database(rows, each)));
     catalog.fixed(
         "pg_tablespace",
         rows ->
             rows.add("oid spcname spcowner", DEFAULT_TABLESPACE, "pg_default", PgRoles.DEFAULT));
-
-    catalog.live(
-        "pg_shdescription",
-        rows -> {
-          Entry database = rows.schema().catalog().find(DatabaseSettings.ID);
-          String text = database == null ? null : database.comments().get(Entry.SELF);
-          if (text != null) {
-            rows.add(
-                "objoid classoid description",
-                Oids.DATABASE,
-                SystemTable.named("pg_database").oid(),
-                text);
-          }
-        });
 
     catalog.live("pg_timezone_names", DatabaseRows::zones);
     catalog.live("pg_timezone_abbrevs", DatabaseRows::abbreviations);
@@ -88,5 +59,22 @@ final class DatabaseRows {
             ZoneId.of(name).getRules().isDaylightSavings(now));
       }
     }
+  }
+
+  private static void database(Rows rows, Entry entry) {
+    rows.add(
+        "oid datname datdba encoding datlocprovider datallowconn datconnlimit dattablespace"
+            + " datcollate datctype datacl",
+        Oids.of(entry),
+        entry.name(),
+        PgRoles.owner(entry),
+        UTF8,
+        "c",
+        true,
+        -1,
+        DEFAULT_TABLESPACE,
+        "C",
+        "C",
+        PgRoles.acl(entry));
   }
 }

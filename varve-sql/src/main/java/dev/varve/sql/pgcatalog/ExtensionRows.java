@@ -53,7 +53,7 @@ final class ExtensionRows {
   }
 
   private static @Nullable Entry entry(Rows rows, ExtensionKind kind) {
-    return kind.find(rows.schema().catalog());
+    return kind.find(rows.schema());
   }
 
   private static boolean isInstalled(Rows rows, ExtensionKind kind) {

@@ -8,7 +8,6 @@ import dev.varve.sql.catalog.NodeTree;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
-import dev.varve.sql.syntax.Parser;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -73,7 +72,7 @@ final class IndexRows {
         rows.add(
             "table_catalog table_schema table_name index_name index_kind column_names is_unique"
                 + " is_primary is_ready",
-            Parser.DATABASE,
+            rows.schema().database().name(),
             rows.schema().schemaName(table),
             table.name(),
             index.name(),

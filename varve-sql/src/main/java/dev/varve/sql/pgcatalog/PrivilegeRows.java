@@ -13,7 +13,6 @@ import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.function.LargeObjects;
-import dev.varve.sql.syntax.Parser;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +48,7 @@ final class PrivilegeRows {
         EnumSet.of(Securable.FUNCTION),
         (rows, entry, _) ->
             named(rows, "routine", entry)
-                .set("specific_catalog", Parser.DATABASE)
+                .set("specific_catalog", rows.schema().database().name())
                 .set("specific_schema", rows.schema().namespace(entry).name())
                 .set("specific_name", entry.name() + "_" + Oids.of(entry)));
     catalog.perEntry(
@@ -117,7 +116,7 @@ final class PrivilegeRows {
   private static SystemRow named(Rows rows, String prefix, Entry entry) {
     return rows.add(
         prefix + "_catalog " + prefix + "_schema " + prefix + "_name",
-        Parser.DATABASE,
+        rows.schema().database().name(),
         rows.schema().namespace(entry).name(),
         entry.name());
   }

@@ -33,7 +33,8 @@ final class RoleRows {
     forEach(
         catalog,
         "pg_roles",
-        (rows, role) -> role(rows, role, HIDDEN).set("rolconfig", config(role.settings())));
+        (rows, role) ->
+            role(rows, role, HIDDEN).set("rolconfig", config(role.settingsIn(Role.ALL_DATABASES))));
     forEach(catalog, "pg_shadow", (rows, role) -> user(rows, role, role.login().password()));
     forEach(catalog, "pg_user", (rows, role) -> user(rows, role, HIDDEN));
     forEach(catalog, "pg_auth_members", RoleRows::memberships);
@@ -41,12 +42,9 @@ final class RoleRows {
     forEach(
         catalog,
         "pg_db_role_setting",
-        (rows, role) -> settings(rows, 0, Role.oid(role.name()), role.settings()));
-    catalog.live(
-        "pg_db_role_setting",
-        rows ->
-            settings(
-                rows, Oids.DATABASE, 0, DatabaseSettings.of(rows.schema().catalog()).values()));
+        (rows, role) ->
+            settings(rows, 0, Role.oid(role.name()), role.settingsIn(Role.ALL_DATABASES)));
+    catalog.live("pg_db_role_setting", RoleRows::databaseSettings);
     catalog.live("pg_group", RoleRows::groups);
     catalog.live("pg_shdescription", RoleRows::comments);
     catalog.live("pg_shdepend", RoleRows::dependencies);
@@ -119,7 +117,7 @@ final class RoleRows {
           role.is(Attribute.BYPASSRLS),
           password,
           role.login().validUntil(),
-          config(role.settings()));
+          config(role.settingsIn(Role.ALL_DATABASES)));
     }
   }
 
@@ -132,6 +130,17 @@ final class RoleRows {
   private static void settings(Rows rows, long database, long role, Map<String, String> settings) {
     if (!settings.isEmpty()) {
       rows.add("setdatabase setrole setconfig", database, role, config(settings));
+    }
+  }
+
+  private static void databaseSettings(Rows rows) {
+    List<Role> roles = rows.context().rights().all();
+    for (Entry database : DatabaseSettings.all(rows.schema().catalog())) {
+      settings(rows, Oids.of(database), 0, DatabaseSettings.of(database).values());
+      roles.forEach(
+          role ->
+              settings(
+                  rows, Oids.of(database), Role.oid(role.name()), role.settingsIn(database.id())));
     }
   }
 
@@ -170,7 +179,8 @@ final class RoleRows {
   private static void defaults(Rows rows, Role role) {
     for (Role.Defaults each : role.defaults()) {
       boolean global = each.namespace() == Namespace.ROOT;
-      if (global || rows.schema().catalog().find(each.namespace()) != null) {
+      if (each.database() == rows.schema().path().database()
+          && each.existsIn(rows.schema().catalog())) {
         rows.add(
             "oid defaclrole defaclnamespace defaclobjtype defaclacl",
             Role.oid(role.name() + "\0" + each.namespace() + each.kind()),
@@ -188,7 +198,7 @@ final class RoleRows {
       for (String role : catalog == null ? Set.<String>of() : entry.grants().roles()) {
         rows.add(
             "dbid classid objid refclassid refobjid deptype",
-            Oids.DATABASE,
+            Oids.of(rows.schema().database()),
             SystemTable.named(requireNonNull(catalog)).oid(),
             Oids.of(entry),
             SystemTable.named("pg_authid").oid(),
@@ -205,7 +215,7 @@ final class RoleRows {
           && entry.comments().containsKey(Entry.SELF)) {
         rows.add(
             "objoid classoid description",
-            role ? Role.oid(entry.name()) : Oids.DATABASE,
+            role ? Role.oid(entry.name()) : Oids.of(entry),
             SystemTable.named(role ? "pg_authid" : "pg_database").oid(),
             entry.comments().get(Entry.SELF));
       }

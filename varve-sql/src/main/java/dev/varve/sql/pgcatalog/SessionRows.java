@@ -1,5 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Role;
@@ -28,7 +30,10 @@ final class SessionRows {
   static void addTo(SystemCatalog catalog) {
     catalog.live("pg_stat_activity", rows -> all(rows).all().forEach(each -> activity(rows, each)));
     catalog.live("pg_stat_ssl", rows -> all(rows).all().forEach(each -> encryption(rows, each)));
-    catalog.live("pg_stat_database", SessionRows::database);
+    catalog.live(
+        "pg_stat_database",
+        rows ->
+            DatabaseSettings.all(rows.schema().catalog()).forEach(each -> database(rows, each)));
     catalog.live("pg_locks", SessionRows::locks);
     catalog.live("pg_prepared_statements", SessionRows::prepared);
     catalog.live("pg_cursors", SessionRows::cursors);
@@ -45,11 +50,14 @@ final class SessionRows {
   }
 
   private static void activity(Rows rows, Activity session) {
+    Entry database = rows.context().rights().catalog().find(session.database());
     SystemRow row =
         rows.add(
             "datid datname pid usesysid usename application_name query",
-            Oids.DATABASE,
-            Parser.DATABASE,
+            Oids.of(session.database()),
+            database != null
+                ? database.name()
+                : session.database() == DatabaseSettings.ID ? Parser.DATABASE : null,
             session.pid(),
             Role.oid(session.user()),
             session.user(),
@@ -101,18 +109,18 @@ final class SessionRows {
     }
   }
 
-  private static void database(Rows rows) {
-    Activities.Totals totals = all(rows).totals();
+  private static void database(Rows rows, Entry database) {
+    Activities.Totals totals = all(rows).totals(database.id());
     rows.add(
         "datid datname numbackends xact_commit xact_rollback conflicts deadlocks sessions"
             + " stats_reset",
-        Oids.DATABASE,
-        Parser.DATABASE,
-        all(rows).all().size(),
+        Oids.of(database),
+        database.name(),
+        all(rows).all().stream().filter(each -> each.database() == database.id()).count(),
         totals.commits(),
         totals.rollbacks(),
         0,
-        all(rows).deadlocks(),
+        totals.deadlocks(),
         totals.sessions(),
         all(rows).started());
   }
@@ -120,7 +128,9 @@ final class SessionRows {
   private static void locks(Rows rows) {
     List<LiveState.Lock> locks = new LiveState(rows.context()).locks();
     for (LiveState.Lock lock : locks) {
-      SystemRow row = lock(rows, type(lock), lock.claim()).set("database", Oids.DATABASE);
+      SystemRow row =
+          lock(rows, type(lock), lock.claim())
+              .set("database", Oids.of(lock.claim().session().database()));
       if (lock.target() instanceof AdvisoryLocks.Request key) {
         row.set("classid", key.key() >>> 32)
             .set("objid", key.key() & 0xFFFF_FFFFL)

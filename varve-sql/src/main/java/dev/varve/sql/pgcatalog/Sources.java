@@ -117,7 +117,7 @@ final class Sources {
   private static List<Entry> named(Schema schema, String name) {
     Catalog catalog = schema.catalog();
     List<Catalog.Key> keys = new ArrayList<>();
-    keys.add(new Catalog.Key(Namespace.ROOT, false, name));
+    keys.add(Namespace.key(schema.path().database(), name));
     for (Namespace namespace : catalog.namespaces()) {
       keys.add(new Catalog.Key(namespace.id(), false, name));
       keys.add(new Catalog.Key(namespace.id(), true, name));

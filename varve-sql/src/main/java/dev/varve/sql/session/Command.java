@@ -9,6 +9,7 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
@@ -38,6 +39,7 @@ public final class Command {
   private final boolean planned;
   private final boolean fetches;
   final boolean changesRows;
+  final @Nullable Name database;
   private final boolean returnsRows;
 
   /// The prepared statement that the command runs, if it is an `EXECUTE`.
@@ -61,6 +63,7 @@ public final class Command {
     this.treeBytes = treeBytes;
     tree = statement;
     sql = parsed.sql();
+    database = parsed.database();
     boolean declares = statement instanceof Statement.Declare;
     planned = declares || !(statement instanceof Ddl || statement instanceof Statement.Control);
     executes =

@@ -1,6 +1,9 @@
 package dev.varve.sql.session;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Table;
@@ -12,6 +15,7 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Signals;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -54,6 +58,7 @@ record Controls(Session session) {
       case Statement.Deallocate deallocate -> session.commands.named.deallocate(deallocate.name());
       case Statement.CloseCursor close -> session.cursors.close(close.cursor());
       case Statement.Discard discard -> discard(discard.what());
+      case Statement.Use use -> use(use.database().text());
       case Statement.Listen listen ->
           signal(signals -> signals.listen(listen.channel().text(), true));
       case Statement.Unlisten(Name channel) -> unlisten(channel == null ? null : channel.text());
@@ -73,17 +78,58 @@ record Controls(Session session) {
     return FixedResult.count(0);
   }
 
-  /// Returns whether a statement runs although the session may no longer act as its role.
-  static boolean worksForAnyRole(Statement statement) {
+  /// Throws if the session has lost its role or its database, or the command names another
+  /// database.
+  static void verify(Session session, Command command) {
+    if (worksForAnyRole(command.statement())) {
+      return;
+    }
+    session.interrupts.identity(session.store).verify();
+    int id = session.interrupts.activity().database();
+    if (id != DatabaseSettings.ID || command.database != null) {
+      String own = DatabaseSettings.entry(session.store.schema().catalog(), id).name();
+      if (command.database != null && !command.database.text().equals(own)) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                Names.quote(command.database.text())
+                    + " is not this database, which is called "
+                    + own)
+            .at(command.database.position());
+      }
+    }
+  }
+
+  private static boolean worksForAnyRole(Statement statement) {
     return statement instanceof Statement.SetOption
         || statement instanceof Statement.Reset
         || statement instanceof Statement.Discard
+        || statement instanceof Statement.Use
         || statement instanceof Statement.Rollback
         || statement instanceof Statement.Commit;
   }
 
   private SettingStatements settings() {
     return new SettingStatements(session.settings());
+  }
+
+  /// Starts afresh in another database.
+  private void use(String name) {
+    if (session.transactions.open() != null) {
+      throw new SqlException(SqlState.ACTIVE_SQL_TRANSACTION, "USE cannot run in a transaction");
+    }
+    Admission admission = new Admission(session.store);
+    Caller user = session.interrupts.identity(session.store).login();
+    Entry database = admission.select(name, user);
+    boolean autoCommit = session.autoCommit();
+    session.autoCommit(true);
+    try {
+      discard("all");
+    } finally {
+      session.autoCommit(autoCommit);
+    }
+    session.settings().disinherit();
+    admission.configure(session.settings(), database, user, session.settings().home());
+    session.interrupts.enterDatabase(database.id());
   }
 
   private void signal(Consumer<Signals> action) {

@@ -6,10 +6,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Caller;
-import dev.varve.sql.catalog.Catalog;
-import dev.varve.sql.catalog.DatabaseSettings;
-import dev.varve.sql.catalog.Privilege;
-import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Owners;
@@ -23,18 +20,16 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Zone;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -136,18 +131,19 @@ public final class Database implements AutoCloseable {
   /// Opens a session in auto-commit mode. It has the database's time zone, or else the JVM's.
   public Session session() {
     Settings settings = new Settings();
-    return session(settings, Zone.ofJvm(), Caller.EMBEDDED, new Activity(settings));
+    return session(
+        settings, Zone.ofJvm(), Parser.DATABASE, Caller.EMBEDDED, new Activity(settings));
   }
 
   /// Opens a session that takes over a client's settings. The default time zone is UTC.
   public Session session(Settings settings) {
-    return session(settings, Caller.EMBEDDED, new Activity(settings));
+    return session(settings, Parser.DATABASE, Caller.EMBEDDED, new Activity(settings));
   }
 
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
   /// user may not connect.
-  public Session session(Settings settings, Caller user, Activity activity) {
-    return session(settings, Zone.UTC, user, activity);
+  public Session session(Settings settings, String database, Caller user, Activity activity) {
+    return session(settings, Zone.UTC, database, user, activity);
   }
 
   /// Returns the channels of `LISTEN` and `NOTIFY`.
@@ -161,46 +157,21 @@ public final class Database implements AutoCloseable {
   }
 
   private synchronized Session session(
-      Settings settings, Zone home, Caller user, Activity activity) {
+      Settings settings, Zone home, String name, Caller user, Activity activity) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
-    Catalog catalog = shared.tables.schema().catalog();
-    DatabaseSettings database = DatabaseSettings.of(catalog);
-    Map<String, String> values = new TreeMap<>(database.values());
-    Role role = Role.stored(catalog, user.user());
-    if (role != null) {
-      values.putAll(role.settings());
-    }
-    admit(catalog, user, role);
-    settings.inherit(values, database.keepsUtc(), home);
+    Admission admission = new Admission(shared.tables);
+    Entry database = admission.select(name, user);
+    admission.requireBelowLimit(user);
+    admission.configure(settings, database, user, home);
     Session session =
         new Session(shared.tables, shared.functions, settings, activity, this::release);
     session.caller(user);
+    session.interrupts.enterDatabase(database.id());
     sessions.add(session);
     shared.tables.activities().add(session.interrupts);
     return session;
-  }
-
-  private void admit(Catalog catalog, Caller user, @Nullable Role role) {
-    if (user.isAdministrator() || Rights.isSuperuser(catalog, user.accounts(), user.user())) {
-      return;
-    }
-    if (!new Rights(catalog, user).allows(DatabaseSettings.entry(catalog), Privilege.CONNECT)) {
-      throw new SqlException(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied: user " + Names.quote(user.user()) + " lacks CONNECT on the database");
-    }
-    int limit = role == null ? -1 : role.login().connections();
-    if (limit >= 0
-        && shared.tables.activities().all().stream()
-                .filter(each -> each.user().equals(user.user()))
-                .count()
-            >= limit) {
-      throw new SqlException(
-          SqlState.TOO_MANY_CONNECTIONS,
-          "too many connections for role " + Names.quote(user.user()));
-    }
   }
 
   private void release(Session session) { // Until it is removed, closing the database waits for it.

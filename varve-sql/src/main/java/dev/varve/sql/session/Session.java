@@ -274,9 +274,7 @@ public final class Session implements AutoCloseable {
     }
     interrupts.notices().clear();
     Statement statement = command.statement();
-    if (!Controls.worksForAnyRole(statement)) {
-      interrupts.identity(store).verify();
-    }
+    Controls.verify(this, command);
     if (statement instanceof Statement.Execute execute) {
       return executePrepared(execute, cancellation, written);
     }

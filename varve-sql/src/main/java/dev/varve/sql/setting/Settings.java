@@ -28,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one session's settings. Changes belong to the transaction: the session calls
@@ -124,6 +125,11 @@ public final class Settings implements TypeContext {
   private final Set<String> chosen = new HashSet<>();
 
   private boolean zoneOffered;
+
+  /// The initial values before [#inherit], and the zone that it was given.
+  private Snapshot uninherited = initial;
+
+  private Zone home = Zone.UTC;
   private boolean starting;
   private @Nullable RandomGenerator seeded;
   private boolean served;
@@ -324,6 +330,8 @@ public final class Settings implements TypeContext {
   ///
   /// @param home the zone if neither the database nor the client has one
   public void inherit(Map<String, String> database, boolean keepsUtc, Zone home) {
+    uninherited = initial;
+    this.home = home;
     if (!chosen.contains("timezone") || (keepsUtc && zoneOffered)) {
       setInitial(SettingTable.TIME_ZONE, keepsUtc ? Zone.UTC : home);
     }
@@ -338,6 +346,21 @@ public final class Settings implements TypeContext {
             }
           }
         });
+  }
+
+  /// Undoes [#inherit] and every later change.
+  public void disinherit() {
+    changeAll(_ -> uninherited);
+    customNames.retainAll(uninherited.custom.keySet());
+    chosen.removeIf(
+        name ->
+            Stream.ofNullable(SettingTable.find(name))
+                .allMatch(each -> initial.get(each).equals(each.initial)));
+  }
+
+  /// Returns the zone of a session for which neither its client nor its database has one.
+  public Zone home() {
+    return home;
   }
 
   /// A stored value that this version or JDK cannot read must not keep everyone from connecting.

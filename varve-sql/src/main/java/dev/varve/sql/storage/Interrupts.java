@@ -142,6 +142,12 @@ public final class Interrupts implements LockOwner {
     caller = value;
   }
 
+  /// Moves the session to a database.
+  public void enterDatabase(int id) {
+    names.database(id);
+    activity.database(id);
+  }
+
   /// Returns the session's view of a catalog.
   public Schema schema(Catalog catalog) {
     return names.of(catalog, settings.get(SettingTable.SEARCH_PATH), caller.user());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores large objects in a space of their own, as `docs/format/sql.md` describes. The lock on an
 /// object's header covers its pages.
-record LargeObjectPages(StatementContext context) implements LargeObjects {
+record LargeObjectPages(StatementContext context, int database) implements LargeObjects {
   private static final Space SPACE = new Space(Integer.MAX_VALUE, EngineKind.LSM);
   private static final long OID_END = 1L << 32;
 
@@ -30,19 +30,21 @@ record LargeObjectPages(StatementContext context) implements LargeObjects {
     return context.transaction;
   }
 
-  private static byte[] headerKey(long oid) {
+  private byte[] headerKey(long oid) {
     return key(HEADER, oid).array();
   }
 
-  private static ByteBuffer key(int kind, long oid) {
+  private ByteBuffer key(int kind, long oid) {
     byte[] prefix = Keys.start(SPACE).toByteArray();
-    return ByteBuffer.allocate(prefix.length + 1 + Long.BYTES * (kind == PAGE ? 2 : 1))
+    return ByteBuffer.allocate(
+            prefix.length + Integer.BYTES + 1 + Long.BYTES * (kind == PAGE ? 2 : 1))
         .put(prefix)
+        .putInt(database)
         .put((byte) kind)
         .putLong(oid);
   }
 
-  private static byte[] pageKey(long oid, long page) {
+  private byte[] pageKey(long oid, long page) {
     return key(PAGE, oid).putLong(page).array();
   }
 

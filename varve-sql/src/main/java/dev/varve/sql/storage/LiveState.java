@@ -50,8 +50,8 @@ public record LiveState(StatementContext context) implements SessionAccess {
   }
 
   @Override
-  public LargeObjects largeObjects() {
-    return new LargeObjectPages(context);
+  public LargeObjects largeObjects(int database) {
+    return new LargeObjectPages(context, database);
   }
 
   /// Returns the advisory locks and the locks on tables.

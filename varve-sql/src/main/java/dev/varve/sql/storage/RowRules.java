@@ -119,7 +119,7 @@ public final class RowRules {
   static RowRules of(Table table, @Nullable SpaceState cache, SqlStore store, Schema schema) {
     RowRules rules = cache == null ? null : cache.rules;
     if (rules == null || rules.table != table) {
-      rules = new RowRules(table, schema, store.compiler(schema));
+      rules = new RowRules(table, schema.homeOf(table), store.compiler(schema.homeOf(table)));
       if (cache != null) {
         cache.rules = rules;
       }

@@ -22,9 +22,10 @@ final class SessionSchema {
     if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
       path =
           SearchPath.parse(
-              first == null ? currentSetting : Names.quote(first) + "," + currentSetting,
-              currentUser,
-              path.temporary());
+                  first == null ? currentSetting : Names.quote(first) + "," + currentSetting,
+                  currentUser,
+                  path.temporary())
+              .in(path.database());
       setting = currentSetting;
       user = currentUser;
     }
@@ -32,6 +33,10 @@ final class SessionSchema {
       last = new Schema(catalog, path);
     }
     return last;
+  }
+
+  void database(int id) {
+    path = path.in(id);
   }
 
   /// Puts a schema before the search path; null removes it.
@@ -43,7 +48,7 @@ final class SessionSchema {
   /// Returns the id of the session's temporary schema, and allocates it on first use.
   int temporary(SqlStore store) {
     if (path.temporary() == 0) {
-      path = new SearchPath(path.names(), store.nextId());
+      path = new SearchPath(path.names(), store.nextId(), path.database());
     }
     return path.temporary();
   }

@@ -38,7 +38,7 @@ public final class TableVerifier {
   public static Report verify(StatementContext context) {
     TableVerifier verifier = new TableVerifier(context);
 
-    for (Table table : context.schema().tables()) {
+    for (Table table : context.schema().tablesOfAllDatabases()) {
 
       try {
         verifier.check(table);
@@ -53,7 +53,7 @@ public final class TableVerifier {
             .map(p -> p.getKey() + (p.getValue() == 0 ? "" : ": " + p.getValue()))
             .toList();
     return new Report(
-        context.schema().tables().size(),
+        context.schema().tablesOfAllDatabases().size(),
         verifier.indexesChecked,
         verifier.rows,
         found,
@@ -69,7 +69,8 @@ public final class TableVerifier {
         derived.requireAvailable(index);
       }
       return Stream.of(
-          new IndexKeys(table, index, context.transaction.store.compiler(context.schema())));
+          new IndexKeys(
+              table, index, context.transaction.store.compiler(context.schema().homeOf(table))));
     } catch (SqlException e) {
       String subject = index.isOrdered() ? "index " + Names.quote(index.name()) + ": " : "";
       notices.add("not checked: " + subject + e.getMessage());

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A statement about roles or privileges.
+/// A statement about roles, privileges or databases.
 public sealed interface AccessCommand {
   /// Stands for `PUBLIC` in a list of roles. Like the next two, it is not a possible name.
   String PUBLIC = "";
@@ -82,6 +82,16 @@ public sealed interface AccessCommand {
   /// `ALTER DEFAULT PRIVILEGES`. The grant has no targets.
   record DefaultPrivileges(List<Name> creators, List<Name> schemas, Grant grant)
       implements AccessCommand {}
+
+  /// `CREATE DATABASE`.
+  record CreateDatabase(Name name, @Nullable Name owner, @Nullable String locale)
+      implements AccessCommand {}
+
+  /// `ALTER DATABASE ... RENAME TO`.
+  record RenameDatabase(Name name, Name to) implements AccessCommand {}
+
+  /// `DROP DATABASE`; `force` ends its sessions.
+  record DropDatabase(Name name, boolean ifExists, boolean force) implements AccessCommand {}
 
   /// `REASSIGN OWNED`.
   record ReassignOwned(List<Name> roles, Name to) implements AccessCommand {}

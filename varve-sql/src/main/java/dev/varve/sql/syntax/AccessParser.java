@@ -62,7 +62,7 @@ record AccessParser(Tokens in) {
     }
     return in.peek(3).is("owner") && in.accept("alter", "database")
         ? setOwner("database", in.name())
-        : null;
+        : new DatabaseParser(in).statement();
   }
 
   private Ddl setOwner(String kind, Name name) {
@@ -73,7 +73,7 @@ record AccessParser(Tokens in) {
         new AccessCommand.SetOwner(kind, name, roleName()));
   }
 
-  private static Ddl of(String tag, Name name, AccessCommand command) {
+  static Ddl of(String tag, Name name, AccessCommand command) {
     return new Ddl.OfCatalog(new CatalogCommand.Access(tag, name, command));
   }
 
@@ -92,7 +92,10 @@ record AccessParser(Tokens in) {
       return of("DROP ROLE", names.getFirst(), new AccessCommand.DropRoles(names, ifExists));
     }
     if (verb.is("alter") && in.accept("all")) {
-      return new Ddl.OfCatalog(settings(new Name(Parser.DATABASE, verb.start())));
+      if (!in.at("in")) {
+        throw in.unsupported("ALTER ROLE ALL without IN DATABASE");
+      }
+      return new Ddl.OfCatalog(settings(new Name("", verb.start())));
     }
     Name name = roleName();
     return verb.is("create")

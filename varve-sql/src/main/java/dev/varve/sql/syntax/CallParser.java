@@ -23,7 +23,7 @@ final class CallParser {
   /// Parses a call whose schema has been read. All functions are in both `pg_catalog` and `public`.
   Expr qualified(List<Name> qualifiers) {
     if (qualifiers.size() > 1) {
-      Tokens.requireDatabase(qualifiers.getFirst());
+      in.requireDatabase(qualifiers.getFirst());
     }
     Name schema = qualifiers.getLast();
     if (qualifiers.size() < 3

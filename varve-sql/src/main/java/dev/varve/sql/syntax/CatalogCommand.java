@@ -105,18 +105,6 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /// `CREATE DATABASE` or `DROP DATABASE`. Both leave the only database empty if it is empty
-  /// already.
-  record UseEmptyDatabase(String tag, Name name) implements CatalogCommand {}
-
-  /// `COMMENT ON DATABASE`.
-  record CommentOnDatabase(Name name, @Nullable String text) implements CatalogCommand {
-    @Override
-    public String tag() {
-      return "COMMENT";
-    }
-  }
-
   /// A statement that cannot change any result.
   record Ignored(String tag, Name name, String reason) implements CatalogCommand {}
 

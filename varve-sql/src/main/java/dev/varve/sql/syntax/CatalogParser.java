@@ -246,7 +246,7 @@ record CatalogParser(Tokens in, QueryParser queries) {
       column = parts.removeLast();
       int at = parts.getFirst().position();
       if (parts.size() == 3) {
-        Tokens.requireDatabase(parts.removeFirst());
+        in.requireDatabase(parts.removeFirst());
       }
       name =
           new Name(parts.size() == 2 ? parts.getFirst().text() : null, parts.getLast().text(), at);

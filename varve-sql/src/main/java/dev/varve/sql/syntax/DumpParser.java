@@ -5,16 +5,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the statements of dump files about objects that Varve has only once or not at all:
-/// databases, languages and planner statistics.
+/// languages and planner statistics.
 record DumpParser(Tokens in) {
   private static final Set<String> VERBS = Tokens.words("create alter drop");
   private static final Set<String> LANGUAGES = Tokens.words("plpgsql sql");
-  private static final Set<String> DATABASE_OPTIONS =
-      Tokens.words(
-          """
-          builtin_locale collation_version encoding icu_locale icu_rules lc_collate lc_ctype locale
-          locale_provider owner strategy\
-          """);
 
   /// Returns null if the next statement is of another kind.
   @Nullable CatalogCommand statement() {
@@ -38,17 +32,14 @@ record DumpParser(Tokens in) {
                   ? "EVENT TRIGGER"
                   : noun.equals("access") ? "ACCESS METHOD" : "TRANSFORM"));
     }
-    if (!noun.matches("database|language|statistics")
-        || (noun.equals("database") && verb.equals("alter"))) {
+    if (!noun.matches("language|statistics")) {
       return null;
     }
     for (int i = 0; i <= kind; i++) {
       in.next();
     }
     String tag = (comment ? verb : verb + " " + noun).toUpperCase(Locale.ROOT);
-    if (noun.equals("database")) {
-      return comment ? databaseComment() : database(tag, verb.equals("create"));
-    }
+
     if (noun.equals("language") && (verb.equals("drop") || !LANGUAGES.contains(in.peek().text()))) {
       throw in.unsupported("adding or dropping a language");
     }
@@ -61,40 +52,5 @@ record DumpParser(Tokens in) {
         noun.equals("language")
             ? "the language is built in"
             : "the planner uses no statistics objects");
-  }
-
-  private CatalogCommand databaseComment() {
-    Name name = in.name();
-    in.expect("is");
-    if (!in.at("null") && in.peek().kind() != Token.Kind.STRING) {
-      throw in.expected("a string or NULL");
-    }
-    Token text = in.next();
-    return new CatalogCommand.CommentOnDatabase(
-        name, text.is("null") || text.text().isEmpty() ? null : text.text());
-  }
-
-  private CatalogCommand database(String tag, boolean create) {
-    if (!create) {
-      in.accept("if", "exists");
-    }
-    Name name = in.name();
-    in.accept("with");
-    if (!create && in.accept("(")) {
-      in.expect("force", ")");
-    }
-    while (create && in.peek().kind() == Token.Kind.WORD) {
-      String option = in.next().text();
-      in.accept(option.equals("connection") ? "limit" : "=");
-      in.accept("=");
-      String value = (in.accept("-") ? "-" : "") + in.optionValue();
-      String pair = option + " " + value.toLowerCase(Locale.ROOT);
-      if (!DATABASE_OPTIONS.contains(option)
-          && !pair.matches(
-              "template template[01]|tablespace pg_default|connection -1|is_template false")) {
-        throw in.unsupported("the database option " + pair);
-      }
-    }
-    return new CatalogCommand.UseEmptyDatabase(tag, name);
   }
 }

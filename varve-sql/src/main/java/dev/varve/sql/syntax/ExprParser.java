@@ -419,7 +419,7 @@ final class ExprParser {
       parts.add(star ? new Name(in.next().text(), at) : in.label());
     }
     if (parts.size() == 4) {
-      Tokens.requireDatabase(parts.removeFirst());
+      in.requireDatabase(parts.removeFirst());
     }
     String name = parts.removeLast().text();
     String table = parts.isEmpty() ? null : parts.removeLast().text();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns SQL text into syntax trees. Every failure is an `SqlException`.
 public final class Parser {
-  /// The name of the only database.
+  /// The name of the main database.
   public static final String DATABASE = "varve";
 
   /// The most characters in one statement.
@@ -66,7 +66,7 @@ public final class Parser {
     Parser parser = new Parser(sql, memory);
     Statement statement = QueryTableParser.lifted(parser.finish(parser.statement()));
     parser.in.report();
-    return new Parsed(statement, sql, parser.in.parameterCount());
+    return new Parsed(statement, sql, parser.in.parameterCount(), parser.in.database);
   }
 
   /// Parses one expression.

@@ -112,7 +112,7 @@ final class SequenceParser {
     }
     Name first = in.name();
     if (in.peek(2).is(".") && in.peek(4).is(".")) {
-      Tokens.requireDatabase(first);
+      in.requireDatabase(first);
       in.expect(".");
       first = in.label();
     }

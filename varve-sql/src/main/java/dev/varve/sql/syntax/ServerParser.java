@@ -7,6 +7,9 @@ record ServerParser(Tokens in, QueryParser queries) {
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Statement statement() {
 
+    if (in.accept("use")) {
+      return new Statement.Use(in.name());
+    }
     if (in.accept("listen")) {
       return new Statement.Listen(in.name());
     }

@@ -165,6 +165,9 @@ public sealed interface Statement
   /// `DISCARD all`, `plans`, `sequences` or `temp`.
   record Discard(String what) implements Control {}
 
+  /// `USE database`.
+  record Use(Name database) implements Control {}
+
   /// `LISTEN channel`.
   record Listen(Name channel) implements Control {}
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The parsers' shared position in a statement. It enforces the nesting limits.
 final class Tokens {
@@ -41,6 +42,9 @@ final class Tokens {
 
   /// The keywords tried at the current token, from which an error suggests the nearest.
   private final List<String> tried = new ArrayList<>();
+
+  /// The database that qualifies a name, if one does.
+  @Nullable Name database;
 
   private Token current;
   private Token previous = new Token(Kind.END, "", 0, 0);
@@ -262,16 +266,14 @@ final class Tokens {
     return new Name(second, label().text(), first.position());
   }
 
-  /// Rejects the name of another database before a schema.
-  static void requireDatabase(Name name) {
-    if (!name.text().equals(Parser.DATABASE)) {
+  /// Notes the name of a database before a schema. The session checks that it is its own.
+  void requireDatabase(Name name) {
+    if (database != null && !name.text().equals(database.text())) {
       throw new SqlException(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              Names.quote(name.text())
-                  + " is not this database, which is called "
-                  + Parser.DATABASE)
+              SqlState.FEATURE_NOT_SUPPORTED, "a statement cannot name two databases")
           .at(name.position());
     }
+    database = name;
   }
 
   List<Name> optionalNames() {

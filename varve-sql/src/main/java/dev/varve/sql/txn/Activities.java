@@ -2,6 +2,7 @@ package dev.varve.sql.txn;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,7 +17,9 @@ public final class Activities {
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
 
   /// Counts since the store's tables were opened.
-  public record Totals(long sessions, long commits, long rollbacks) {}
+  public record Totals(long sessions, long commits, long rollbacks, long deadlocks) {}
+
+  private static final Totals NONE = new Totals(0, 0, 0, 0);
 
   private final Map<Integer, LockOwner> open = new ConcurrentSkipListMap<>();
   private final LockWaits waits;
@@ -26,7 +29,7 @@ public final class Activities {
   private final AtomicLong lastTransactionId =
       new AtomicLong(Math.max(2, started.toEpochMilli() - EPOCH_MILLIS) * 1000);
 
-  private Totals closed = new Totals(0, 0, 0);
+  private final Map<Integer, Totals> closed = new HashMap<>();
 
   /// Creates an empty list.
   public Activities(LockWaits waits) {
@@ -41,26 +44,26 @@ public final class Activities {
   /// Removes a session.
   public synchronized void remove(LockOwner session) {
     if (open.remove(session.activity().pid()) != null) {
-      closed = plus(closed, session.activity());
+      int database = session.activity().database();
+      closed.put(database, plus(closed.getOrDefault(database, NONE), session.activity()));
     }
   }
 
   private static Totals plus(Totals sum, Activity each) {
-    return new Totals(sum.sessions + 1, sum.commits + each.commits, sum.rollbacks + each.rollbacks);
+    return new Totals(
+        sum.sessions + 1,
+        sum.commits + each.commits,
+        sum.rollbacks + each.rollbacks,
+        sum.deadlocks + each.deadlocks);
   }
 
-  /// Returns the counts of all sessions so far.
-  public synchronized Totals totals() {
-    Totals sum = closed;
+  /// Returns the counts of a database's sessions so far.
+  public synchronized Totals totals(int database) {
+    Totals sum = closed.getOrDefault(database, NONE);
     for (Activity each : all()) {
-      sum = plus(sum, each);
+      sum = each.database() == database ? plus(sum, each) : sum;
     }
     return sum;
-  }
-
-  /// Returns the number of deadlocks so far.
-  public long deadlocks() {
-    return waits.deadlocks();
   }
 
   /// Returns when the store's tables were opened.

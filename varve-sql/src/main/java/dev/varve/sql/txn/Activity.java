@@ -1,5 +1,6 @@
 package dev.varve.sql.txn;
 
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -46,6 +47,7 @@ public final class Activity {
   private final Settings settings;
   private final List<Supplier<List<Prepared>>> prepared = new ArrayList<>();
   private Supplier<List<Cursor>> cursors = List::of;
+  private volatile int database = DatabaseSettings.ID;
   private volatile String user = Role.DEFAULT;
   private volatile @Nullable InetSocketAddress client;
   private volatile @Nullable InetSocketAddress server;
@@ -64,6 +66,7 @@ public final class Activity {
   private long transactionId;
   long commits;
   long rollbacks;
+  long deadlocks;
 
   /// Creates the state of an idle session with a new process id.
   public Activity(Settings settings) {
@@ -98,6 +101,16 @@ public final class Activity {
   /// Adds a source of [#prepared].
   public void listPrepared(Supplier<List<Prepared>> source) {
     prepared.add(source);
+  }
+
+  /// Notes the id of the session's database.
+  public void database(int id) {
+    database = id;
+  }
+
+  /// Returns the id of the session's database.
+  public int database() {
+    return database;
   }
 
   /// Notes the user that logged in.

@@ -27,7 +27,7 @@ public final class AdvisoryLocks {
   ///
   /// @threads safe
   public static final class Table {
-    private record Key(long value, boolean pair) {}
+    private record Key(int database, long value, boolean pair) {}
 
     /// @param users the number of sessions that hold the lock or ask for it, for each mode
     private record Entry(ModeLock lock, int users) {}
@@ -54,18 +54,18 @@ public final class AdvisoryLocks {
                               claim)));
     }
 
-    private ModeLock retain(Request request) {
+    private ModeLock retain(LockOwner owner, Request request) {
       return entries
           .merge(
-              new Key(request.key(), request.pair()),
+              new Key(owner.activity().database(), request.key(), request.pair()),
               new Entry(new ModeLock(), 1),
               (old, _) -> new Entry(old.lock(), old.users() + 1))
           .lock();
     }
 
-    private void release(Request request) {
+    private void release(LockOwner owner, Request request) {
       entries.computeIfPresent(
-          new Key(request.key(), request.pair()),
+          new Key(owner.activity().database(), request.key(), request.pair()),
           (_, old) -> old.users() == 1 ? null : new Entry(old.lock(), old.users() - 1));
     }
   }
@@ -126,14 +126,14 @@ public final class AdvisoryLocks {
           "a session can hold at most " + COUNT_MAX + " advisory locks");
     }
     LockMode mode = request.shared() ? LockMode.SHARE : LockMode.EXCLUSIVE;
-    ModeLock lock = table.retain(request);
+    ModeLock lock = table.retain(owner, request);
     ModeLock.Hold hold = null;
     try {
       hold = wait ? lock.acquire(owner, mode, table.waits) : lock.tryAcquire(owner, mode);
       return hold == null ? null : new Held(hold);
     } finally {
       if (hold == null) {
-        table.release(request);
+        table.release(owner, request);
       }
     }
   }
@@ -178,7 +178,7 @@ public final class AdvisoryLocks {
     if (known.bySession == 0 && !known.byTransaction) {
       held.remove(request);
       known.hold.release();
-      table.release(request);
+      table.release(owner, request);
       table.waits.released(owner);
     }
   }

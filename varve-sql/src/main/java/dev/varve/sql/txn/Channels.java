@@ -33,11 +33,13 @@ public final class Channels {
   public final class Ticket {
     private final Signals signals;
     private final Activity session;
+    private final int database;
     private boolean decided;
     private boolean committed;
 
     private Ticket(Signals signals, Activity session) {
       this.signals = signals;
+      database = session.database();
       this.session = session;
     }
 
@@ -54,7 +56,10 @@ public final class Channels {
         while (!tickets.isEmpty() && tickets.element().decided) {
           Ticket next = tickets.remove();
           if (next.committed) {
-            next.signals.sent.keySet().forEach(message -> deliver(message, woken, overrun));
+            next.signals
+                .sent
+                .keySet()
+                .forEach(message -> deliver(next.database, message, woken, overrun));
           }
         }
         Channels.this.notifyAll();
@@ -68,6 +73,8 @@ public final class Channels {
                       "the session was ended because it did not read its notifications")));
     }
   }
+
+  private record Channel(int database, String name) {}
 
   /// A message and the number of queues that hold it.
   private static final class Shared {
@@ -92,7 +99,7 @@ public final class Channels {
   }
 
   private final Map<Activity, Inbox> inboxes = new ConcurrentHashMap<>();
-  private final Map<String, Set<Inbox>> listeners = new HashMap<>();
+  private final Map<Channel, Set<Inbox>> listeners = new HashMap<>();
   private final Deque<Ticket> tickets = new ArrayDeque<>();
   private final long bytesMax;
   private long bytes;
@@ -128,7 +135,9 @@ public final class Channels {
     if (channel != null && change.listen()) {
       inbox = inboxes.computeIfAbsent(session, Inbox::new);
       inbox.channels.add(channel);
-      listeners.computeIfAbsent(channel, _ -> new HashSet<>()).add(inbox);
+      listeners
+          .computeIfAbsent(new Channel(session.database(), channel), _ -> new HashSet<>())
+          .add(inbox);
     } else if (inbox != null) {
       unlisten(inbox, channel == null ? List.copyOf(inbox.channels) : List.of(channel));
     }
@@ -138,13 +147,15 @@ public final class Channels {
     for (String channel : channels) {
       inbox.channels.remove(channel);
       listeners.computeIfPresent(
-          channel, (_, all) -> all.remove(inbox) && all.isEmpty() ? null : all);
+          new Channel(inbox.session.database(), channel),
+          (_, all) -> all.remove(inbox) && all.isEmpty() ? null : all);
     }
   }
 
-  private void deliver(Notification message, Set<Inbox> woken, Set<Activity> overrun) {
+  private void deliver(
+      int database, Notification message, Set<Inbox> woken, Set<Activity> overrun) {
     Shared shared = new Shared(message);
-    for (Inbox inbox : listeners.getOrDefault(message.channel(), Set.of())) {
+    for (Inbox inbox : listeners.getOrDefault(new Channel(database, message.channel()), Set.of())) {
       bytes += QUEUED_BYTES + (shared.queues++ == 0 ? message.bytes() : 0);
       inbox.bytes += message.bytes();
       inbox.queue.add(shared);

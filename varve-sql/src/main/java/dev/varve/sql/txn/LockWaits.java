@@ -17,12 +17,6 @@ public final class LockWaits {
 
   private final Map<LockOwner, List<LockOwner>> waitsFor = new ConcurrentHashMap<>();
 
-  private long deadlocks;
-
-  synchronized long deadlocks() {
-    return deadlocks;
-  }
-
   List<LockOwner> blockers(LockOwner waiter) {
     return waitsFor.getOrDefault(waiter, List.of());
   }
@@ -67,7 +61,7 @@ public final class LockWaits {
     for (Deque<LockOwner> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
       LockOwner next = open.remove();
       if (next == waiter) {
-        deadlocks++;
+        waiter.activity().deadlocks++;
         throw new SqlException(
             SqlState.DEADLOCK_DETECTED,
             "deadlock detected; the transaction was rolled back and can be retried");

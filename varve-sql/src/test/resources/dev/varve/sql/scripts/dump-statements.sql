@@ -13,9 +13,6 @@ CREATE DATABASE shop TEMPLATE other => @varve error 0A000
 COMMENT ON DATABASE varve IS 'all of it' => ok
 SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'varve' => all of it
 COMMENT ON DATABASE varve IS NULL => ok
-CREATE TABLE t (a int, b int) => ok
-CREATE DATABASE shop => @varve error 0A000
-DROP DATABASE shop => @varve error 0A000
 ## languages and statistics
 CREATE TABLE t (a int, b int) => ok
 CREATE STATISTICS public.s (dependencies) ON a, b FROM public.t => ok

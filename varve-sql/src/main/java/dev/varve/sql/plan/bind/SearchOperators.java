@@ -17,9 +17,7 @@ final class SearchOperators {
       return "vector_concat";
     }
     // Without the extension, two texts are read as vectors.
-    return symbol.equals("<->")
-            && areTexts(operands)
-            && ExtensionKind.PG_TRGM.find(schema.catalog()) != null
+    return symbol.equals("<->") && areTexts(operands) && ExtensionKind.PG_TRGM.find(schema) != null
         ? "similarity_dist"
         : symbol;
   }

@@ -1,0 +1,151 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.Securable;
+import dev.varve.sql.function.ActivityFunctions;
+import dev.varve.sql.setting.Notice;
+import dev.varve.sql.syntax.AccessCommand;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.txn.Activity;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Creates, renames and drops databases.
+record Databases(DdlContext ddl) {
+  /// The names by which tools expect to find a database that exists already.
+  private static final Set<String> RESERVED =
+      Set.of(Parser.DATABASE, "postgres", "template0", "template1");
+
+  /// How long to wait for sessions that are closing.
+  private static final int PATIENCE_SECONDS = 5;
+
+  void create(AccessCommand.CreateDatabase create) {
+    requireCreatedb();
+    if (isEmptyMain(create.name())) {
+      return;
+    }
+    DatabaseSettings database = new DatabaseSettings(ddl.editor().newId(), newName(create.name()));
+    RoleNames roles = new RoleNames(ddl);
+    String owner = ddl.statement().caller().user();
+    if (create.owner() != null && !roles.skips(create.owner())) {
+      owner = roles.require(create.owner()).name();
+      new Owners(ddl).requireMayGiveTo(owner);
+    }
+    Grants owned = Grants.NONE.withOwner(roles.rights().owner(owner));
+    Entry schema =
+        new Entry(
+            new Namespace(ddl.editor().newId(), Namespace.PUBLIC.name(), database.id()),
+            Namespace.ROOT);
+    ddl.editor()
+        .set(
+            ddl.schema()
+                .with(database.entry().with(owned))
+                .with(
+                    schema.with(
+                        owned.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE)))));
+    if (create.locale() != null && !create.locale().matches("(?i)c(\\..*)?|posix")) {
+      ddl.statement()
+          .notice(
+              Notice.warning(
+                  SqlState.WARNING,
+                  "the database's locale is C; use COLLATE for another order of text"));
+    }
+  }
+
+  /// A dump of the main database made with `--create` drops and creates it. While it has no
+  /// objects, that leaves it as it is.
+  private boolean isEmptyMain(Name name) {
+    Schema main = new Schema(ddl.schema().catalog(), SearchPath.PUBLIC);
+    return name.text().equals(Parser.DATABASE)
+        && ddl.statement().caller().isAdministrator()
+        && main.entries().stream().allMatch(entry -> entry.id() == Namespace.PUBLIC.id())
+        && !ddl.statement().session().largeObjects(DatabaseSettings.ID).all().hasNext();
+  }
+
+  private String newName(Name name) {
+    if (RESERVED.contains(name.text())
+        || DatabaseSettings.created(ddl.schema().catalog(), name.text()) != null) {
+      throw DdlContext.error(SqlState.DUPLICATE_DATABASE, "database", name, "already exists");
+    }
+    return name.text();
+  }
+
+  private void requireCreatedb() {
+    if (!ddl.statement().rights().has(ddl.statement().caller().user(), Role.Attribute.CREATEDB)) {
+      throw Privileges.denied("only a role with CREATEDB may create or rename a database");
+    }
+  }
+
+  void rename(AccessCommand.RenameDatabase rename) {
+    requireCreatedb();
+    String name = newName(rename.to());
+    Entry entry = vacate(rename.name(), false);
+    ddl.editor().set(ddl.schema().with(entry.with(DatabaseSettings.of(entry).named(name))));
+  }
+
+  void drop(AccessCommand.DropDatabase drop) {
+    if (isEmptyMain(drop.name())) {
+      return;
+    }
+    String name = drop.name().text();
+    if (drop.ifExists()
+        && !RESERVED.contains(name)
+        && DatabaseSettings.created(ddl.schema().catalog(), name) == null) {
+      ddl.skipMissing("database", drop.name());
+      return;
+    }
+    Entry entry = vacate(drop.name(), drop.force());
+    ddl.statement().session().largeObjects(entry.id()).deleteAll();
+    new Drops(ddl, true).silently().drop(List.of(entry));
+  }
+
+  /// Returns a created database of the caller's once it has no sessions, and retires its name.
+  private Entry vacate(Name name, boolean force) {
+    if (RESERVED.contains(name.text())) {
+      throw DdlContext.error(
+          SqlState.OBJECT_IN_USE, "database", name, "is the store's main database, which stays");
+    }
+    Entry entry = DatabaseSettings.created(ddl.schema().catalog(), name.text());
+    if (entry == null) {
+      throw DatabaseSettings.missing(name.text());
+    }
+    Privileges.requireOwner(ddl.statement(), entry);
+    if (entry.id() == ddl.schema().path().database()) {
+      throw DdlContext.error(
+          SqlState.OBJECT_IN_USE, "database", name, "is this session's database");
+    }
+    Supplier<List<Activity>> users =
+        () ->
+            ddl.statement().session().activities().all().stream()
+                .filter(each -> each.database() == entry.id())
+                .toList();
+    if (force) {
+      users.get().forEach(session -> ActivityFunctions.requireMaySignal(ddl.statement(), session));
+      users
+          .get()
+          .forEach(
+              session ->
+                  session.terminate(
+                      new SqlException(SqlState.ADMIN_SHUTDOWN, "the database is being dropped")));
+    }
+    if (!ActivityFunctions.await(ddl.statement(), PATIENCE_SECONDS, () -> users.get().isEmpty())) {
+      throw DdlContext.error(
+          SqlState.OBJECT_IN_USE, "database", name, "is being accessed by other users");
+    }
+    Entry main = AlterDatabase.lock(ddl, new Name(Parser.DATABASE, 0));
+    ddl.editor()
+        .set(ddl.schema().with(main.with(DatabaseSettings.of(main).withFormerName(name.text()))));
+    return entry;
+  }
+}

@@ -1,0 +1,65 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Role;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Zone;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Lets sessions into databases.
+record Admission(SqlStore store) {
+  /// Returns the database that a name selects, or throws if the user may not connect to it.
+  Entry select(String name, Caller user) {
+    Catalog catalog = store.schema().catalog();
+    Entry database = DatabaseSettings.selected(catalog, name);
+    if (!isSuperuser(user) && !new Rights(catalog, user).allows(database, Privilege.CONNECT)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied: user "
+              + Names.quote(user.user())
+              + " lacks CONNECT on the database "
+              + Names.quote(database.name()));
+    }
+    return database;
+  }
+
+  private boolean isSuperuser(Caller user) {
+    return user.isAdministrator()
+        || Rights.isSuperuser(store.schema().catalog(), user.accounts(), user.user());
+  }
+
+  /// Throws if a user has reached its limit of sessions.
+  void requireBelowLimit(Caller user) {
+    Role role = Role.stored(store.schema().catalog(), user.user());
+    int limit = role == null || isSuperuser(user) ? -1 : role.login().connections();
+    if (limit >= 0
+        && store.activities().all().stream().filter(each -> each.user().equals(user.user())).count()
+            >= limit) {
+      throw new SqlException(
+          SqlState.TOO_MANY_CONNECTIONS,
+          "too many connections for role " + Names.quote(user.user()));
+    }
+  }
+
+  /// Applies the stored settings of a database and a user.
+  void configure(Settings settings, Entry database, Caller user, Zone home) {
+    DatabaseSettings stored = DatabaseSettings.of(database);
+    Map<String, String> values = new TreeMap<>(stored.values());
+    Role role = Role.stored(store.schema().catalog(), user.user());
+    if (role != null) {
+      values.putAll(role.settingsIn(Role.ALL_DATABASES));
+      values.putAll(role.settingsIn(database.id()));
+    }
+    settings.inherit(values, stored.keepsUtc(), home);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.varve.sql.syntax;
+
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the statements that create, rename and drop databases.
+record DatabaseParser(Tokens in) {
+  /// The options that choose an order of text, and those without an effect here.
+  private static final Set<String> LOCALES =
+      Tokens.words("builtin_locale icu_locale lc_collate locale");
+
+  private static final Set<String> HINTS =
+      Tokens.words("collation_version encoding lc_ctype locale_provider strategy");
+
+  /// Parses a statement, or returns null if the next one is of another kind.
+  @Nullable Ddl statement() {
+    if (in.accept("create", "database")) {
+      return create();
+    }
+    if (in.accept("drop", "database")) {
+      boolean ifExists = in.accept("if", "exists");
+      Name name = in.name();
+      boolean force = in.accept("with") || in.at("(");
+      if (force) {
+        in.expect("(", "force", ")");
+      }
+      return AccessParser.of(
+          "DROP DATABASE", name, new AccessCommand.DropDatabase(name, ifExists, force));
+    }
+    if (in.at("alter") && in.peek(3).is("rename") && in.accept("alter", "database")) {
+      Name name = in.name();
+      in.expect("rename", "to");
+      return AccessParser.of(
+          "ALTER DATABASE", name, new AccessCommand.RenameDatabase(name, in.name()));
+    }
+    return null;
+  }
+
+  private Ddl create() {
+    Name name = in.name();
+    Name owner = null;
+    String locale = null;
+    in.accept("with");
+    while (in.peek().kind() == Token.Kind.WORD) {
+      String option = in.accept("connection", "limit") ? "connection limit" : in.next().text();
+      in.accept("=");
+      if (in.accept("default")) {
+        continue;
+      }
+      if (option.equals("owner")) {
+        owner =
+            in.peek().kind() == Token.Kind.STRING
+                ? new Name(in.next().text(), name.position())
+                : new AccessParser(in).roleName();
+        continue;
+      }
+      String value = in.optionValue();
+      String pair = option + " " + value.toLowerCase(Locale.ROOT);
+      if (LOCALES.contains(option)) {
+        locale = value;
+      } else if (!HINTS.contains(option)
+          && !pair.matches(
+              "template template[01]|tablespace pg_default|connection limit -1|is_template"
+                  + " false|allow_connections true")) {
+        throw in.unsupported("the database option " + pair);
+      }
+    }
+    return AccessParser.of(
+        "CREATE DATABASE", name, new AccessCommand.CreateDatabase(name, owner, locale));
+  }
+}
