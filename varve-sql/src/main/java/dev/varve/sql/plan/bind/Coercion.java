@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.ObjectIdType;
@@ -176,7 +177,10 @@ final class Coercion {
       return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
     }
     List<Scalar> result = new ArrayList<>(values);
-    result.replaceAll(TextOperands::unlabelled);
+    // Beside `char(n)`, the cast decides whether trailing spaces count.
+    if (values.stream().noneMatch(value -> value.type().isSame(CharType.CHAR))) {
+      result.replaceAll(TextOperands::unlabelled);
+    }
     for (Scalar value : values) {
       if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {
         result.replaceAll(other -> other.type().isInteger() ? cast(other, value.type()) : other);
