@@ -31,6 +31,7 @@ class ArchitectureTest {
           "exec",
           "pgcatalog",
           "ddl",
+          "routine",
           "session",
           "load",
           "jdbc");

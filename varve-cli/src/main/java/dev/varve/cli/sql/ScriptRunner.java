@@ -208,7 +208,7 @@ public final class ScriptRunner implements AutoCloseable {
             + ", column "
             + (at - lineStart + 1)
             + ", SQLSTATE "
-            + failure.state().code()
+            + failure.code()
             + ")");
     if (failure.position() >= 0) {
       int from = Math.max(lineStart, at - EXCERPT);

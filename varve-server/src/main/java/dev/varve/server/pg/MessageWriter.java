@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.server.sql.TextSize;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -123,9 +122,10 @@ final class MessageWriter {
   /// Adds an error. `position` counts characters from 1, and is 0 if it is unknown.
   void error(String severity, SqlException error, int position) {
     String reason = error.reason();
-    beginReport('E', severity, error.state(), reason);
+    beginReport('E', severity, error.code(), reason);
     reportField('D', error.detail());
     reportField('H', error.hint());
+    reportField('W', error.context());
     reportField('s', error.schema());
     reportField('t', error.table());
     reportField('c', error.column());
@@ -142,16 +142,17 @@ final class MessageWriter {
   }
 
   void notice(Notice notice) {
-    beginReport('N', notice.level().name(), notice.state(), notice.message());
+    beginReport('N', notice.level().name(), notice.code(), notice.message());
+    reportField('H', notice.hint());
     reportField('D', notice.detail());
     int8(0).end();
   }
 
-  private void beginReport(char type, String severity, SqlState state, String message) {
+  private void beginReport(char type, String severity, String code, String message) {
     begin(type);
     reportField('S', severity);
     reportField('V', severity);
-    reportField('C', state.code());
+    reportField('C', code);
     reportField('M', message);
   }
 

@@ -160,7 +160,7 @@ public final class ScriptSession implements AutoCloseable {
       // A broken session stays, so that the rest of its transaction fails too.
       return Reply.error(
           "SQLERR "
-              + error.state().code()
+              + error.code()
               + " "
               + (error.position() < 0 ? -1 : offset + error.position())
               + " "

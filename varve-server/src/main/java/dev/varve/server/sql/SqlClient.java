@@ -236,7 +236,10 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   }
 
   private static boolean runsPlan(Statement.Control control) {
-    return control instanceof Statement.Declare || control instanceof Statement.Execute;
+    return control instanceof Statement.Do
+        || control instanceof Statement.Call
+        || control instanceof Statement.Declare
+        || control instanceof Statement.Execute;
   }
 
   private void authorize() {

@@ -44,6 +44,8 @@ public final class Tags {
       case Statement.Fetch fetch -> fetch.move() ? "MOVE" : "FETCH";
       case Statement.CloseCursor close ->
           close.cursor() == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR";
+      case Statement.Do _ -> "DO";
+      case Statement.Call _ -> "CALL";
       case Statement.LockTable _ -> "LOCK TABLE";
       case Ddl.CreateTable _ -> "CREATE TABLE";
       case Ddl.CreateView _ -> "CREATE VIEW";

@@ -2,6 +2,7 @@ package dev.varve.sql.catalog;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +52,8 @@ public final class Catalog {
   private PersistentMap<Integer, Integer> tableOfIndex = new PersistentMap<>();
   private PersistentMap<Integer, Namespace> namespaces = new PersistentMap<>();
   private int size;
+  private PersistentMap<String, List<Routine>> routines = new PersistentMap<>();
+  private PersistentMap<Integer, List<Trigger>> triggers = new PersistentMap<>();
   private @Nullable Catalog base;
   private @Nullable Touched touched;
 
@@ -107,6 +110,18 @@ public final class Catalog {
     return series.values();
   }
 
+  /// Returns the routines of all schemas that have a name.
+  public List<Routine> routines(String name) {
+    return Objects.requireNonNullElse(routines.get(name), List.of());
+  }
+
+  /// Returns the triggers of a table or view in order of name, which is the order of firing.
+  public List<Trigger> triggers(int relation) {
+    return triggers.isEmpty()
+        ? List.of()
+        : Objects.requireNonNullElse(triggers.get(relation), List.of());
+  }
+
   /// Returns the ids of the entries that depend on one, each with its dependencies on it. The
   /// dependents of a schema are its members.
   public Map<Integer, List<Dependency>> dependents(int id) {
@@ -123,7 +138,8 @@ public final class Catalog {
     return dependents.get(id) == other.dependents.get(id);
   }
 
-  /// Returns whether a table and the foreign keys to it are the same in another catalog.
+  /// Returns whether a table, its triggers and the foreign keys to it are the same in another
+  /// catalog.
   public boolean hasSameTable(Catalog other, int id) {
     Entry own = find(id);
     Entry theirs = other.find(id);
@@ -131,7 +147,8 @@ public final class Catalog {
       return own == null && theirs == null;
     }
     return own.definition() == theirs.definition()
-        && referencesTo(id).equals(other.referencesTo(id));
+        && referencesTo(id).equals(other.referencesTo(id))
+        && triggers(id).equals(other.triggers(id));
   }
 
   List<Schema.Reference> referencesTo(int id) {
@@ -193,6 +210,8 @@ public final class Catalog {
     copy.tableOfIndex = tableOfIndex;
     copy.namespaces = namespaces;
     copy.size = size;
+    copy.routines = routines;
+    copy.triggers = triggers;
     return copy;
   }
 
@@ -206,6 +225,8 @@ public final class Catalog {
     indexNames(
         id, old == null ? List.of() : old.names(), entry == null ? List.of() : entry.names());
     indexDependencies(id, byTarget(old), byTarget(entry));
+    indexCode(old, false);
+    indexCode(entry, true);
     if (old != null && old.definition() instanceof Table table) {
       table.foreignKeys().forEach(key -> indexReferences(key.parentId(), id, null));
       series = series.with(id, null);
@@ -216,6 +237,27 @@ public final class Catalog {
       series = table.series() == null ? series : series.with(id, table);
       table.indexes().forEach(index -> tableOfIndex = tableOfIndex.with(index.id(), id));
     }
+  }
+
+  private void indexCode(@Nullable Entry entry, boolean present) {
+    if (entry != null && entry.definition() instanceof Routine routine) {
+      routines = routines.with(routine.name(), changed(routines(routine.name()), routine, present));
+    } else if (entry != null && entry.definition() instanceof Trigger trigger) {
+      triggers =
+          triggers.with(
+              trigger.relation(), changed(triggers(trigger.relation()), trigger, present));
+    }
+  }
+
+  private static <T extends Definition> @Nullable List<T> changed(
+      List<T> list, T element, boolean present) {
+    List<T> all = new ArrayList<>(list);
+    all.removeIf(each -> each.id() == element.id());
+    if (present) {
+      all.add(element);
+      all.sort(Comparator.comparing(Definition::name).thenComparingInt(Definition::id));
+    }
+    return all.isEmpty() ? null : List.copyOf(all);
   }
 
   private void indexNames(int id, List<Key> before, List<Key> after) {

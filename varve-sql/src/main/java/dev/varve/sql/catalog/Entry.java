@@ -32,7 +32,9 @@ public record Entry(
     /// A materialized view that cannot be read before its next refresh.
     UNPOPULATED,
     DELETE_ROWS_ON_COMMIT,
-    DROP_ON_COMMIT
+    DROP_ON_COMMIT,
+    /// Changes of the table neither check foreign keys nor run their actions.
+    FOREIGN_KEYS_DISABLED
   }
 
   /// Creates an entry without privileges or comments.
@@ -117,6 +119,11 @@ public record Entry(
     }
     if (kind() == EntryKind.EXTENSION) {
       names.add(InstalledExtension.key(((InstalledExtension) definition).database(), name()));
+    }
+    if (definition instanceof Routine routine) {
+      names.add(new Catalog.Key(namespace, false, routine.key()));
+    } else if (definition instanceof Trigger trigger) {
+      names.add(new Catalog.Key(namespace, false, trigger.key()));
     }
     if (definition instanceof Table table) {
       table.indexes().forEach(index -> names.add(new Catalog.Key(namespace, false, index.name())));

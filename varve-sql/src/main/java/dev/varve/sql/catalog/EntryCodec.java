@@ -104,6 +104,8 @@ public final class EntryCodec {
       case DatabaseSettings settings -> settings.write(out);
       case Role role -> role.write(out);
       case Sequence sequence -> sequence.write(out);
+      case Routine routine -> RoutineCodec.write(out, routine);
+      case Trigger trigger -> RoutineCodec.write(out, trigger);
       case UserCollation user ->
           out.record(1, user.collation(), UserCollation::write).text(2, user.provider());
       case InstalledExtension extension ->
@@ -155,6 +157,8 @@ public final class EntryCodec {
       case DATABASE -> DatabaseSettings.read(in);
       case ROLE -> Role.read(in);
       case SEQUENCE -> Sequence.read(in);
+      case ROUTINE -> RoutineCodec.readRoutine(in);
+      case TRIGGER -> RoutineCodec.readTrigger(in);
       case COLLATION -> new UserCollation(in.record(1, UserCollation::read), in.text(2));
       case EXTENSION ->
           new InstalledExtension(in.integer(1), in.text(2), DatabaseSettings.readId(in, 3));
@@ -196,13 +200,13 @@ public final class EntryCodec {
     return new Column(in.text(1), in.type(2), in.integer(6));
   }
 
-  private static void writeQuery(Writer out, StoredQuery query) {
+  static void writeQuery(Writer out, StoredQuery query) {
     out.text(1, query.sql())
         .records(2, query.bindings(), EntryCodec::writeBinding)
         .flag(3, !query.exact());
   }
 
-  private static StoredQuery readQuery(Reader in) {
+  static StoredQuery readQuery(Reader in) {
     return new StoredQuery(in.text(1), in.records(2, EntryCodec::readBinding), !in.flag(3));
   }
 

@@ -14,6 +14,8 @@ public enum EntryKind {
   DOMAIN,
   EXTENSION,
   COLLATION,
+  ROUTINE,
+  TRIGGER,
   DATABASE,
   ROLE;
 

@@ -65,6 +65,8 @@ public final class Oids {
     return switch (kind) {
       case SCHEMA -> "pg_namespace";
       case COLLATION -> "pg_collation";
+      case ROUTINE -> "pg_proc";
+      case TRIGGER -> "pg_trigger";
       case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> "pg_class";
       case ENUM, COMPOSITE, DOMAIN -> "pg_type";
       default -> null;

@@ -209,6 +209,26 @@ public final class Schema {
     return known;
   }
 
+  /// Returns the routines that a name can mean, in the order of the search path. As in PostgreSQL,
+  /// a temporary one needs its schema.
+  public List<Routine> routines(Name name) {
+    List<Routine> named = catalog.routines(name.text());
+    if (named.isEmpty()) {
+      return named;
+    }
+    List<Routine> found = new ArrayList<>();
+    for (Namespace namespace : candidates(name)) {
+      for (Routine routine : named) {
+        if (entry(routine.id()).namespace() == namespace.id()
+            && (name.schema() != null || !namespace.isTemporary())
+            && found.stream().noneMatch(earlier -> earlier.key().equals(routine.key()))) {
+          found.add(routine);
+        }
+      }
+    }
+    return found;
+  }
+
   /// Returns the entry that occupies a name among relations or types, or null. An index's name
   /// yields its table. A user's table hides a system table of the same name.
   public @Nullable Entry findOccupant(boolean type, Name name) {
@@ -271,6 +291,9 @@ public final class Schema {
 
   /// Returns whether an entry's name alone finds it.
   public boolean isOnPath(Entry entry) {
+    if (entry.kind() == EntryKind.ROUTINE) {
+      return routines(new Name(entry.name(), 0)).stream().anyMatch(each -> each.id() == entry.id());
+    }
     Entry found = findOccupant(!entry.kind().isRelation(), new Name(entry.name(), 0));
     return entry.namespace() == Namespace.ROOT || (found != null && found.id() == entry.id());
   }

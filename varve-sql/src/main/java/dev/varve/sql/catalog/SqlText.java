@@ -46,4 +46,17 @@ public interface SqlText {
   default String view(Entry view) {
     return requireNonNull(view.query()).sql();
   }
+
+  /// Returns a statement of a routine or the condition of a trigger.
+  ///
+  /// @param routine the label of the variables with these names and types
+  /// @param expression whether to leave out the `SELECT` before a single expression
+  default String statement(
+      StoredQuery query,
+      String routine,
+      List<String> names,
+      List<SqlType> types,
+      boolean expression) {
+    return query.sql().substring(expression ? "SELECT ".length() : 0);
+  }
 }

@@ -25,7 +25,12 @@ public record StoredQuery(String sql, List<Binding> bindings, boolean exact) {
       String name,
       int id,
       List<BoundColumn> columns,
-      List<Mention> mentions) {}
+      List<Mention> mentions) {
+    /// Returns whether the name is that of a routine. Each overload has a binding of its own.
+    public boolean isRoutine() {
+      return !mentions.isEmpty() && mentions.getFirst().form() == Form.ROUTINE;
+    }
+  }
 
   /// A column as the query knows it.
   public record BoundColumn(String name, int slot, boolean used) {}
@@ -40,6 +45,10 @@ public record StoredQuery(String sql, List<Binding> bindings, boolean exact) {
     /// An entry of `FROM` with an alias.
     ALIASED,
     TYPE,
+    /// The table that a statement changes.
+    TARGET,
+    /// The name in a call.
+    ROUTINE,
     /// A string that is cast to `regclass` or the like.
     LITERAL
   }
@@ -48,6 +57,7 @@ public record StoredQuery(String sql, List<Binding> bindings, boolean exact) {
   public @Nullable Binding find(boolean type, Name name) {
     for (Binding binding : bindings) {
       if (binding.type == type
+          && !binding.isRoutine()
           && binding.name.equals(name.text())
           && Objects.equals(binding.schema, name.schema())) {
         return binding;

@@ -160,6 +160,7 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
       case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");
       case Ddl.Hint hint -> {
         Optional.ofNullable(hint.column()).ifPresent(draft()::position);

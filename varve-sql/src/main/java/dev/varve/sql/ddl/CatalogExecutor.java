@@ -52,6 +52,8 @@ record CatalogExecutor(DdlContext ddl) {
           new Owners(ddl).set(entry, set.owner());
         }
       }
+      case CatalogCommand.OfRoutine routine ->
+          new RoutineDefinitions(ddl).execute(routine.command());
       case CatalogCommand.Comment comment -> new Comments(ddl).set(comment);
       case CatalogCommand.DiscardTemporary _ ->
           TemporaryObjects.drop(ddl, ddl.schema().path().temporary());

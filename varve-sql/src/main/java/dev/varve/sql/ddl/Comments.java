@@ -28,6 +28,12 @@ record Comments(DdlContext ddl) {
     }
   }
 
+  /// Sets the comment on an entry that the caller owns.
+  void set(Entry entry, @Nullable String text) {
+    checkLength(text);
+    ddl.put(entry.withComment(Entry.SELF, text));
+  }
+
   void set(CatalogCommand.Comment comment) {
     checkLength(comment.text());
     Targets targets = new Targets(ddl);

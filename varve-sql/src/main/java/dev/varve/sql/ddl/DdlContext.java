@@ -7,9 +7,11 @@ import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
@@ -27,6 +29,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +93,7 @@ record DdlContext(
       new Dependents(this).refine(entry.id());
       StoredExpressions.followRename(this, entry);
     }
+    new TriggerDefinitions(this).followColumns(old, entry);
     if (TypeChanges.differ(old, entry)) {
       new Dependents(this).refine(entry.id());
       new TypeChanges(this).propagate(before, entry.id());
@@ -226,6 +230,17 @@ record DdlContext(
 
   /// Returns an entry's kind and name for a message.
   String describe(Entry entry) {
+    if (entry.definition() instanceof Routine routine) {
+      return routine.routineKind().name().toLowerCase(Locale.ROOT)
+          + " "
+          + routine.signature(schema());
+    }
+    if (entry.definition() instanceof Trigger trigger) {
+      return "trigger "
+          + Names.quote(trigger.name())
+          + " on "
+          + describe(schema().entry(trigger.relation()));
+    }
     String name =
         entry.kind() == EntryKind.EXTENSION || schema().isOnPath(entry)
             ? Names.quote(entry.name())

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -108,6 +109,10 @@ final class Drops {
 
   private void remove() {
     for (Entry entry : doomed) {
+      if (entry.definition() instanceof Trigger trigger
+          && ddl.schema().entry(trigger.relation()).definition() instanceof Table table) {
+        ddl.editor().lock(table);
+      }
       if (ddl.schema().catalog().find(entry.id()) != null
           && entry.definition() instanceof Table table) {
         ddl.editor().lock(table);

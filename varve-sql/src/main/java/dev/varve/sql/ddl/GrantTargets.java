@@ -3,10 +3,12 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.syntax.AccessCommand;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -50,6 +52,12 @@ record GrantTargets(DdlContext ddl, AccessCommand.Grant grant) {
   }
 
   private boolean isOfKind(Entry entry) {
+    if (securable(grant.kind()) == Securable.FUNCTION) {
+      return entry.definition() instanceof Routine routine
+          && (grant.kind().equals("routine")
+              || grant.kind().equals("procedure")
+                  == (routine.routineKind() == RoutineCommand.Kind.PROCEDURE));
+    }
     return Securable.of(entry.kind()) == securable(grant.kind());
   }
 
@@ -64,6 +72,23 @@ record GrantTargets(DdlContext ddl, AccessCommand.Grant grant) {
       }
       case DATABASE -> AlterDatabase.lock(ddl, name);
       case TYPE -> type(name);
+      case FUNCTION ->
+          new RoutineLookup(schema)
+              .find(
+                  new RoutineCommand.Signature(
+                      RoutineCommand.Kind.valueOf(grant.kind().toUpperCase(Locale.ROOT)),
+                      name,
+                      target.arguments() == null
+                          ? null
+                          : target.arguments().stream()
+                              .map(
+                                  type ->
+                                      new RoutineCommand.Parameter(
+                                          null,
+                                          "",
+                                          new RoutineCommand.TypeReference(type, List.of(), false),
+                                          null))
+                              .toList()));
       case LANGUAGE -> {
         if (!name.text().matches("sql|plpgsql")) {
           throw DdlContext.error(SqlState.UNDEFINED_OBJECT, "language", name, "does not exist");

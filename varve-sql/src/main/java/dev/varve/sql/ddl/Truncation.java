@@ -3,13 +3,16 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.Triggers;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Runs `TRUNCATE`, which gives each table new, empty spaces.
 record Truncation(DdlContext ddl) {
@@ -23,12 +26,21 @@ record Truncation(DdlContext ddl) {
         }
       }
     }
+    fire(tables, RoutineCommand.Timing.BEFORE);
     for (Table table : tables) {
-      TableDraft draft = new TableDraft(ddl, table);
+      TableDraft draft = new TableDraft(ddl, ddl.schema().table(table.id()));
       draft.saveEmpty(table.space().engine(), statement.restartIdentity());
       if (statement.restartIdentity()) {
         new IdentityColumns(draft).restartAll();
       }
+    }
+    fire(tables, RoutineCommand.Timing.AFTER);
+  }
+
+  private void fire(List<Table> tables, RoutineCommand.Timing timing) {
+    for (Table table : tables) {
+      Optional.ofNullable(Triggers.of(ddl.statement(), table.id()))
+          .ifPresent(triggers -> triggers.fireForStatement(timing, RoutineCommand.Event.TRUNCATE));
     }
   }
 

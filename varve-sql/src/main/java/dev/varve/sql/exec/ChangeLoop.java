@@ -8,7 +8,6 @@ import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Command;
-import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -27,7 +26,7 @@ final class ChangeLoop {
   private final Evaluator[] outputs;
   private final List<SqlType> types;
   private final Batch output;
-  private final Rel.@Nullable Scan target;
+  private final StatementTriggers triggers;
 
   /// Compiles a command. One without a change returns every row.
   ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
@@ -44,14 +43,7 @@ final class ChangeLoop {
     outputs = builder.constants(command.outputs());
     types = command.outputs().stream().map(Scalar::type).toList();
     output = new Batch(types);
-    target =
-        switch (command.change()) {
-          case Command.Insert c -> c.target();
-          case Command.Update c -> c.target();
-          case Command.Delete c -> c.target();
-          case Command.Merge c -> c.target();
-          case null, default -> null;
-        };
+    triggers = new StatementTriggers(environment, command.change());
   }
 
   Spool newSpool() {
@@ -63,10 +55,7 @@ final class ChangeLoop {
   /// @param returned receives the results, if they are wanted
   /// @param toCaller whether the results leave the statement
   long run(@Nullable Spool returned, boolean toCaller) {
-    if (target != null) {
-      // This locks the table, or fails in a read-only transaction, even if no row matches.
-      var _ = environment.statement().writer(target.table());
-    }
+    triggers.begin();
     long count = 0;
     rows.open(Operator.ALL_ROWS);
     for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
@@ -79,7 +68,7 @@ final class ChangeLoop {
         if (returned != null) {
           @Nullable Object[] values = Evaluator.values(outputs);
           if (toCaller) {
-            environment.functions().caller().checkReturned(values);
+            environment.statement().checkReturned(values);
           }
           returned.add(output.clear().appendValues(values), 0);
         }

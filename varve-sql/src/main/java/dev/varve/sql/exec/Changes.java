@@ -11,13 +11,18 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.storage.Triggers;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -106,7 +111,29 @@ final class Changes {
         };
       }
       case Command.Merge c -> merge(c);
+      case Command.Instead c -> instead(c);
       case Command.Lock _ -> () -> true;
+    };
+  }
+
+  private BooleanSupplier instead(Command.Instead change) {
+    Evaluator[] oldValues = builder.constants(change.old());
+    Evaluator[] newValues = builder.constants(change.row());
+    Correlation result = new Correlation(environment, change.result(), change.result());
+    return () -> {
+      StatementContext context = environment.statement();
+      Object[] old =
+          change.event() == RoutineCommand.Event.INSERT ? null : Evaluator.values(oldValues);
+      @Nullable Object[] row = Evaluator.values(newValues);
+      Arrays.setAll(row, i -> Casts.assign(row[i], change.result().get(i).type(), context));
+      boolean deletes = change.event() == RoutineCommand.Event.DELETE;
+      Triggers triggers = Triggers.of(context, change.view().id());
+      boolean counts =
+          triggers == null
+              || triggers.fire(
+                  RoutineCommand.Timing.INSTEAD_OF, change.event(), old, deletes ? null : row);
+      result.bind(deletes ? requireNonNull(old) : row);
+      return counts;
     };
   }
 
@@ -178,15 +205,18 @@ final class Changes {
       for (Clause clause : clauses) {
         if (clause.match == match && clause.condition.value() instanceof Boolean holds && holds) {
           actionName.value = clause.name;
-          return clause.action != null && once(clause.action.getAsBoolean());
+          return clause.action != null
+              && (clause.name.equals("INSERT")
+                  ? clause.action.getAsBoolean()
+                  : once(clause.action.getAsBoolean(), merge.target()));
         }
       }
       return false;
     };
   }
 
-  private boolean once(boolean changed) {
-    if (!changed && !environment.statement().isStale()) {
+  private boolean once(boolean changed, Rel.Scan target) {
+    if (!changed && !writer(target).wasSkipped() && !environment.statement().isStale()) {
       throw new SqlException(
           SqlState.CARDINALITY_VIOLATION,
           "MERGE cannot change a row twice; make sure that at most one source row matches each"
@@ -228,7 +258,11 @@ final class Changes {
     Correlation stored = returning(target);
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
-      writer(target).insert(row);
+      TableWriter writer = writer(target);
+      if (!writer.admits(row)) {
+        return false;
+      }
+      writer.insert(row);
       stored.bind(row);
       before.take(false);
       return complete(true);
@@ -244,6 +278,9 @@ final class Changes {
     Predicate<byte[]> update = update(target, upsert.row());
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
+      if (!writer(target).admits(row)) {
+        return false;
+      }
       if (upsert.row().isEmpty()) {
         boolean inserted = writer(target).insertUnlessPresent(row, upsert.arbiters());
         stored.bind(row);

@@ -104,17 +104,20 @@ final class Execution {
       BooleanSupplier action =
           new Changes(environment, builder, command).insert(insert, rows.rows().getFirst());
       Evaluator[] outputs = builder.constants(command.outputs());
-      return () ->
-          action.getAsBoolean()
-              ? finished(outputs.length == 0 ? null : returnedRow(outputs), 1)
-              : finished(null, 0);
+      StatementTriggers triggers = new StatementTriggers(environment, insert);
+      return () -> {
+        triggers.begin();
+        return action.getAsBoolean()
+            ? finished(outputs.length == 0 ? null : returnedRow(outputs), 1)
+            : finished(null, 0);
+      };
     }
     return null;
   }
 
   private @Nullable Object[] returnedRow(Evaluator[] outputs) {
     @Nullable Object[] row = Evaluator.values(outputs);
-    environment.functions().caller().checkReturned(row);
+    environment.statement().checkReturned(row);
     return row;
   }
 

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
@@ -50,6 +51,8 @@ public final class Prepared {
   private final List<Use> uses;
   private final List<Write> writes;
   private final boolean isQuery;
+  private final boolean locksRows;
+  private final @Nullable ProcedureCall procedure;
 
   /// A materialized view that the statement reads and that has no data.
   private final @Nullable Entry unpopulated;
@@ -73,6 +76,14 @@ public final class Prepared {
             ? declare.query()
             : explain == null ? statement : explain.statement();
     Command bound = binder.bind(inner, context::charge);
+    locksRows = bound.change() instanceof Command.Lock;
+    if (binder.callsRoutines() && statement instanceof Query && bound.change() == null) {
+      // A routine runs statements, so it must end while its transaction is open.
+      bound =
+          new Command(bound.source(), new Command.Lock(), bound.outputs(), bound.columns())
+              .with(bound.source(), bound.nested());
+    }
+    procedure = binder.procedure();
     keyed = statement instanceof Statement.Declare ? CurrentRow.sources(bound.source()) : List.of();
     command = optimizer.optimize(keyed.isEmpty() ? bound : withKeys(bound, keyed));
     currentRow = binder.currentRow();
@@ -104,7 +115,8 @@ public final class Prepared {
       return new Prepared(
           statement,
           context,
-          new Binder(context.schema(), functions, parameterTypes, reader(context)));
+          new Binder(context.schema(), functions, parameterTypes, reader(context))
+              .seeing(context.variables()));
     } catch (StackOverflowError _) {
       // The limits on nesting apply one by one; views can combine them, and a thread's stack may be
       // small.
@@ -150,6 +162,16 @@ public final class Prepared {
   /// The reader decides which views are barriers.
   private static @Nullable String reader(StatementContext context) {
     return context.caller().isAdministrator() ? null : context.caller().user();
+  }
+
+  /// Returns the procedure of a `CALL`, or null.
+  public @Nullable ProcedureCall procedure() {
+    return procedure;
+  }
+
+  /// Returns whether the statement is a query with a locking clause.
+  public boolean locksRows() {
+    return locksRows;
   }
 
   /// Returns the estimated size of the plan.

@@ -93,6 +93,11 @@ public record AggregateFunction(Form form, Method method) implements ScalarFunct
   public non-sealed interface Reduction extends Method {
     /// Returns the result for a group.
     @Nullable Object apply(Group group);
+
+    /// Returns whether the function also runs on a group without rows.
+    default boolean takesEmptyGroup() {
+      return false;
+    }
   }
 
   /// The direction of one key of an aggregate's `ORDER BY`.

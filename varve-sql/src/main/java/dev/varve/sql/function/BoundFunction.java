@@ -12,6 +12,7 @@ public final class BoundFunction {
   private final SqlType type;
   private final List<SqlType> parameterTypes;
   private final boolean strict;
+  private int routine;
   private final boolean[] converts;
   private final List<SqlType> argumentTypes;
 
@@ -40,6 +41,20 @@ public final class BoundFunction {
       ScalarFunction.Trait... traits) {
     return new BoundFunction(
         ScalarFunction.of(result, parameters, body, traits), result, parameters, parameters);
+  }
+
+  /// Returns a call of the user's routine with this id, whose arguments have the given types.
+  public static BoundFunction ofRoutine(int id, ScalarFunction function) {
+    BoundFunction bound =
+        new BoundFunction(
+            function, function.result(), function.parameters(), function.parameters());
+    bound.routine = id;
+    return bound;
+  }
+
+  /// Returns the id of the user's routine that is called, or 0.
+  public int routine() {
+    return routine;
   }
 
   /// Returns the overload that was chosen.

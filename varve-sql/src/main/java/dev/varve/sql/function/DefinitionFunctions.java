@@ -35,6 +35,7 @@ final class DefinitionFunctions {
         STABLE);
     table.add(
         "pg_get_indexdef(bigint, bigint?, boolean?) text", DefinitionFunctions::index, STABLE);
+    RoutineText.addTo(table);
     table.add("pg_get_viewdef(bigint, any?) text", a -> view(a, a.integer(0)), STABLE);
     table.add(
         "pg_get_viewdef(text, any?) text",

@@ -115,6 +115,11 @@ public interface FunctionContext extends TypeContext {
     throw new UnsupportedOperationException("this context has no session");
   }
 
+  /// Returns the number of triggers that are running.
+  default int triggerDepth() {
+    return 0;
+  }
+
   /// Sends a notice or a warning to the client.
   default void notice(Notice notice) {}
 

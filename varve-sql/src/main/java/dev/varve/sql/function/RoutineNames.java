@@ -1,6 +1,8 @@
 package dev.varve.sql.function;
 
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -97,6 +99,7 @@ record RoutineNames(Schema schema) {
     if (name.schema() == null || name.schema().equals(Namespace.PG_CATALOG.name())) {
       BuiltinRoutines.named(name.text()).forEach(routine -> found.add(signature(routine)));
     }
+    schema.routines(name).forEach(routine -> found.add(signature(routine)));
     return found;
   }
 
@@ -108,7 +111,18 @@ record RoutineNames(Schema schema) {
     return new Signature(routine.oid(), Namespace.PG_CATALOG, routine.name(), arguments);
   }
 
+  private Signature signature(Routine routine) {
+    return new Signature(
+        Oids.of(routine.id()),
+        schema.namespace(schema.entry(routine.id())),
+        routine.name(),
+        routine.inputs().stream().map(each -> (long) Routine.oid(each.type())).toList());
+  }
+
   private @Nullable Signature find(long oid) {
+    if (RoutineText.find(schema, oid) instanceof Routine own) {
+      return signature(own);
+    }
     BuiltinRoutines.Routine routine = BuiltinRoutines.find(oid);
     return routine == null ? null : signature(routine);
   }

@@ -24,7 +24,7 @@ final class Errors {
 
   static SQLException of(Throwable failure) {
     SqlException e = Failures.translate(failure);
-    String code = e.state().code();
+    String code = e.code();
     String message = e.getMessage();
     return switch (code.substring(0, 2)) {
       case "08" -> new SQLNonTransientConnectionException(message, code, e);
@@ -48,7 +48,7 @@ final class Errors {
   static @Nullable SQLWarning append(@Nullable SQLWarning chain, List<Notice> notices) {
     SQLWarning head = chain;
     for (Notice notice : notices) {
-      SQLWarning warning = new SQLWarning(notice.message(), notice.state().code());
+      SQLWarning warning = new SQLWarning(notice.message(), notice.code());
       if (head == null) {
         head = warning;
       } else {

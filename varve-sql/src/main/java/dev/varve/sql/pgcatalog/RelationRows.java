@@ -97,7 +97,8 @@ final class RelationRows {
     if (table != null) {
       table(rows, row, entry, table);
     } else if (entry.definition() instanceof View view) {
-      row.set("reloptions", options(view));
+      row.set("reloptions", options(view))
+          .set("relhastriggers", !rows.schema().catalog().triggers(view.id()).isEmpty());
     } else if (entry.kind() == EntryKind.SEQUENCE) {
       row.set("relfilenode", relation.oid()).set("reltuples", 1).set("relpages", 1);
     }

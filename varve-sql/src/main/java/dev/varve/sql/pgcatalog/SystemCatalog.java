@@ -44,6 +44,7 @@ public final class SystemCatalog implements SystemRows {
     ExtensionRows.addTo(this);
     DependencyRows.addTo(this);
     FunctionRows.addTo(this, functions);
+    RoutineRows.addTo(this);
     RuleRows.addTo(this, functions);
     DatabaseRows.addTo(this);
     RoleRows.addTo(this);

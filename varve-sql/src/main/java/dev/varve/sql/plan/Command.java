@@ -1,6 +1,8 @@
 package dev.varve.sql.plan;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +81,22 @@ public record Command(
   public record When(
       Statement.Match match, Scalar condition, @Nullable Change change, List<Scalar> values) {}
 
-  /// Marks a query that locks rows. It runs to its end before it returns any.
+  /// Fires the `INSTEAD OF` triggers of a view.
+  ///
+  /// @param old the view's row, unless one is inserted
+  /// @param row the new row, unless one is deleted
+  /// @param result the columns through which `RETURNING` sees the row that the triggers returned
+  public record Instead(
+      View view,
+      RoutineCommand.Event event,
+      List<Integer> assigned,
+      List<Scalar> old,
+      List<Scalar> row,
+      List<Var> result)
+      implements Change {}
+
+  /// Marks a query that locks rows or calls a user's routine. It runs to its end before it returns
+  /// any.
   public record Lock() implements Change {}
 
   /// Returns all expressions that are evaluated on the source's rows.
@@ -116,6 +133,7 @@ public record Command(
         }
         yield all;
       }
+      case Instead c -> Rels.concat(c.old(), c.row());
       case Lock _ -> List.of();
     };
   }

@@ -37,6 +37,7 @@ public final class PlanText {
           case null -> null;
           case Command.Insert c -> "Insert into " + c.target().table().name();
           case Command.Update c -> "Update " + c.target().table().name();
+          case Command.Instead c -> "Triggers instead of " + c.event() + " on " + c.view().name();
           case Command.Delete c -> "Delete from " + c.target().table().name();
           case Command.Merge c -> "Merge into " + c.target().table().name();
           case Command.Lock _ -> null;

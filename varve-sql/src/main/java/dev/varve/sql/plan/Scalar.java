@@ -51,7 +51,8 @@ public sealed interface Scalar
       return other instanceof Call call
           && name.equals(call.name)
           && args.equals(call.args)
-          && type().equals(call.type());
+          && type().equals(call.type())
+          && function.routine() == call.function.routine();
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class Var implements Scalar {
   private boolean padded;
   private boolean used;
   private boolean implicit;
+  private boolean assigned;
 
   /// Creates a computed column.
   public Var(String name, SqlType type) {
@@ -85,6 +86,16 @@ public final class Var implements Scalar {
   /// Records a mention of the column.
   public void markUsed() {
     used = true;
+  }
+
+  /// Returns whether `SET` names the column.
+  public boolean isAssigned() {
+    return assigned;
+  }
+
+  /// Records that `SET` names the column.
+  public void markAssigned() {
+    assigned = true;
   }
 
   /// Forgets the mentions so far.

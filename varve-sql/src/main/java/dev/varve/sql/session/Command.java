@@ -45,6 +45,10 @@ public final class Command {
   /// The prepared statement that the command runs, if it is an `EXECUTE`.
   private final @Nullable String executes;
 
+  /// The procedure of a `CALL`, which decides whether it returns a row.
+  private final @Nullable Name calls;
+
+  private final int argumentCount;
   private final Class<?>[] plannedClasses;
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
@@ -65,7 +69,12 @@ public final class Command {
     sql = parsed.sql();
     database = parsed.database();
     boolean declares = statement instanceof Statement.Declare;
-    planned = declares || !(statement instanceof Ddl || statement instanceof Statement.Control);
+    calls = statement instanceof Statement.Call call ? call.call().qualifiedName() : null;
+    argumentCount = statement instanceof Statement.Call call ? call.call().arguments().size() : 0;
+    planned =
+        declares
+            || calls != null
+            || !(statement instanceof Ddl || statement instanceof Statement.Control);
     executes =
         statement instanceof Statement.Execute execute
                 && execute.explain() == null
@@ -140,6 +149,9 @@ public final class Command {
 
   /// Returns whether the result has rows.
   public boolean returnsRows() {
+    if (calls != null) {
+      return owner != null && owner.hasOutputs(calls, argumentCount);
+    }
     return executes == null ? returnsRows : target().returnsRows;
   }
 

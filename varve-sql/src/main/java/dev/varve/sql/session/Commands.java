@@ -3,10 +3,12 @@ package dev.varve.sql.session;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlMemory;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Values;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
@@ -23,17 +25,18 @@ final class Commands {
   private static final int BY_TEXT_LENGTH = 4096;
 
   final PreparedStatements named;
-  private final Object monitor;
+  private final Session monitor;
   private final Interrupts interrupts;
   private final SqlMemory.Account memory;
   private final LinkedHashMap<String, Command> byText = new LinkedHashMap<>(16, 0.75f, true);
   private final LinkedHashSet<Command> cached = new LinkedHashSet<>();
   private long cachedBytes;
+  private long routineBytes;
   private @Nullable Command current;
   private long currentBytes;
   private boolean closed;
 
-  Commands(Object monitor, Interrupts interrupts, SqlMemory.Account memory) {
+  Commands(Session monitor, Interrupts interrupts, SqlMemory.Account memory) {
     this.monitor = monitor;
     this.interrupts = interrupts;
     this.memory = memory;
@@ -135,13 +138,30 @@ final class Commands {
   }
 
   private boolean makeSpace(long bytes) {
-    while (!memory.tryCache(cachedBytes + bytes)) {
-      if (cachedBytes < bytes && bytes > SqlMemory.FREE_BYTES) {
+    while (!memory.tryCache(routineBytes + cachedBytes + bytes)) {
+      if (cached.isEmpty() || (cachedBytes < bytes && bytes > SqlMemory.FREE_BYTES)) {
         return false;
       }
       evict(cached.getFirst());
     }
     return true;
+  }
+
+  /// Counts the compiled routines as part of the cache, and returns whether they fit.
+  boolean keepForRoutines(long bytes) {
+    boolean fits = memory.tryCache(cachedBytes + bytes);
+    routineBytes = fits ? bytes : 0;
+    return fits;
+  }
+
+  /// Returns whether a procedure that may take this many arguments has output parameters.
+  boolean hasOutputs(Name procedure, int arguments) {
+    return !closed
+        && monitor.schema().routines(procedure).stream()
+            .filter(each -> each.parameters().size() >= arguments)
+            .min(Comparator.comparingInt(each -> each.parameters().size()))
+            .filter(each -> !each.outputs().isEmpty())
+            .isPresent();
   }
 
   void evict(Command command) {

@@ -66,7 +66,10 @@ record Controls(Session session) {
           signal(signals -> signals.send(notify.channel().text(), notify.payload()));
       case Statement.LockTable lock ->
           new TableLocking(session, transactions.require(), lock).execute();
-      case Statement.Declare _, Statement.Execute _ ->
+      case Statement.Do block -> {
+        return session.routines.run(block);
+      }
+      case Statement.Declare _, Statement.Execute _, Statement.Call _ ->
           throw new IllegalArgumentException("the session runs these itself");
       case Statement.Fetch fetch -> {
         return session.cursors.fetch(fetch);

@@ -13,6 +13,7 @@ import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
@@ -58,6 +59,7 @@ public final class Database implements AutoCloseable {
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();
+      tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
       try {
         new OnlineIndexBuild(tables, functions, new Interrupts()).dropUnfinished();

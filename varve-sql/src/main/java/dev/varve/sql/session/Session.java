@@ -12,6 +12,7 @@ import dev.varve.sql.function.CatalogNames;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -62,6 +63,7 @@ public final class Session implements AutoCloseable {
   private final FunctionRegistry functions;
   private final Consumer<Session> onClose;
   final Commands commands;
+  final RoutineHost routines;
   private final SqlMemory.Account memory;
   private long lastInsertId;
   private long held;
@@ -82,6 +84,8 @@ public final class Session implements AutoCloseable {
     commands = new Commands(this, interrupts, memory);
     settings.objectNames(() -> closed ? null : new CatalogNames(schema(), interrupts.caller()));
     cursors = new Cursors(this, interrupts, memory);
+    routines = new RoutineHost(this, functions);
+    interrupts.routines(routines.runner);
     transactions = new Transactions(store, functions, interrupts, results, cursors);
     activity.attach(
         this::cancel,
@@ -249,6 +253,9 @@ public final class Session implements AutoCloseable {
 
   private <T> T guarded(String sql, Cancellation cancellation, Supplier<T> action) {
     requireOpen();
+    if (routines.runner.isRunning()) {
+      return action.get(); // The limits of the calling statement apply.
+    }
     transactions.settle();
     interrupts.enter(cancellation);
     try {
@@ -262,7 +269,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  private SqlResult dispatch(
+  SqlResult dispatch(
       Command command,
       @Nullable Object[] values,
       Cancellation cancellation,
@@ -272,7 +279,9 @@ public final class Session implements AutoCloseable {
           SqlState.UNDEFINED_PARAMETER,
           "expected " + command.parameterCount() + " parameter values, found " + values.length);
     }
-    interrupts.notices().clear();
+    if (!routines.runner.isRunning()) {
+      interrupts.notices().clear();
+    }
     Statement statement = command.statement();
     Controls.verify(this, command);
     if (statement instanceof Statement.Execute execute) {
@@ -280,6 +289,12 @@ public final class Session implements AutoCloseable {
     }
     if (!command.isPlanned()) {
       return runUnplanned(statement);
+    }
+    if (statement instanceof Statement.Call) {
+      return routines.call(
+          context ->
+              RoutineRunner.Invocation.of(
+                  command.plan(context, functions, values), context, values));
     }
     if (statement instanceof Statement.Declare declare && !declare.hold()) {
       var _ = transactions.require();

@@ -73,8 +73,11 @@ final class StreamingResult implements SqlResult {
         throw new SqlException(
             SqlState.INVALID_CURSOR_STATE, "the result was closed or rolled back");
       }
-      session.interrupts.enter(
-          cancellation != null ? cancellation : new Cancellation(Long.MAX_VALUE));
+      boolean outside = !session.routines.runner.isRunning();
+      if (outside) {
+        session.interrupts.enter(
+            cancellation != null ? cancellation : new Cancellation(Long.MAX_VALUE));
+      }
       Object[] row = null;
       try {
         session.interrupts.check();
@@ -84,7 +87,9 @@ final class StreamingResult implements SqlResult {
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
         throw Failures.translate(e);
       } finally {
-        session.interrupts.exit();
+        if (outside) {
+          session.interrupts.exit();
+        }
         if (row == null) {
           close();
         }

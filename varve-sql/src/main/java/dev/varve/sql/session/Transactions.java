@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's open transaction with its savepoints, and the session state that follows it:
@@ -91,21 +92,41 @@ final class Transactions {
   <T> T run(long lastInsertId, Function<StatementContext, T> body) {
     SqlTransaction current = current();
     Settings.Mark before = settings.mark();
+    long declared = cursors.mark();
+    // A routine may have changed settings or opened cursors in an attempt that is repeated.
+    Function<StatementContext, T> attempt =
+        context -> {
+          cursors.rollbackTo(declared);
+          settings.rollbackTo(before);
+          return body.apply(context);
+        };
     try {
       if (current != null) {
-        return withCurrentModes(current).run(lastInsertId, body);
+        return withCurrentModes(current).run(lastInsertId, attempt);
       }
       try (SqlTransaction own = create()) {
-        T result = own.run(lastInsertId, body);
+        T result = own.run(lastInsertId, attempt);
         finish(own);
         return result;
       }
     } catch (RuntimeException | Error e) {
+      cursors.rollbackTo(declared);
       settings.rollbackTo(before);
       if (current == null) {
         interrupts.activity().ended(false);
       }
       throw e;
+    }
+  }
+
+  /// Runs a routine's statement with its transaction as the open one, also in auto-commit mode.
+  <T> T within(SqlTransaction running, Supplier<T> statement) {
+    SqlTransaction outer = open;
+    open = running;
+    try {
+      return statement.get();
+    } finally {
+      open = outer;
     }
   }
 
@@ -203,6 +224,7 @@ final class Transactions {
 
   private void finish(SqlTransaction ending) {
     try {
+      ending.runDeferred();
       cursors.beforeCommit();
       TemporaryObjects.beforeCommit(ending, functions);
       ending.commit();

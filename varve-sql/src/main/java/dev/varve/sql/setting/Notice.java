@@ -4,7 +4,20 @@ import dev.varve.sql.type.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A message to the client that does not make its statement fail.
-public record Notice(Level level, SqlState state, String message, @Nullable String detail) {
+///
+/// @param code the SQLSTATE's five characters; a routine can use one that [SqlState] lacks
+public record Notice(
+    Level level,
+    SqlState state,
+    String message,
+    @Nullable String detail,
+    @Nullable String hint,
+    String code) {
+  /// Creates a notice without a hint.
+  public Notice(Level level, SqlState state, String message, @Nullable String detail) {
+    this(level, state, message, detail, null, state.code());
+  }
+
   /// The severities that `client_min_messages` knows, in ascending order.
   public enum Level {
     DEBUG5,

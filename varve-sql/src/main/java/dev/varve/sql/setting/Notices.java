@@ -21,7 +21,8 @@ public final class Notices {
   /// Adds a notice if the client wants it.
   public void add(Notice notice) {
     if (pending.size() < COUNT_MAX
-        && notice.level().compareTo(settings.get(SettingTable.CLIENT_MIN_MESSAGES)) >= 0) {
+        && (notice.level() == Notice.Level.INFO
+            || notice.level().compareTo(settings.get(SettingTable.CLIENT_MIN_MESSAGES)) >= 0)) {
       pending.add(notice);
     }
   }
@@ -39,5 +40,15 @@ public final class Notices {
   /// Drops all notices.
   public void clear() {
     pending.clear();
+  }
+
+  /// Returns the number of notices so far.
+  public int count() {
+    return pending.size();
+  }
+
+  /// Drops all but the first notices.
+  public void keep(int count) {
+    pending.subList(Math.min(count, pending.size()), pending.size()).clear();
   }
 }

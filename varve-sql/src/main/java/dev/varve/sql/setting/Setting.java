@@ -25,6 +25,8 @@ public final class Setting<T> {
     NAME_LIST,
     /// A mode of the open transaction. Every change is local.
     TRANSACTION_MODE,
+    /// Only an administrator may change it.
+    PRIVILEGED,
     /// It changes the session's user. `RESET ALL` leaves it alone.
     IDENTITY,
     /// Only a server can apply it.

@@ -200,11 +200,32 @@ public final class SettingTable {
   public static final Setting<Boolean> STANDARD_STRINGS =
       add("standard_conforming_strings", true, FLAG, REPORTED, SERVER);
 
+  /// The values of [#REPLICATION_ROLE].
+  public enum ReplicationRole {
+    ORIGIN,
+    REPLICA,
+    LOCAL
+  }
+
+  /// Decides which triggers fire. `replica` also turns foreign keys off.
+  public static final Setting<ReplicationRole> REPLICATION_ROLE =
+      add(
+          "session_replication_role",
+          ReplicationRole.ORIGIN,
+          oneOf(ReplicationRole.class),
+          Trait.PRIVILEGED);
+
+  /// Whether a new routine's body is checked.
+  public static final Setting<Boolean> CHECK_FUNCTION_BODIES =
+      add("check_function_bodies", true, FLAG);
+
+  /// Whether `ASSERT` checks its condition.
+  public static final Setting<Boolean> CHECK_ASSERTS = add("plpgsql.check_asserts", true, FLAG);
+
   static {
     fixed("default_tablespace", "", "|pg_default");
     fixed("default_table_access_method", "heap", "heap");
     fixed("default_with_oids", "off", "off|f|false");
-    fixed("session_replication_role", "origin", "origin");
 
     for (String category : new String[] {"messages", "monetary", "numeric", "time"}) {
       fixed("lc_" + category, "C", "c(\\.utf-?8)?|posix");
@@ -239,7 +260,7 @@ public final class SettingTable {
         enable_indexonlyscan enable_indexscan enable_material enable_memoize enable_mergejoin
         enable_nestloop enable_parallel_append enable_parallel_hash enable_presorted_aggregate
         enable_seqscan enable_sort enable_tidscan geqo jit parallel_leader_participation
-        check_function_bodies row_security escape_string_warning synchronize_seqscans\
+        row_security escape_string_warning synchronize_seqscans\
         """);
     // A vector search always continues until it has enough rows.
     hints("off", oneOf("off", "relaxed_order", "strict_order"), "hnsw.iterative_scan");

@@ -223,7 +223,8 @@ public final class Settings implements TypeContext {
     boolean mode = setting.is(Trait.TRANSACTION_MODE);
     if (mode) {
       modeCheck.accept(setting, value);
-    } else if (setting.is(Trait.IDENTITY)) {
+    } else if (setting.is(Trait.IDENTITY)
+        || (setting.is(Trait.PRIVILEGED) && !value.equals(setting.initial))) {
       identityCheck.accept(setting, value);
       if (setting == SettingTable.SESSION_AUTHORIZATION) {
         set(SettingTable.ROLE, SettingTable.ROLE.initial, local);
@@ -424,6 +425,31 @@ public final class Settings implements TypeContext {
   /// Undoes the changes after a mark.
   public void rollbackTo(Mark mark) {
     state = mark;
+  }
+
+  /// Ends a routine's `SET` clause. A change that was not local outlasts it.
+  public void restore(String name, Mark mark) {
+    Setting<?> setting = SettingTable.find(name);
+    if (setting != null) {
+      restore(setting, mark);
+      return;
+    }
+    String key = name.toLowerCase(Locale.ROOT);
+    String lasting = state.lasting.custom.getOrDefault(key, "");
+    boolean kept = lasting.equals(mark.lasting.custom.getOrDefault(key, ""));
+    state =
+        new Mark(
+            state.current.withCustom(
+                key, kept ? mark.current.custom.getOrDefault(key, "") : lasting),
+            state.lasting);
+  }
+
+  private <T> void restore(Setting<T> setting, Mark mark) {
+    boolean kept = state.lasting.get(setting).equals(mark.lasting.get(setting));
+    state =
+        new Mark(
+            state.current.with(setting, (kept ? mark.current : state.lasting).get(setting)),
+            state.lasting);
   }
 
   /// Undoes only the later changes of the transaction's modes.

@@ -72,30 +72,47 @@ final class DeferredChecks {
     pending.add(new Pending(context.statement, table, other, name, deferral, check));
   }
 
+  int count() {
+    return pending.size();
+  }
+
   private boolean isDeferred(Pending check) {
-    if (check.deferral == Deferral.NOT_DEFERRABLE) {
+    return isDeferred(check.table, check.name, check.deferral);
+  }
+
+  boolean isDeferred(Table table, String name, Deferral deferral) {
+    if (deferral == Deferral.NOT_DEFERRABLE) {
       return false;
     }
     for (Mode mode : modes.reversed()) {
-      if (mode.name() == null
-          || (mode.tableId() == check.table.id() && mode.name().equals(check.name))) {
+      if (mode.name() == null || (mode.tableId() == table.id() && mode.name().equals(name))) {
         return mode.deferred();
       }
     }
-    return check.deferral == Deferral.DEFERRED;
+    return deferral == Deferral.DEFERRED;
   }
 
   private void run(StatementContext context, Pending check) {
     if (check.passed == 0) {
       context.checkCancelled();
-      check.check.accept(context);
+      // A trigger may run `SET CONSTRAINTS` itself. If it fails, the statement is undone.
       check.passed = context.statement;
-      lastPassed = context.statement;
+      lastPassed = Math.max(lastPassed, context.statement);
+      check.check.accept(context);
     }
   }
 
   /// Runs the checks that are due when a statement ends.
   void checkImmediate(StatementContext context) {
+    if (context.isNested()) {
+      // The enclosing statements have not ended, so their checks are not due.
+      for (int i = context.firstCheck; !suspended && i < pending.size(); i++) {
+        if (!isDeferred(pending.get(i))) {
+          run(context, pending.get(i));
+        }
+      }
+      return;
+    }
     for (; !suspended && examined < pending.size(); examined++) {
       if (!isDeferred(pending.get(examined))) {
         run(context, pending.get(examined));
@@ -104,11 +121,13 @@ final class DeferredChecks {
   }
 
   void checkBeforeCommit(SqlTransaction transaction) {
-    if (!pending.isEmpty()) {
+    if (!pending.isEmpty() && pending.stream().anyMatch(check -> check.passed == 0)) {
       transaction.run(
           0,
           context -> {
-            pending.forEach(check -> run(context, check));
+            for (int i = 0; i < pending.size(); i++) {
+              run(context, pending.get(i));
+            }
             return true;
           });
     }
@@ -116,7 +135,8 @@ final class DeferredChecks {
 
   /// A check cannot outlive the definitions of its tables, so it must pass before they change.
   void settleBeforeAltering(StatementContext context, Table table) {
-    for (Pending check : pending) {
+    for (int i = 0; i < pending.size(); i++) {
+      Pending check = pending.get(i);
       try {
         if (check.table.id() == table.id() || check.other.id() == table.id()) {
           run(context, check);
@@ -149,6 +169,7 @@ final class DeferredChecks {
     }
     context.transaction.charge(64L * (1 + names.size()));
     examined = 0;
+    context.firstCheck = 0;
   }
 
   /// Returns the tables that have a constraint of this name, in the first schema that has any.
@@ -161,7 +182,7 @@ final class DeferredChecks {
     for (int i = 0; i < path.size() && found.isEmpty(); i++) {
       for (int id : schema.catalog().dependents(path.get(i).id()).keySet()) {
         Table table = schema.findTable(id);
-        Deferral deferral = table == null ? null : deferralOf(table, name.text());
+        Deferral deferral = table == null ? null : deferralOf(schema, table, name.text());
         if (deferral == Deferral.NOT_DEFERRABLE && mustBeDeferrable) {
           throw new SqlException(
                   SqlState.WRONG_OBJECT_TYPE,
@@ -182,8 +203,11 @@ final class DeferredChecks {
     return found;
   }
 
-  private static @Nullable Deferral deferralOf(Table table, String name) {
+  private static @Nullable Deferral deferralOf(Schema schema, Table table, String name) {
     return Stream.of(
+            schema.catalog().triggers(table.id()).stream()
+                .filter(t -> t.name().equals(name))
+                .flatMap(t -> Stream.ofNullable(t.constraint())),
             table.indexes().stream()
                 .filter(i -> i.isConstraint() && i.name().equals(name))
                 .map(Index::deferral),

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.Casts;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -179,14 +181,34 @@ final class ForeignKeys {
               recheck.put(parent.node().key, parent);
             }
             if (action == ForeignKey.Action.CASCADE && parent.replacement() == null) {
-              writer.remove(node, row);
+              act(writer, List.of(), () -> writer.remove(node, row));
             } else if (action != ForeignKey.Action.NO_ACTION) {
-              writer.change(node, row, repoint(row, key, action, parent));
+              act(
+                  writer,
+                  key.columns(),
+                  () -> writer.change(node, row, repoint(row, key, action, parent)));
             }
           });
       unchecked.add(new Required(required.reference(), recheck, true));
     }
     return !level.isEmpty();
+  }
+
+  /// Updates columns of a child, or deletes it. Its triggers run as its table's owner.
+  private void act(TableWriter child, List<Integer> columns, BooleanSupplier action) {
+    Triggers triggers = child.triggers();
+    if (triggers == null) {
+      var _ = action.getAsBoolean();
+      return;
+    }
+    context.runAs(
+        context.identity().as(context.schema().entry(child.table.id()).grants().ownerName()),
+        () -> {
+          triggers.begin(
+              columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
+              columns);
+          return action.getAsBoolean();
+        });
   }
 
   private static Object[] repoint(

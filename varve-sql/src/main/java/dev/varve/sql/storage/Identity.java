@@ -115,6 +115,14 @@ public final class Identity implements Caller {
   }
 
   private void check(Setting<?> setting, Object value) {
+    if (setting.is(Setting.Trait.PRIVILEGED)) {
+      if (!session.caller().isAdministrator()) {
+        throw new SqlException(
+            SqlState.INSUFFICIENT_PRIVILEGE,
+            "permission denied: only an administrator may set " + setting.name());
+      }
+      return;
+    }
     if (session.caller() != this) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,

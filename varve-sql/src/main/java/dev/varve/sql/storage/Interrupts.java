@@ -34,6 +34,7 @@ public final class Interrupts implements LockOwner {
   final SessionSequences sequences = new SessionSequences();
   final SessionSchema names = new SessionSchema();
   final ZoneLags zoneLags = new ZoneLags();
+  private @Nullable Routines routines;
 
   /// The last commit that the session's results may depend on, and the last known to be durable.
   long observed;
@@ -156,6 +157,16 @@ public final class Interrupts implements LockOwner {
   /// Forgets the values that `currval` and `lastval` return.
   public void discardSequences() {
     sequences.clear();
+  }
+
+  /// Sets what runs the session's routines.
+  public void routines(Routines value) {
+    routines = value;
+  }
+
+  Routines routines(SqlStore store) {
+    routines = routines != null ? routines : store.routines.get();
+    return routines;
   }
 
   boolean tracksReads() {

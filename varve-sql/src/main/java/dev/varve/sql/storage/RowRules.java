@@ -142,6 +142,28 @@ public final class RowRules {
     if (ZoneLags.apply(table)) {
       context.transaction.interrupts.zoneLags.note(table, context.zone());
     }
+    boolean hasNull = supply(context, rows, row, purpose);
+    for (int i : generated) {
+      row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
+    }
+    context.transaction.store.gate.checkRow(row);
+    if (hasNull) {
+      checkNulls(context, row, purpose);
+    }
+    for (int i = 0; i < checks.length; i++) {
+      if ((purpose != Purpose.REWRITE || checks[i].validity() == Validity.VALID)
+          && conditions[i].evaluate(context, row) instanceof Boolean holds
+          && !holds) {
+        Violations violations = new Violations(context, table);
+        throw purpose == Purpose.REWRITE
+            ? violations.existingRow(checks[i])
+            : violations.check(checks[i], row);
+      }
+    }
+  }
+
+  /// Fills in defaults and converts the values, and returns whether a null may be rejected.
+  boolean supply(StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
     boolean hasNull = false;
     for (int i = 0; i < columns.length; i++) {
       Column column = columns[i];
@@ -160,23 +182,7 @@ public final class RowRules {
       }
       hasNull |= row[i] == null && column.rejectsNull();
     }
-    for (int i : generated) {
-      row[i] = convert(context, defaults[i].evaluate(context, row), columns[i]);
-    }
-    context.transaction.store.gate.checkRow(row);
-    if (hasNull) {
-      checkNulls(context, row, purpose);
-    }
-    for (int i = 0; i < checks.length; i++) {
-      if ((purpose != Purpose.REWRITE || checks[i].validity() == Validity.VALID)
-          && conditions[i].evaluate(context, row) instanceof Boolean holds
-          && !holds) {
-        Violations violations = new Violations(context, table);
-        throw purpose == Purpose.REWRITE
-            ? violations.existingRow(checks[i])
-            : violations.check(checks[i], row);
-      }
-    }
+    return hasNull;
   }
 
   /// Returns whether a column's sequence takes the place of a null, and continues after a greater

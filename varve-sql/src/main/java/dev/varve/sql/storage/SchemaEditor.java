@@ -116,6 +116,7 @@ public final class SchemaEditor {
   /// Excludes other writers from a table, and ensures that the snapshot has all its rows.
   public Table lock(Table table) {
     SqlTransaction.requireStored(table);
+    transaction.nesting.requireUnused(table);
     transaction.deferred.settleBeforeAltering(context, table);
     locks.exclusive(table.id(), false);
     if (transaction.state(table.space()).lockExclusive(transaction).space.lastCommit
@@ -215,10 +216,13 @@ public final class SchemaEditor {
 
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
     context.advance();
+    transaction.nesting.scanned.add(table.id());
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       while (cursor.next()) {
         action.accept(cursor.key(), cursor.row());
       }
+    } finally {
+      transaction.nesting.scanned.removeLast();
     }
   }
 }

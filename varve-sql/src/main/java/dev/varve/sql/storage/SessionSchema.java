@@ -4,11 +4,15 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.type.Names;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One session's view of the catalog. It returns the same [Schema] while neither the catalog nor
 /// the search path changes, by which cached plans are known to be current.
 final class SessionSchema {
+  private static final int RECENT_MAX = 8;
+
   final DomainChecks domains = new DomainChecks();
 
   private @Nullable String setting;
@@ -16,6 +20,9 @@ final class SessionSchema {
   private String user = "";
   private SearchPath path = SearchPath.PUBLIC;
   private @Nullable Schema last;
+
+  /// A routine may have its own search path or an older catalog, and must not outdate all plans.
+  private final List<Schema> recent = new ArrayList<>(0);
 
   @SuppressWarnings("ReferenceEquality")
   Schema of(Catalog catalog, String currentSetting, String currentUser) {
@@ -30,13 +37,27 @@ final class SessionSchema {
       user = currentUser;
     }
     if (last == null || last.catalog() != catalog || last.path() != path) {
-      last = new Schema(catalog, path);
+      last = recent(catalog);
+      path = last.path();
     }
     return last;
   }
 
   void database(int id) {
     path = path.in(id);
+  }
+
+  private Schema recent(Catalog catalog) {
+    for (Schema known : recent) {
+      if (known.catalog() == catalog && known.path().equals(path)) {
+        return known;
+      }
+    }
+    if (recent.size() == RECENT_MAX) {
+      recent.removeFirst();
+    }
+    recent.add(new Schema(catalog, path));
+    return recent.getLast();
   }
 
   /// Puts a schema before the search path; null removes it.

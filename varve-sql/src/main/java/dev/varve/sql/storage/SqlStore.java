@@ -46,6 +46,10 @@ public final class SqlStore {
 
   final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   final Storage storage;
+  volatile Supplier<Routines> routines =
+      () -> {
+        throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");
+      };
   private final Function<Schema, RowRules.Compiler> compiler;
   final LockWaits lockWaits = new LockWaits();
   final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
@@ -407,5 +411,10 @@ public final class SqlStore {
       commits = number;
       changingSchema = false;
     }
+  }
+
+  /// Sets what runs routines for work that belongs to no session.
+  public void runRoutinesWith(Supplier<Routines> source) {
+    routines = source;
   }
 }

@@ -68,6 +68,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   final SqlMemory.Account memory;
   final DeferredChecks deferred = new DeferredChecks();
+  final TriggerQueue triggers = new TriggerQueue();
+  final Nesting nesting = new Nesting(this);
 
   /// The sequences whose positions the commit stores.
   final List<SequenceCounter> sequences = new ArrayList<>(0);
@@ -131,6 +133,23 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return descriptors;
   }
 
+  /// Returns the session's memory account.
+  public SqlMemory.Account memory() {
+    return memory;
+  }
+
+  /// Returns a context that belongs to no statement, for a procedure that may end the transaction.
+  /// The caller closes it.
+  public StatementContext context(long lastInsertId) {
+    requireOpen();
+    return new StatementContext(this, currentView().retain(), lastInsertId);
+  }
+
+  /// Returns the statements that are waiting for routines.
+  public Nesting nesting() {
+    return nesting;
+  }
+
   /// Returns whether a statement has run or a table was locked.
   public boolean isStarted() {
     return statement > 0 || isWriter();
@@ -169,6 +188,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
     Mark start = mark();
+    int notices = interrupts.notices().count();
     while (true) {
       interrupts.check();
       StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
@@ -182,6 +202,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         if (!recover(e, context, start)) {
           throw e;
         }
+        interrupts.notices().keep(notices);
       }
     }
   }
@@ -192,10 +213,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
       // The locks are kept, so the same rows cannot cause another restart.
       undo(start);
-      interrupts.notices().clear();
       return true;
     }
-    if (code.startsWith("40")) {
+    if (code.startsWith("40") && !context.isNested()) {
       close();
     } else {
       rollbackTo(start);
@@ -243,6 +263,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     nextStatement();
   }
 
+  int lastStatement() {
+    return statement;
+  }
+
   int nextStatement() {
     statement = Math.incrementExact(statement);
     return statement;
@@ -276,7 +300,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   public void rollbackTo(Mark mark) {
     requireOpen();
     undo(mark);
-    deferred.suspended = false;
+    deferred.suspended &= nesting.isActive();
     unlockAfter(mark.locks());
     locks.rollbackTo(mark.others());
     store.lockWaits.released(interrupts);
@@ -290,6 +314,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     changedSchema = mark.schema();
     deferred.undoAfter(mark.statement());
+    triggers.undoAfter(this, mark.statement());
   }
 
   void requireOpen() {
@@ -385,6 +410,13 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   void validateReads() {
     if (reads != null && view != null && !reads.isUnchanged(store, view)) {
       throw conflict();
+    }
+  }
+
+  /// Runs the deferred checks and triggers, as a commit would.
+  public void runDeferred() {
+    if (!ended) {
+      deferred.checkBeforeCommit(this);
     }
   }
 

@@ -15,7 +15,6 @@ import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.setting.Notice;
@@ -45,10 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// statement never reads its own writes, so a scan can feed a writer of the same table.
 ///
 /// @threads one at a time
-public final class StatementContext implements FunctionContext, AutoCloseable {
-  final SqlTransaction transaction;
+public final class StatementContext extends CallingContext implements AutoCloseable {
   final ReadView view;
-  int statement;
 
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
@@ -73,13 +70,40 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   private boolean closed;
 
   StatementContext(SqlTransaction transaction, ReadView view, long lastInsertId) {
-    this.transaction = transaction;
+    super(transaction, transaction.nextStatement(), false);
     this.view = view;
     this.lastInsertId = lastInsertId;
     generatedId = lastInsertId;
     startsClock = transaction.now == null;
-    statement = transaction.nextStatement();
     schema = transaction.schemaOver(view.schema);
+  }
+
+  /// Creates a context that sees what another one sees.
+  StatementContext(StatementContext enclosing) {
+    super(enclosing.transaction, enclosing.statement, true);
+    view = enclosing.view.retain();
+    lastInsertId = enclosing.generatedId;
+    generatedId = lastInsertId;
+    startsClock = false;
+
+    schema = transaction.interrupts.schema(enclosing.schema.catalog());
+  }
+
+  Schema see(Schema current) {
+    schema = current;
+    return current;
+  }
+
+  /// Continues after a routine that ran statements, which may have changed the schema.
+  void resume() {
+    resume(!writers.isEmpty());
+    if (transaction.changedSchema != null) {
+      schema = transaction.interrupts.schema(transaction.changedSchema.catalog());
+    }
+  }
+
+  boolean changes(Table table) {
+    return writers.stream().anyMatch(writer -> writer.table.id() == table.id());
   }
 
   @Override
@@ -124,7 +148,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
 
   /// Waits while another transaction has locked one of the tables against readers.
   public void awaitReadable(List<Table> tables) {
-    if (!keepOpen) {
+    if (!keepOpen && !transaction.isEnded()) {
       transaction.locks().awaitReadable(tables);
     }
   }
@@ -165,6 +189,9 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
 
   @Override
   public Instant statementStart() {
+    if (outermost != null) {
+      return outermost.statementStart();
+    }
     if (start == null) {
       Instant first = now();
       start = startsClock ? first : Instant.now().truncatedTo(ChronoUnit.MICROS);
@@ -203,6 +230,15 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
     if (bytes > scratch) {
       charge(bytes - scratch);
       scratch = bytes;
+    }
+  }
+
+  /// Releases what has been charged, for a routine's context whose expression has ended.
+  public void releaseCharges() {
+    if (charged > 0) {
+      transaction.memory.charge(-charged);
+      charged = 0;
+      scratch = 0;
     }
   }
 
@@ -457,6 +493,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
         return writers.get(i);
       }
     }
+    transaction.nesting.requireUnscanned(table);
     TableWriter writer =
         new TableWriter(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
     writers.add(writer);
@@ -481,6 +518,9 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
   }
 
   private void settle() {
+    if (borrows) {
+      return;
+    }
     if (stale) {
       throw transaction.conflict();
     }
@@ -494,6 +534,9 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       writers.get(i).checkDeferred();
     }
     transaction.deferred.checkImmediate(this);
+    if (transaction.triggers.fire(this)) {
+      transaction.deferred.checkImmediate(this);
+    }
   }
 
   /// Completes the writes, and keeps the context readable after its statement returns. The caller
@@ -527,6 +570,7 @@ public final class StatementContext implements FunctionContext, AutoCloseable {
       while (!cursors.isEmpty()) {
         cursors.getLast().close();
       }
+      cleanUp();
       closeReaders();
       view.release();
     }

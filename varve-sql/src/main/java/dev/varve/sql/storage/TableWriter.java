@@ -2,12 +2,18 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.RoutineCommand.Event;
+import dev.varve.sql.syntax.RoutineCommand.Timing;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +35,10 @@ public final class TableWriter {
   final Table table;
   final TableRows rows;
   private final StatementContext context;
+  private boolean skipped;
   private final List<Displaced> displaced = new ArrayList<>();
   private final @Nullable ForeignKeys foreignKeys;
+  private final @Nullable Triggers triggers;
 
   TableWriter(StatementContext context, TableRows rows) {
     this.context = context;
@@ -38,7 +46,57 @@ public final class TableWriter {
     table = rows.table;
     boolean related =
         !table.foreignKeys().isEmpty() || !context.schema().referencesTo(table).isEmpty();
-    foreignKeys = related ? new ForeignKeys(context, rows) : null;
+    foreignKeys = related && enforcesKeys() ? new ForeignKeys(context, rows) : null;
+    triggers = Triggers.of(context, table.id());
+  }
+
+  /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
+  private boolean enforcesKeys() {
+    return !Triggers.isReplica(context)
+        && !context.schema().entry(table.id()).flags().contains(Entry.Flag.FOREIGN_KEYS_DISABLED);
+  }
+
+  /// Returns the triggers that can fire, or null if there are none.
+  public @Nullable Triggers triggers() {
+    return triggers;
+  }
+
+  /// Fires the triggers before an insert, which may change the row. Returns false to skip it.
+  public boolean admits(@Nullable Object[] row) {
+    if (triggers == null || !triggers.hasBefore(Event.INSERT)) {
+      return true;
+    }
+    rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
+    return triggers.fire(Timing.BEFORE, Event.INSERT, null, row);
+  }
+
+  private boolean admits(Node node, Object[] old, @Nullable Object @Nullable [] row) {
+    Event event = row == null ? Event.DELETE : Event.UPDATE;
+    if (triggers == null || !triggers.hasBefore(event)) {
+      return true;
+    }
+    if (row != null) {
+      rows.rules.supply(context, rows.writes, row, RowRules.Purpose.UPDATE);
+    }
+    WriteSet.Version before = node.version;
+    boolean admitted = triggers.fire(Timing.BEFORE, event, old, row);
+    if (admitted && !Objects.equals(node.version, before)) {
+      throw changedByRoutine();
+    }
+    return admitted;
+  }
+
+  private static SqlException changedByRoutine() {
+    return new SqlException(
+            SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+            "a row to be changed was already modified by an operation triggered by the current"
+                + " command")
+        .withHint("Change other rows in an AFTER trigger instead of a BEFORE trigger.");
+  }
+
+  /// Returns whether a trigger skipped the last update or deletion that returned false.
+  public boolean wasSkipped() {
+    return skipped;
   }
 
   /// Inserts a row.
@@ -96,6 +154,9 @@ public final class TableWriter {
     if (givesNumber) {
       rows.rules.follow(context, null, row);
     }
+    if (triggers != null) {
+      triggers.changed(Event.INSERT, null, row);
+    }
     report(row);
   }
 
@@ -105,9 +166,11 @@ public final class TableWriter {
     if (node == null) {
       return false;
     }
-    change(node, requireNonNull(read(node)), row);
-    report(row);
-    return true;
+    skipped = !change(node, requireNonNull(read(node)), row);
+    if (!skipped) {
+      report(row);
+    }
+    return !skipped;
   }
 
   /// Returns the key of the row that was inserted or updated last.
@@ -121,12 +184,13 @@ public final class TableWriter {
     if (node == null) {
       return false;
     }
-    remove(
-        node,
-        foreignKeys == null && rows.secondary.length == 0
-            ? new Object[0]
-            : requireNonNull(read(node)));
-    return true;
+    skipped =
+        !remove(
+            node,
+            foreignKeys == null && triggers == null && rows.secondary.length == 0
+                ? new Object[0]
+                : requireNonNull(read(node)));
+    return !skipped;
   }
 
   /// Locks a row that the statement is going to delete.
@@ -139,6 +203,10 @@ public final class TableWriter {
     context.stale =
         context.stale
             || (!context.transaction.hasFixedSnapshot() && TableRows.changed(context, node));
+    skipped = false;
+    if (!context.stale && node.version != null && context.ran(node.version.statement())) {
+      throw changedByRoutine();
+    }
     return context.stale || isWritten(node) ? null : node;
   }
 
@@ -162,14 +230,24 @@ public final class TableWriter {
     return row;
   }
 
-  void remove(Node node, Object[] old) {
+  boolean remove(Node node, Object[] old) {
+    if (!admits(node, old, null)) {
+      return false;
+    }
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, null);
     }
     rows.remove(context, node, old);
+    if (triggers != null) {
+      triggers.changed(Event.DELETE, old, null);
+    }
+    return true;
   }
 
-  void change(Node node, Object[] old, @Nullable Object[] row) {
+  boolean change(Node node, Object[] old, @Nullable Object[] row) {
+    if (!admits(node, old, row)) {
+      return false;
+    }
     rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE);
 
     boolean moves =
@@ -187,6 +265,10 @@ public final class TableWriter {
       foreignKeys.requireParents(old, row, moves);
     }
     rows.rules.follow(context, old, row);
+    if (triggers != null) {
+      triggers.changed(Event.UPDATE, old, row);
+    }
+    return true;
   }
 
   private void move(Node node, Object[] old, @Nullable Object[] row) {

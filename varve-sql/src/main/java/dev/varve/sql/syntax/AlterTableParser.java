@@ -40,6 +40,10 @@ final class AlterTableParser {
   }
 
   Ddl.Change change() {
+    Ddl.Change triggers = TriggerParser.change(in);
+    if (triggers != null) {
+      return triggers;
+    }
     if (in.accept("rename")) {
       return rename();
     }

@@ -20,7 +20,8 @@ final class CallParser {
     this.queries = queries;
   }
 
-  /// Parses a call whose schema has been read. All functions are in both `pg_catalog` and `public`.
+  /// Parses a call whose schema has been read. Built-in functions are in both `pg_catalog` and
+  /// `public`.
   Expr qualified(List<Name> qualifiers) {
     if (qualifiers.size() > 1) {
       in.requireDatabase(qualifiers.getFirst());
@@ -30,11 +31,18 @@ final class CallParser {
         && (schema.text().equals("pg_catalog")
             || (schema.text().equals("information_schema") && in.peek().text().startsWith("_pg_"))
             || schema.text().equals("public"))) {
-      return call();
+      return in(qualifiers, call());
     }
-    String name = schema.text() + "." + in.label().text();
+    String name = in.label().text();
     in.expect("(");
-    return ordinary(name, schema.position());
+    return in(qualifiers, ordinary(name, schema.position()));
+  }
+
+  private static Expr in(List<Name> qualifiers, Expr expr) {
+    return expr instanceof Expr.Call call
+        ? call.named(
+            new Name(qualifiers.getLast().text(), call.name(), qualifiers.getFirst().position()))
+        : expr;
   }
 
   Expr call() {

@@ -180,6 +180,9 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /// A statement about a routine or a trigger.
+  record OfRoutine(String tag, Name name, RoutineCommand command) implements CatalogCommand {}
+
   /// `DISCARD TEMP`.
   record DiscardTemporary(Name name) implements CatalogCommand {
     @Override

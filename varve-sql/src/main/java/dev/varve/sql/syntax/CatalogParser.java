@@ -19,9 +19,8 @@ record CatalogParser(Tokens in, QueryParser queries) {
   private static final Set<String> ABSENT =
       Tokens.words(
           """
-          aggregate cast conversion database foreign function language operator
-          policy procedure publication role routine rule server statistics subscription tablespace
-          trigger user\
+          cast conversion database foreign language operator policy publication role rule server
+          statistics subscription tablespace user\
           """);
 
   /// Parses a statement, or returns null if the next one is of another kind.

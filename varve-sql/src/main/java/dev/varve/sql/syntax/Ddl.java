@@ -196,6 +196,13 @@ public sealed interface Ddl extends Statement {
   /// One action of `ALTER`.
   sealed interface Change {}
 
+  /// `ENABLE TRIGGER` or `DISABLE TRIGGER`.
+  ///
+  /// @param name null for `ALL` or `USER`
+  /// @param all whether it is `ALL`, which includes the checks and actions of foreign keys
+  record SwitchTriggers(@Nullable Name name, boolean all, RoutineCommand.Firing firing)
+      implements Change {}
+
   /// `RENAME TO`.
   record RenameTo(Name name) implements Change {}
 

@@ -50,8 +50,32 @@ public sealed interface Expr {
       List<Query.Order> order,
       @Nullable Expr filter,
       @Nullable Window over,
-      int position)
+      int position,
+      @Nullable String schema)
       implements Expr {
+    /// Creates a call whose name has no schema.
+    public Call(
+        String name,
+        List<Expr> arguments,
+        boolean distinct,
+        List<Query.Order> order,
+        @Nullable Expr filter,
+        @Nullable Window over,
+        int position) {
+      this(name, arguments, distinct, order, filter, over, position, null);
+    }
+
+    /// Returns the name as it was written.
+    public Name qualifiedName() {
+      return new Name(schema, name, position);
+    }
+
+    /// Returns the call with another name.
+    public Call named(Name other) {
+      return new Call(
+          other.text(), arguments, distinct, order, filter, over, other.position(), other.schema());
+    }
+
     /// Creates a call without aggregate or window clauses.
     public Call(String name, List<Expr> arguments, int position) {
       this(name, arguments, false, List.of(), null, null, position);

@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -210,5 +211,21 @@ public final class Identifiers {
               }
             });
     return text.toString();
+  }
+
+  /// Renames a field where it follows the name of one of some rows, as in `new.price`.
+  public static String renameField(String sql, Set<String> rows, String from, String to) {
+    Map<Integer, String> names = new HashMap<>();
+    Lexer lexer = new Lexer(sql);
+    String before = "";
+    boolean selects = false;
+    for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
+      if (selects && token.text().equals(from)) {
+        names.put(token.start(), Parser.quote(to));
+      }
+      selects = token.is(".") && rows.contains(before);
+      before = token.text();
+    }
+    return replace(sql, names);
   }
 }

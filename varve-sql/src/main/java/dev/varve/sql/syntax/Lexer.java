@@ -12,7 +12,7 @@ final class Lexer {
   private static final String[] LONG_SYMBOLS =
       ("!! %>> %> <%> <% <+> <~> <<% <<-> <<<-> <->>> <->> @@@ !~~* !~~ !~* !~ != #>> #> #- && ->>"
               + " -> :: := <-> <=> <#> <<= << <= <> <@ => >>= >> >= @> @@ @? ^@ ||/ || |/ ~~* ~~ ~*"
-              + " ~<=~ ~>=~ ~<~ ~>~ &< &> -|-")
+              + " ~<=~ ~>=~ ~<~ ~>~ &< &> -|- ..")
           .split(" ", -1);
 
   private static final Pattern QUALIFIED =
@@ -121,6 +121,9 @@ final class Lexer {
 
   private Token number(int start) {
     at = NumberText.literalEnd(sql, start);
+    if (peek(0) == '.' && sql.charAt(at - 1) == '.') {
+      at--; // The first bound of `1..9`.
+    }
     return new Token(Kind.NUMBER, sql.substring(start, at), start, at);
   }
 

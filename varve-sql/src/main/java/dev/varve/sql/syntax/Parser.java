@@ -99,8 +99,9 @@ public final class Parser {
   public static boolean isComplete(String text) {
     Lexer lexer = new Lexer(text);
     boolean complete = true;
+    StatementEnd end = new StatementEnd();
     for (Token token = lexer.next(); token.kind() != Token.Kind.END; token = lexer.next()) {
-      complete = token.is(";");
+      complete = end.isAt(token);
     }
     return complete;
   }
@@ -144,7 +145,8 @@ public final class Parser {
     if (in.accept("copy")) {
       return new CopyParser(in, queries, () -> queryOrDml(false)).statement();
     }
-    Statement statement = new AccessParser(in).statement();
+    Statement statement = new RoutineParser(in, queries).statement(() -> queryOrDml(false));
+    statement = statement == null ? new AccessParser(in).statement() : statement;
     statement = statement == null ? new CatalogParser(in, queries).statement() : statement;
     statement = statement == null ? new DdlParser(in, queries).statement() : statement;
     statement = statement == null ? new SessionParser(in).statement() : statement;

@@ -41,7 +41,8 @@ public final class Splitter {
     offset = first.start();
     int end = offset;
     Token token = first;
-    for (; !token.is(";") && token.kind() != Token.Kind.END; token = lexer.next()) {
+    StatementEnd boundary = new StatementEnd();
+    for (; !boundary.isAt(token) && token.kind() != Token.Kind.END; token = lexer.next()) {
       end = token.end();
     }
     first = skipSemicolons(token);

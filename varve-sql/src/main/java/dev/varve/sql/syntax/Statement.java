@@ -1,6 +1,5 @@
 package dev.varve.sql.syntax;
 
-
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +145,12 @@ public sealed interface Statement
 
   /// `SET CONSTRAINTS`; without names it means `ALL`.
   record SetConstraints(List<Name> names, boolean deferred) implements Control {}
+
+  /// `DO`.
+  record Do(Ddl.Source body, String language) implements Control {}
+
+  /// `CALL`. Its arguments are planned like a select list.
+  record Call(Expr.Call call) implements Control {}
 
   /// `SAVEPOINT name`.
   record Savepoint(Name name) implements Control {}

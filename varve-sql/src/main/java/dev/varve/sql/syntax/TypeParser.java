@@ -56,7 +56,7 @@ final class TypeParser {
   }
 
   /// As in PostgreSQL, declared sizes and dimensions have no effect.
-  private static boolean arraySuffix(Tokens in) {
+  static boolean arraySuffix(Tokens in) {
     boolean array = in.accept("array");
     while (in.accept("[")) {
       if (!in.at("]")) {

@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import dev.varve.sql.storage.Identity;
 import org.jspecify.annotations.Nullable;
 
 /// A placeholder in a function's signature. It has no values.
@@ -16,6 +17,20 @@ public final class PseudoType extends DataType {
   /// An [#ANY_ELEMENT] that is an enum.
   public static final SqlType ANY_ENUM = new PseudoType("anyenum", 3500).type();
 
+  /// In a user's routine, any type. A call's arguments for it take their common type.
+  public static final SqlType ANY_COMPATIBLE = new PseudoType("anycompatible", 5077).type();
+
+  /// An array of [#ANY_COMPATIBLE].
+  public static final SqlType ANY_COMPATIBLE_ARRAY =
+      new PseudoType("anycompatiblearray", 5078).type();
+
+  /// An [#ANY_COMPATIBLE] that is not an array.
+  public static final SqlType ANY_COMPATIBLE_NON_ARRAY =
+      new PseudoType("anycompatiblenonarray", 5079).type();
+
+  /// The result of a trigger function.
+  public static final SqlType TRIGGER = new PseudoType("trigger", 2279).type();
+
   /// Stands for a quoted literal among the argument types of a call.
   public static final SqlType LITERAL = new PseudoType("unknown", 0).type();
 
@@ -31,6 +46,18 @@ public final class PseudoType extends DataType {
       case "anynonarray" -> ANY_NON_ARRAY;
       case "anyenum" -> ANY_ENUM;
       default -> null;
+    };
+  }
+
+  /// Returns the type with this name that only a routine's signature can have, or null.
+  public static @Nullable SqlType ofSignature(String name) {
+    return switch (name) {
+      case "anycompatible" -> ANY_COMPATIBLE;
+      case "anycompatiblearray" -> ANY_COMPATIBLE_ARRAY;
+      case "anycompatiblenonarray" -> ANY_COMPATIBLE_NON_ARRAY;
+      case "trigger" -> TRIGGER;
+      case "void" -> RoutineType.VOID;
+      default -> named(name);
     };
   }
 

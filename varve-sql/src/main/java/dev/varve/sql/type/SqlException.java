@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 public final class SqlException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /// The most characters of [#context].
+  private static final int CONTEXT_MAX = 16 << 10;
+
   private final SqlState state;
+  private @Nullable String code;
+  private @Nullable String context;
   private int position = -1;
   private String location = "";
   private @Nullable String detail;
@@ -32,6 +37,32 @@ public final class SqlException extends RuntimeException {
   /// Returns the SQLSTATE.
   public SqlState state() {
     return state;
+  }
+
+  /// Returns the five-character code. A routine can raise one that [SqlState] lacks.
+  public String code() {
+    return code != null ? code : state.code();
+  }
+
+  /// Sets [#code].
+  public SqlException withCode(String value) {
+    code = value;
+    return this;
+  }
+
+  /// Returns the routines and statements in which the error occurred, one in each line and the
+  /// innermost first, or null.
+  public @Nullable String context() {
+    return context;
+  }
+
+  /// Adds a line to [#context], and drops the position, which was in a routine's text.
+  public SqlException within(String line) {
+    position = -1;
+    if (context == null || context.length() < CONTEXT_MAX) {
+      context = context == null ? line : context + "\n" + line;
+    }
+    return this;
   }
 
   /// Returns the zero-based character offset in the statement, or -1.
@@ -123,14 +154,14 @@ public final class SqlException extends RuntimeException {
   }
 
   /// Sets [#schema] and [#table].
-  public SqlException withTable(String schemaName, String name) {
+  public SqlException withTable(@Nullable String schemaName, @Nullable String name) {
     schema = schemaName;
     table = name;
     return this;
   }
 
   /// Sets [#schema] and [#dataType].
-  public SqlException withDataType(String schemaName, String name) {
+  public SqlException withDataType(@Nullable String schemaName, @Nullable String name) {
     schema = schemaName;
     dataType = name;
     return this;
@@ -139,6 +170,8 @@ public final class SqlException extends RuntimeException {
   /// Returns a copy with another message and no position.
   public SqlException reworded(String message) {
     SqlException copy = new SqlException(state, message, getCause());
+    copy.code = code;
+    copy.context = context;
     copy.detail = detail;
     copy.hint = hint;
     copy.schema = schema;

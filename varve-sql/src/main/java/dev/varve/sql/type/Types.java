@@ -47,6 +47,7 @@ public final class Types {
           OpaqueType.ACLITEM,
           OpaqueType.LSN,
           OpaqueType.NODE_TREE,
+          RoutineType.REFCURSOR,
           RowType.RECORD,
           SparseVectorType.SPARSEVEC,
           TidType.TID,

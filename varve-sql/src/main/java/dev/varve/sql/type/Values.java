@@ -181,7 +181,7 @@ public final class Values {
   }
 
   /// Returns the declared type if the value belongs to it, and otherwise the value's own.
-  static SqlType typeOf(Object value, SqlType declared) {
+  public static SqlType typeOf(Object value, SqlType declared) {
     SqlType own = typeOf(value);
     boolean belongs =
         own.kind() != SqlType.Kind.OTHER

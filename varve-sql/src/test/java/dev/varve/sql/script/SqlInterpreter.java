@@ -94,7 +94,7 @@ abstract class SqlInterpreter implements Script.Interpreter {
           + (step.marker().equals("@detail") ? " " + escape(outcome.detail) : "");
     }
     if (outcome.types == null) {
-      return outcome.count == 0 ? "ok" : "ok " + outcome.count;
+      return outcome.count <= 0 ? "ok" : "ok " + outcome.count;
     }
     if (step.marker().equals("@types")) {
       return String.join(", ", outcome.types);

@@ -29,7 +29,7 @@ final class VarveInterpreter extends SqlInterpreter {
           // A client of the server sees an error end its transaction.
           session.abort();
           return Outcome.failure(
-              e.state().code(), e.getMessage(), e.table(), e.column(), e.constraint(), e.detail());
+              e.code(), e.getMessage(), e.table(), e.column(), e.constraint(), e.detail());
         }
       }
 

@@ -47,7 +47,9 @@ public final class Reductions {
   /// Returns the result for the rows that `source` yields before its first null.
   public @Nullable Object apply(long size, Supplier<@Nullable Object @Nullable []> source) {
     Rows rows = new Rows(source);
-    if (!rows.hasNext() && call.function().form() != AggregateFunction.Form.HYPOTHETICAL) {
+    if (!rows.hasNext()
+        && call.function().form() != AggregateFunction.Form.HYPOTHETICAL
+        && !((AggregateFunction.Reduction) call.function().method()).takesEmptyGroup()) {
       return null;
     }
     Object result =

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,9 +109,10 @@ public final class OperatorBuilder {
                     !(v instanceof Var)
                         && v.type().layout() == SqlType.Layout.OBJECT
                         && !v.type().isNumeric());
+    Operator input = OneByOne.before(values, node.operator);
     return wide
-        ? new Pipes.WideProject(environment, node.operator, compiled)
-        : new Pipes.Project(node.operator, compiled);
+        ? new Pipes.WideProject(environment, input, compiled)
+        : new Pipes.Project(input, compiled);
   }
 
   /// Returns an operator that yields at least those of the needed columns that the plan has.
@@ -259,7 +261,10 @@ public final class OperatorBuilder {
             ? input.operator
             : new Pipes.Gate(
                 input.operator, compiler(List.of()).compile(Scalars.join(Op.AND, fixed)));
-    return new Node(new Pipes.Filter(rows, condition, positions(layout, input.layout)), layout);
+    return new Node(
+        new Pipes.Filter(
+            OneByOne.before(filter.conditions(), rows), condition, positions(layout, input.layout)),
+        layout);
   }
 
   private Node barrier(Rel.Barrier barrier, Set<Var> needed) {
@@ -272,7 +277,15 @@ public final class OperatorBuilder {
   }
 
   private Node compute(Rel.Compute compute, Set<Var> needed) {
-    List<Var> columns = among(compute.columns(), needed);
+    // A volatile routine runs even if nothing reads its result.
+    List<Var> columns =
+        IntStream.range(0, compute.columns().size())
+            .filter(
+                i ->
+                    needed.contains(compute.columns().get(i))
+                        || OneByOne.hasEffects(compute.values().get(i)))
+            .mapToObj(compute.columns()::get)
+            .toList();
     Node node =
         keyed(
             compute.input(),

@@ -8,9 +8,11 @@ import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
@@ -79,6 +81,12 @@ public final class Binder {
   /// Set while a tree is bound in order to be written as text.
   @Nullable Meanings meanings;
 
+  /// The variables of the routine that the statement belongs to.
+  @Nullable Variables variables;
+
+  @Nullable ProcedureCall procedure;
+  boolean callsRoutines;
+
   private final Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
@@ -121,12 +129,52 @@ public final class Binder {
     return this;
   }
 
+  /// Makes a routine's variables visible, and returns the binder.
+  public Binder seeing(@Nullable Variables visible) {
+    variables = visible;
+    if (visible != null && visible.bindings() != null) {
+      resolver.pin(visible.bindings());
+    }
+    return this;
+  }
+
+  /// Returns the procedure of a `CALL`, or null.
+  public @Nullable ProcedureCall procedure() {
+    return procedure;
+  }
+
+  /// Returns whether the statement calls a user's routine.
+  public boolean callsRoutines() {
+    return callsRoutines;
+  }
+
+  /// Binds the default of a routine's parameter.
+  Scalar initial(StoredQuery text) {
+    Binder own = forExpressions(schema, functions);
+    own.resolver.pin(text);
+    return own.bind(Parser.parseExpression(text.sql()), List.of());
+  }
+
+  Command bindChange(Statement.Dml dml, Scope enclosing) {
+    Command instead = InsteadBinder.bind(this, dml, enclosing);
+    return instead != null ? instead : new DmlBinder(this, dml, enclosing).bind();
+  }
+
+  /// Binds a query or a change, and returns it with the meaning of its names.
+  public StoredQuery resolveStatement(String sql) {
+    resolver.startRecording();
+    var _ = bind(Parser.parse(sql).statement());
+    return new StoredQuery(sql, resolver.bindings(), true);
+  }
+
   /// Binds a query or a statement that changes rows.
   public Command bind(Statement statement) {
     Command command =
         statement instanceof Statement.Dml dml
-            ? new DmlBinder(this, dml, Scope.empty()).bind()
-            : bindQuery((Query) statement);
+            ? bindChange(dml, Scope.empty())
+            : statement instanceof Statement.Call call
+                ? new RoutineBinder(this, Scope.empty()).procedure(call.call())
+                : bindQuery((Query) statement);
     columnUses.settle(view);
     for (Use use : locking.locked) {
       writes.add(new Write(use.relation(), Privilege.UPDATE, use.through()));
@@ -273,7 +321,11 @@ public final class Binder {
   }
 
   Scalar parameter(int index) {
-    if (index >= parameterTypes.size()) {
+    Scalar variable = new VariableBinder(this).numbered(index);
+    if (variable != null) {
+      return variable;
+    }
+    if (index >= parameterTypes.size() || variables != null) {
       throw new SqlException(
           SqlState.UNDEFINED_PARAMETER, "parameter " + (index + 1) + " has no value");
     }

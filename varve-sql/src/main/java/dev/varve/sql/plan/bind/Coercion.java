@@ -47,6 +47,7 @@ final class Coercion {
   /// Notes the type that the context expects of a value, in case it is a parameter.
   void expect(Scalar value, SqlType type) {
     if (value instanceof Scalar.Parameter parameter
+        && parameter.index() < inferred.size()
         && inferred.get(parameter.index()).kind() == SqlType.Kind.NULL) {
       inferred.set(parameter.index(), type);
     }

@@ -41,6 +41,12 @@ record Composites(Binder binder, Scope scope) {
       case "path" ->
           new Paths(binder, scope)
               .read(exprs().bind(operands.getFirst()), operands.subList(1, operands.size()));
+      case "assign" ->
+          new Paths(binder, scope)
+              .assign(
+                  exprs().bind(operands.getFirst()),
+                  operands.subList(2, operands.size()),
+                  exprs().bind(operands.get(1)));
       case "any", "all" ->
           quantified(
               operator.equals("all"),
@@ -125,7 +131,8 @@ record Composites(Binder binder, Scope scope) {
   /// Binds the operands of a row constructor, with `*` expanded.
   List<Scalar> values(List<Expr> operands) {
     List<Scalar> values = new ArrayList<>();
-    for (Expr operand : operands) {
+    for (Expr written : operands) {
+      Expr operand = new VariableBinder(binder).expanded(written, scope);
       if (operand instanceof Expr.Star star) {
         scope.expand(star).forEach(field -> values.add(scope.mention(field, star.position())));
       } else if (is(operand, "fields")) {

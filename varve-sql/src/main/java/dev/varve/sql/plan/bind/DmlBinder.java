@@ -206,6 +206,7 @@ final class DmlBinder {
     for (Statement.Assignment each : assignments) {
       int ordinal = ordinals(List.of(each.column())).getFirst();
       named.requireOn(Privilege.UPDATE, ordinal);
+      target.columns().get(ordinal).markAssigned();
       if (!(each.value() instanceof Expr.Default)) {
         GeneratedColumns.requireUpdatable(
             target.table().columns().get(ordinal), each.column().position());
@@ -288,7 +289,7 @@ final class DmlBinder {
   }
 
   private Command insert(Statement.Insert insert) {
-    Query query = insert.source();
+    Query query = VariableBinder.withRowsExpanded(insert.source());
     Command.Upsert upsert = insert.onConflict() == null ? null : upsert(insert.onConflict());
     if (!insert.paths().isEmpty()) {
       return insertParts(insert, upsert);

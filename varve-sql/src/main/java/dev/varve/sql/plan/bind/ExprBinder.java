@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.syntax.Expr;
+import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
@@ -104,7 +105,7 @@ final class ExprBinder {
             new Collating(binder, scope).bind(e);
         case Expr.Operation e -> operation(e.operator(), e.operands());
         case Expr.Parameter e -> binder.parameter(e.index());
-        case Expr.Call e -> call(e);
+        case Expr.Call e -> routineOrBuiltIn(e);
         case Expr.Cast e -> cast(e);
         case Expr.Case e -> choice(e);
         case Expr.Exists e -> Subquery.exists(binder.queries().bind(e.query(), scope).plan());
@@ -118,7 +119,10 @@ final class ExprBinder {
           if (e.table() == null) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "* is not allowed here");
           }
-          yield new Composites(binder, scope).wholeRow(scope.expand(e), e.position());
+          Scalar variable = new VariableBinder(binder).row(e, scope);
+          yield variable != null
+              ? variable
+              : new Composites(binder, scope).wholeRow(scope.expand(e), e.position());
         }
         case Expr.Default _ ->
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed here");
@@ -131,7 +135,8 @@ final class ExprBinder {
   /// A name that no column has can stand for a table's whole row.
   private Scalar column(Expr.ColumnName name) {
     try {
-      return scope.resolve(name);
+      Scalar variable = new VariableBinder(binder).column(name, scope);
+      return variable != null ? variable : scope.resolve(name);
     } catch (SqlException e) {
       Scalar system =
           e.state() == SqlState.UNDEFINED_COLUMN ? SystemColumns.bind(scope, name) : null;
@@ -335,6 +340,20 @@ final class ExprBinder {
           "the subquery returns " + rows.columns().size() + " columns instead of " + width);
     }
     return rows;
+  }
+
+  private Scalar routineOrBuiltIn(Expr.Call call) {
+    Scalar routine = new RoutineBinder(binder, scope).call(call);
+    if (routine != null) {
+      return routine;
+    }
+    boolean bare =
+        call.schema() == null
+            || call.schema().equals("pg_catalog")
+            || call.schema().equals("public")
+            || (call.schema().equals("information_schema") && call.name().startsWith("_pg_"));
+    return call(
+        bare ? call : call.named(new Name(call.qualifiedName().qualified(), call.position())));
   }
 
   private Scalar call(Expr.Call call) {

@@ -121,6 +121,10 @@ final class FromBinder {
         return source(from.alias(), rows.renamed(from.columns()));
       }
     }
+    Relation transition = new VariableBinder(binder).table(from.name());
+    if (transition != null) {
+      return source(from.alias(), transition.renamed(from.columns()));
+    }
     return source(from, new RelationBinder(binder).read(from));
   }
 

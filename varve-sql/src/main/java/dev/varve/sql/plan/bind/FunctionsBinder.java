@@ -54,6 +54,11 @@ record FunctionsBinder(Binder binder, Scope scope) {
 
   private TableCall call(Query.FunctionItem item, String name) {
     Scalar call = bindCall(item.call());
+    if (call instanceof Scalar.Call own
+        && own.function().routine() != 0
+        && call.type().equals(RowType.RECORD)) {
+      call = RoutineFunctions.withColumns(own, defined(item.columns()));
+    }
     TableFunction function = TableCall.functionOf(call);
     List<Field> fields = function == null ? List.of() : function.columns(call.type());
     boolean values = function == null || function.shape() == TableFunction.Shape.VALUES;
@@ -64,7 +69,10 @@ record FunctionsBinder(Binder binder, Scope scope) {
     } else if (!item.columns().isEmpty()) {
       throw redundantList();
     } else if (values) {
-      Field only = fields.isEmpty() ? new Field(name, call.type()) : fields.getFirst();
+      Field only =
+          fields.isEmpty()
+              ? new Field(RoutineFunctions.columnName(binder.schema(), call, name), call.type())
+              : fields.getFirst();
       return TableCall.of(call, new Var(only.name(), only.type()));
     }
     return new TableCall(

@@ -68,6 +68,7 @@ record RelationBinder(Binder binder) {
   /// Binds the table or view that a statement changes.
   Relation target(Query.Named from) {
     Entry entry = binder.resolver.relation(from.name());
+    binder.resolver.note(from.name(), Form.TARGET, entry, List.of());
     if (entry.kind() == EntryKind.VIEW) {
       return view(entry, (View) entry.definition(), from.name().position());
     }

@@ -3,6 +3,7 @@ package dev.varve.sql.plan.bind;
 import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.StoredQuery;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Resolves the names of catalog entries for a binder: along the search path in a statement, and
 /// through the stored bindings inside a view. It can record the bindings of a statement.
 final class Resolver {
-  private record Written(boolean type, @Nullable String schema, String name) {}
+  /// @param routine the id of the overload that a call means, or 0
+  private record Written(boolean type, @Nullable String schema, String name, int routine) {}
 
   /// @param reads the columns of each `FROM` entry that has the name
   private record Found(
@@ -90,6 +92,25 @@ final class Resolver {
   /// Returns the table's counter that a name means, or null. Stored text cannot depend on one.
   @Nullable CounterSequence counter(Name name) {
     return pinned != null || recorded != null ? null : CounterSequence.find(binder.schema(), name);
+  }
+
+  /// Returns the users' routines that the name in a call can mean.
+  List<Routine> routines(Name name) {
+    if (pinned == null) {
+      return binder.schema().routines(name);
+    }
+    return pinned.bindings().stream()
+        .filter(
+            each ->
+                each.isRoutine()
+                    && each.name().equals(name.text())
+                    && Objects.equals(each.schema(), name.schema()))
+        .map(each -> (Routine) binder.schema().entry(each.id()).definition())
+        .toList();
+  }
+
+  void noteRoutine(Name name, Routine routine) {
+    note(name, Form.ROUTINE, binder.schema().entry(routine.id()), List.of());
   }
 
   SqlType type(TypeName name) {
@@ -181,7 +202,7 @@ final class Resolver {
     if (recorded != null && binder.view == 0) {
       Found found =
           recorded.computeIfAbsent(
-              new Written(type, name.schema(), name.text()),
+              new Written(type, name.schema(), name.text(), form == Form.ROUTINE ? entry.id() : 0),
               _ ->
                   new Found(
                       entry.id(), new ArrayList<>(), new LinkedHashSet<>(), new ArrayList<>()));

@@ -19,7 +19,10 @@ import java.util.Locale;
 record SelectList(List<Scalar> values, List<String> names) {
   static SelectList bind(List<Query.Item> items, Binder binder, Scope scope) {
     SelectList list = new SelectList(new ArrayList<>(), new ArrayList<>());
-    for (Query.Item item : items) {
+    for (Query.Item written : items) {
+      Query.Item item =
+          new Query.Item(
+              new VariableBinder(binder).expanded(written.expr(), scope), written.alias());
       if (item.expr() instanceof Expr.Star star) {
         for (Scope.Field field : scope.expand(star)) {
           list.values.add(scope.mention(field, star.position()));

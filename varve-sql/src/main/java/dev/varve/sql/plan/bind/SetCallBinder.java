@@ -61,7 +61,7 @@ final class SetCallBinder {
     scope.sets = null;
     scope.grouping = call.over() == null ? null : grouping;
     boolean star =
-        name.equals("count")
+        (name.equals("count") || !binder.functions.contains(name))
             && !call.distinct()
             && call.arguments().size() == 1
             && call.arguments().getFirst() instanceof Expr.Star s
@@ -80,7 +80,8 @@ final class SetCallBinder {
   }
 
   private Scalar resolved(boolean star, @Nullable Scalar filter, @Nullable Windows windows) {
-    BoundFunction bound = resolve();
+    BoundFunction own = new RoutineBinder(binder, scope).aggregate(call, args);
+    BoundFunction bound = own != null ? own : resolve();
     if (!(bound.overload().body() instanceof AggregateFunction function)) {
       return new Scalar.Call(name, bound, args); // An overload that the application added.
     }

@@ -13,6 +13,7 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -126,6 +127,14 @@ final class Target {
   /// relation.
   void require(Privilege privilege) {
     for (int i = 0; i < relations.size(); i++) {
+      if (privilege != Privilege.SELECT
+          && InsteadBinder.handles(
+              binder, relations.get(i), RoutineCommand.Event.valueOf(privilege.name()))) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "MERGE and other views cannot change a view with INSTEAD OF triggers")
+            .at(name.position());
+      }
       binder.writes.add(new Write(relations.get(i), privilege, i == 0 ? 0 : relations.get(i - 1)));
     }
   }

@@ -109,7 +109,7 @@ final class WithBinder {
       throw new SqlException(SqlState.SYNTAX_ERROR, "SEARCH and CYCLE need a recursive query")
           .at(table.name().position());
     }
-    Command command = new DmlBinder(binder, dml, scope).bind();
+    Command command = binder.bindChange(dml, scope);
     Var rows = new Var(table.name().text(), SqlType.NULL);
     binder.nested.add(new Command.Nested(command, rows));
     List<String> names = command.columns().stream().map(ResultColumn::name).toList();

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.deparse;
 
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.deparse.Term.Form;
@@ -129,7 +130,16 @@ record CallWriter(ExprWriter exprs) {
   }
 
   private String name(Expr.Call call) {
-    return Conversions.member(types().schema(), call.name());
+    StoredQuery.Binding binding = exprs.meanings.binding(call.position());
+    int id =
+        binding != null && binding.isRoutine()
+            ? binding.id()
+            : exprs.meanings.value(call) instanceof Scalar.Call bound
+                ? bound.function().routine()
+                : 0;
+    return id != 0
+        ? types().schema().displayName(types().schema().entry(id))
+        : Conversions.member(types().schema(), call.name());
   }
 
   /// The value of an aggregate or set-returning call is a column, so its overload is found again.

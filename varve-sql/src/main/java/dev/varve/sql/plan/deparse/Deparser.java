@@ -1,6 +1,5 @@
 package dev.varve.sql.plan.deparse;
 
-
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
@@ -11,6 +10,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.Meanings;
@@ -119,6 +119,35 @@ public record Deparser(
     }
     String columns = names.stream().map(Spelling::name).collect(Collectors.joining(", "));
     return " SELECT %s\n   FROM (%s) query(%s)".formatted(columns, text, columns);
+  }
+
+  @Override
+  public String statement(
+      StoredQuery stored,
+      String routine,
+      List<String> names,
+      List<SqlType> types,
+      boolean expression) {
+    Variables variables = new Variables.Listed(routine, names, types, null);
+    try {
+      if (Parser.parse(stored.sql()).statement() instanceof Query query) {
+        ExprWriter writer =
+            writer(stored.sql(), Meanings.of(binder().seeing(variables), query, stored));
+        String text =
+            Layout.finish(
+                    expression
+                        ? writer
+                            .write(((Query.Select) query.body()).items().getFirst().expr())
+                            .text()
+                        : new QueryWriter(writer, List.of(), false).write(query))
+                .strip();
+        var _ = binder().seeing(variables).resolveStatement(expression ? "SELECT " + text : text);
+        return text;
+      }
+    } catch (Unwritable | SqlException _) {
+      // The text as it was written has the same meaning.
+    }
+    return QueryText.of(schema, stored).substring(expression ? "SELECT ".length() : 0);
   }
 
   private Binder binder() {

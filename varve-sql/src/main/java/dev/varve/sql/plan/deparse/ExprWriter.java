@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.Meanings;
 import dev.varve.sql.plan.deparse.Term.Form;
@@ -57,6 +58,8 @@ final class ExprWriter {
       case Expr.Exists e ->
           new Term("(EXISTS " + subquery(e.query()) + ")", SqlType.BOOLEAN, Form.OPERATOR);
       case Expr.Any e -> new OperatorWriter(this).subquery(e, e.operator(), "ANY");
+      case Expr.Star e when e.table() != null && meanings.value(e) instanceof Scalar.Parameter ->
+          new Term(Spelling.name(e.table()) + ".*", type(e), Form.COLUMN);
       case Expr.Star e when e.table() != null -> wholeRow(e.table(), e);
       default -> throw new Unwritable();
     };
@@ -88,6 +91,13 @@ final class ExprWriter {
       return aliases.column(source);
     }
     Scalar value = meanings.value(name);
+    if (value != null && Scalars.any(value, Scalar.Parameter.class::isInstance)) {
+      String qualifier = name.table() == null ? "" : Spelling.name(name.table()) + ".";
+      return new Term(
+          qualifier + Spelling.name(name.name()),
+          value.type(),
+          Form.COLUMN); // A routine's variable.
+    }
     if (value instanceof Var) {
       return new Term(aliases.table(name.name()), value.type(), Form.COLUMN);
     }

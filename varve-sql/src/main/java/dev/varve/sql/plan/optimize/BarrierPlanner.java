@@ -1,5 +1,6 @@
 package dev.varve.sql.plan.optimize;
 
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -104,7 +105,10 @@ final class BarrierPlanner {
     operands.add(value);
     return required
         ? !Scalars.reads(value, columns) && isRepeatable(value)
-        : value.is(Op.CAST) && isPlain(value.arg(0)) && !(value.arg(0) instanceof Var);
+        : value.is(Op.CAST)
+            && !mayRunCode(value)
+            && isPlain(value.arg(0))
+            && !(value.arg(0) instanceof Var);
   }
 
   private static boolean isPlain(Scalar value) {
@@ -120,8 +124,16 @@ final class BarrierPlanner {
         value,
         part ->
             part instanceof Scalar.Call call
-                ? !call.function().stable() || call.name().endsWith("current_setting")
-                : part instanceof Subquery subquery && !isRepeatable(subquery.logical()));
+                ? !call.function().stable()
+                    || call.function().routine() != 0
+                    || call.name().endsWith("current_setting")
+                : mayRunCode(part)
+                    || (part instanceof Subquery subquery && !isRepeatable(subquery.logical())));
+  }
+
+  /// The check of a domain can call a routine, which notices each evaluation.
+  private static boolean mayRunCode(Scalar value) {
+    return value.is(Op.CAST) && UserTypes.anyPart(value.type(), part -> part.domain() != null);
   }
 
   private static boolean isRepeatable(Rel rel) {

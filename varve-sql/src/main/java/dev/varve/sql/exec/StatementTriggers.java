@@ -1,0 +1,69 @@
+package dev.varve.sql.exec;
+
+import dev.varve.sql.exec.eval.Environment;
+import dev.varve.sql.plan.Command;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.Triggers;
+import dev.varve.sql.syntax.RoutineCommand.Event;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Starts a change: locks its table, and fires the triggers `BEFORE` the statement.
+final class StatementTriggers {
+  private static final List<Event> ORDER = List.of(Event.INSERT, Event.UPDATE, Event.DELETE);
+
+  private final Environment environment;
+  private final Set<Event> events = EnumSet.noneOf(Event.class);
+  private Rel.@Nullable Scan target;
+  private List<Integer> assigned = List.of();
+  private final Command.@Nullable Instead instead;
+
+  StatementTriggers(Environment environment, Command.@Nullable Change change) {
+    this.environment = environment;
+    instead = change instanceof Command.Instead c ? c : null;
+    add(change);
+    if (target != null) {
+      assigned = target.columns().stream().filter(Var::isAssigned).map(Var::ordinal).toList();
+    }
+  }
+
+  private void add(Command.@Nullable Change change) {
+    switch (change) {
+      case Command.Insert c -> {
+        add(c.target(), Event.INSERT);
+        if (c.upsert() != null && !c.upsert().row().isEmpty()) {
+          events.add(Event.UPDATE);
+        }
+      }
+      case Command.Update c -> add(c.target(), Event.UPDATE);
+      case Command.Delete c -> add(c.target(), Event.DELETE);
+      case Command.Merge c -> {
+        target = c.target();
+        c.clauses().forEach(clause -> add(clause.change()));
+      }
+      case null, default -> {}
+    }
+  }
+
+  private void add(Rel.Scan changed, Event event) {
+    target = changed;
+    events.add(event);
+  }
+
+  /// This fails in a read-only transaction, even if no row matches.
+  void begin() {
+    if (instead != null) {
+      Optional.ofNullable(Triggers.of(environment.statement(), instead.view().id()))
+          .ifPresent(all -> all.begin(instead.event(), instead.assigned()));
+    }
+    Triggers triggers =
+        target == null ? null : environment.statement().writer(target.table()).triggers();
+    if (triggers != null) {
+      ORDER.stream().filter(events::contains).forEach(event -> triggers.begin(event, assigned));
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package dev.varve.sql.plan.bind;
+
+import dev.varve.sql.type.EnumType;
+import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The types for which the placeholders in a routine's signature stand in one call.
+public final class Polymorphism {
+  private SqlType element = SqlType.NULL;
+  private SqlType compatible = SqlType.NULL;
+  private final List<SqlType> seen = new ArrayList<>();
+
+  /// Returns whether a type is a placeholder, such as `anyelement`.
+  public static boolean isPlaceholder(SqlType type) {
+    return type.definition() instanceof PseudoType && !type.equals(PseudoType.TRIGGER);
+  }
+
+  /// Returns whether a placeholder is one of the `anycompatible` family.
+  public static boolean isCompatible(SqlType placeholder) {
+    return placeholder.definition().identity().name().startsWith("anycompatible");
+  }
+
+  private static boolean isArray(SqlType placeholder) {
+    return placeholder.equals(PseudoType.ANY_ARRAY)
+        || placeholder.equals(PseudoType.ANY_COMPATIBLE_ARRAY);
+  }
+
+  static boolean isUnknown(SqlType type) {
+    return type.kind() == SqlType.Kind.NULL || type.equals(PseudoType.LITERAL);
+  }
+
+  /// Takes the type of an argument, and returns whether it agrees with the earlier ones.
+  boolean add(SqlType placeholder, SqlType given) {
+    seen.add(placeholder);
+    if (!isUnknown(given)) {
+      if (isArray(placeholder) && !given.isArray()) {
+        return false;
+      }
+      SqlType part = isArray(placeholder) ? given.element() : given;
+      part = part.domain() == null ? part.unconstrained() : part;
+      SqlType known = isCompatible(placeholder) ? compatible : element;
+      SqlType merged =
+          known.kind() == SqlType.Kind.NULL
+              ? part
+              : isCompatible(placeholder)
+                  ? SqlType.unified(known, part)
+                  : known.isSame(part) ? known : null;
+      if (merged == null) {
+        return false;
+      }
+      compatible = isCompatible(placeholder) ? merged : compatible;
+      element = isCompatible(placeholder) ? element : merged;
+    }
+    return !(element.isArray()
+            && (seen.contains(PseudoType.ANY_NON_ARRAY) || seen.contains(PseudoType.ANY_ARRAY)))
+        && !(compatible.isArray() && seen.contains(PseudoType.ANY_COMPATIBLE_NON_ARRAY))
+        && !(seen.contains(PseudoType.ANY_ENUM)
+            && !isUnknown(element)
+            && !(element.definition() instanceof EnumType));
+  }
+
+  /// Replaces a placeholder, and returns any other type as it is.
+  SqlType resolve(SqlType type) {
+    if (!isPlaceholder(type)) {
+      return type;
+    }
+    SqlType part =
+        !isCompatible(type) ? element : isUnknown(compatible) ? SqlType.TEXT : compatible;
+    if (isUnknown(part)) {
+      throw new SqlException(
+          SqlState.DATATYPE_MISMATCH,
+          "could not determine polymorphic type because input has type unknown");
+    }
+    if (isArray(type) && part.isArray()) {
+      throw new SqlException(SqlState.UNDEFINED_OBJECT, "there is no array type for " + part);
+    }
+    return isArray(type) ? part.array() : part;
+  }
+
+  /// Returns the type of one element of a `VARIADIC` parameter.
+  public static SqlType elementOf(SqlType variadic) {
+    return !isPlaceholder(variadic)
+        ? variadic.element()
+        : isCompatible(variadic) ? PseudoType.ANY_COMPATIBLE : PseudoType.ANY_ELEMENT;
+  }
+}

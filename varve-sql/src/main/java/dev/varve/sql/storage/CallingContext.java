@@ -1,0 +1,120 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.Variables;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a statement's context that lets it call routines, and be run by one.
+public abstract sealed class CallingContext implements FunctionContext permits StatementContext {
+  final SqlTransaction transaction;
+
+  int statement;
+
+  /// The transaction's last statement when this one called the routine that it waits for.
+  int suspendedAt;
+
+  /// The first deferred check that a nested statement examines.
+  int firstCheck;
+
+  /// The statement that the client sent, if a routine of it runs this one.
+  final @Nullable StatementContext outermost;
+
+  /// Whether the snapshot and the statement number are those of an enclosing statement.
+  final boolean borrows;
+
+  /// The numbers of the statements that this one's routines ran, counted from its own.
+  private @Nullable BitSet nestedStatements;
+
+  private @Nullable Variables variables;
+
+  private @Nullable Set<Runnable> cleanups;
+
+  CallingContext(SqlTransaction transaction, int statement, boolean borrows) {
+    this.transaction = transaction;
+    this.statement = statement;
+    this.borrows = borrows;
+    outermost = transaction.nesting.outermost();
+    firstCheck = transaction.deferred.count();
+  }
+
+  /// Returns the transaction.
+  public SqlTransaction transaction() {
+    return transaction;
+  }
+
+  /// Returns what runs the users' routines.
+  public Routines routines() {
+    return transaction.interrupts.routines(transaction.store);
+  }
+
+  @Override
+  public int triggerDepth() {
+    return routines().triggerDepth();
+  }
+
+  /// Returns the variables of the routine that runs this statement, or null.
+  public @Nullable Variables variables() {
+    return variables;
+  }
+
+  /// Sets [#variables].
+  public void variables(Variables value) {
+    variables = value;
+  }
+
+  /// Runs an action with another user's name and privileges.
+  public <T extends @Nullable Object> T runAs(Caller user, Supplier<T> action) {
+    Caller before = caller();
+    transaction.interrupts.caller(user);
+    try {
+      return action.get();
+    } finally {
+      transaction.interrupts.caller(before);
+    }
+  }
+
+  /// Throws if the client could not receive a row that the statement returns.
+  public void checkReturned(@Nullable Object[] row) {
+    if (!isNested()) {
+      caller().checkReturned(row);
+    }
+  }
+
+  /// Returns the actions that run when the context closes.
+  public Set<Runnable> cleanups() {
+    cleanups = cleanups != null ? cleanups : new HashSet<>();
+    return cleanups;
+  }
+
+  boolean isNested() {
+    return outermost != null;
+  }
+
+  /// Returns whether a routine of this statement ran the one with a number.
+  boolean ran(int number) {
+    return nestedStatements != null
+        && number > statement
+        && nestedStatements.get(number - statement);
+  }
+
+  /// Continues after a routine that ran statements, whose numbers its own writes must not share.
+  void resume(boolean writes) {
+    int next = transaction.nextStatement();
+    if (writes) {
+      nestedStatements = nestedStatements != null ? nestedStatements : new BitSet();
+      nestedStatements.set(suspendedAt + 1 - statement, next - statement);
+    }
+  }
+
+  void cleanUp() {
+    if (cleanups != null) {
+      List.copyOf(cleanups).forEach(Runnable::run);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Routine;
+import dev.varve.sql.catalog.Trigger;
+import dev.varve.sql.function.Arguments;
+import dev.varve.sql.syntax.RoutineCommand;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the routines that users have defined, for one session.
+public interface Routines {
+  /// One firing of a trigger.
+  ///
+  /// @param old null unless a row is updated or deleted
+  /// @param row null unless a row is inserted or updated
+  /// @param oldRows the transition table of old rows, if the trigger has one
+  record Firing(
+      Trigger trigger,
+      RoutineCommand.Event event,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] row,
+      List<@Nullable Object[]> oldRows,
+      List<@Nullable Object[]> newRows) {}
+
+  /// Calls a function with a value for each input. The result of one that returns a set is an
+  /// [Iterator].
+  @Nullable Object call(StatementContext caller, int id, Arguments arguments);
+
+  /// Throws if the caller may not execute a routine.
+  void authorize(StatementContext caller, int id);
+
+  /// Returns false for work that belongs to no session, such as deleting expired rows.
+  boolean firesTriggers();
+
+  /// Returns the number of triggers that are running.
+  int triggerDepth();
+
+  /// Evaluates a trigger's `WHEN`.
+  boolean holds(StatementContext caller, Firing firing);
+
+  /// Runs a trigger's function, and returns the row that it returned.
+  @Nullable Object @Nullable [] fire(StatementContext caller, Firing firing);
+
+  /// Throws if the body of a new routine is invalid.
+  void validate(StatementContext caller, Routine routine);
+}
