@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,8 +34,10 @@ public final class SystemTable {
     /// The value is the oid or the name of an entry or of one of its parts, and only that entry
     /// yields such rows.
     OWN,
-    /// As [#OWN], but the entries that depend on that one yield such rows too. The value can be 0.
-    REFERENCE
+    /// As [#OWN], but the entries that depend on that one yield such rows too.
+    REFERENCE,
+    /// The value leads to no entry, so the table is indexed by it when first needed.
+    INDEXED
   }
 
   /// The name of the column that each table, but no view, has after its declared ones.
@@ -67,7 +70,8 @@ public final class SystemTable {
     }
   }
 
-  private record Layout(Table table, List<Key> keys, List<@Nullable Object> defaults, int shown) {}
+  private record Layout(
+      Table table, List<Key> keys, BitSet indexed, List<@Nullable Object> defaults, int shown) {}
 
   private final Namespace namespace;
   private final String name;
@@ -160,6 +164,12 @@ public final class SystemTable {
     return column < 0 ? Key.NONE : layout().keys.get(column);
   }
 
+  /// Returns how the rows with one value in a column are found. A key that can be 0 leads to no
+  /// entry then.
+  public Key key(int column, Object value) {
+    return value.equals(0L) && layout().indexed.get(column) ? Key.INDEXED : key(column);
+  }
+
   /// Returns a new row that has each column's default.
   public @Nullable Object[] newRow() {
     return layout().defaults.toArray();
@@ -176,17 +186,23 @@ public final class SystemTable {
   private Layout parse() {
     List<Column> columns = new ArrayList<>();
     List<Key> keys = new ArrayList<>();
+    BitSet indexed = new BitSet();
     List<@Nullable Object> defaults = new ArrayList<>();
     String all = view ? columnText : columnText + " " + TABLE_OID + ":oid~=" + oid;
     int shown = 0;
     for (String column : all.split("\\s+", -1)) {
       String[] parts = column.split("[:=]", -1);
-      SqlType type = type(parts[1].replaceAll("[?*^~]", ""));
+      SqlType type = type(parts[1].replaceAll("[?*^+~]", ""));
       shown += parts[1].contains("~") ? 0 : 1;
       boolean notNull = !view && !parts[1].contains("?");
       columns.add(new Column(parts[0], type, columns.size()).withNotNull(notNull));
+      indexed.set(keys.size(), parts[1].contains("+"));
       keys.add(
-          parts[1].contains("*") ? Key.OWN : parts[1].contains("^") ? Key.REFERENCE : Key.NONE);
+          parts[1].contains("*")
+              ? Key.OWN
+              : parts[1].contains("^")
+                  ? Key.REFERENCE
+                  : parts[1].contains("+") ? Key.INDEXED : Key.NONE);
       defaults.add(parts.length > 2 ? Casts.convert(parts[2], type) : notNull ? zero(type) : null);
     }
     Table table =
@@ -199,7 +215,7 @@ public final class SystemTable {
             List.of(),
             List.of(),
             List.of());
-    return new Layout(table, keys, defaults, shown);
+    return new Layout(table, keys, indexed, defaults, shown);
   }
 
   private static SqlType type(String name) {

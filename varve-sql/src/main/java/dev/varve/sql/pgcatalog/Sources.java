@@ -10,8 +10,10 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.storage.StatementContext;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads one system table. The rows of entries are computed one entry at a time and never kept, so
 /// a change of the catalog invalidates nothing.
 final class Sources {
+  /// The entries by the values in one column of their rows, for one version of the catalog.
+  private record EntryIndex(Catalog catalog, int temporary, Map<Object, List<Entry>> entries) {}
+
   final List<Consumer<Rows>> fixed = new ArrayList<>();
   final List<BiConsumer<Rows, Entry>> perEntry = new ArrayList<>();
   final List<Consumer<Rows>> live = new ArrayList<>();
@@ -34,6 +39,7 @@ final class Sources {
   private final SystemTable table;
   private final Map<String, int[]> headers = new ConcurrentHashMap<>();
   private final Map<Integer, Map<Object, List<SystemRow>>> fixedByKey = new ConcurrentHashMap<>();
+  private final Map<Integer, SoftReference<EntryIndex>> entryIndexes = new ConcurrentHashMap<>();
   private volatile @Nullable List<SystemRow> fixedRows;
 
   Sources(SystemTable table) {
@@ -59,7 +65,7 @@ final class Sources {
       keys.forEach(key -> rows.added.addAll(index.getOrDefault(key, List.of())));
     }
     live.forEach(source -> source.accept(rows));
-    Iterator<Entry> entries = entries(context.schema(), column, keys).iterator();
+    Iterator<Entry> entries = entries(context, column, keys).iterator();
     return new Iterator<>() {
       private int next;
 
@@ -89,20 +95,27 @@ final class Sources {
         .collect(Collectors.groupingBy(row -> requireNonNull(row.values()[column])));
   }
 
-  private Collection<Entry> entries(Schema schema, int column, Set<Object> keys) {
+  private Collection<Entry> entries(StatementContext context, int column, Set<Object> keys) {
+    Schema schema = context.schema();
     if (perEntry.isEmpty()) {
       return List.of();
     }
-    boolean reference = table.key(column) == SystemTable.Key.REFERENCE;
-    if (column < 0 || (reference && keys.contains(0L))) {
+    if (column < 0) {
       return schema.entries();
     }
     Map<Integer, Entry> found = new TreeMap<>();
     for (Object key : keys) {
+      SystemTable.Key kind = table.key(column, key);
+      if (kind == SystemTable.Key.INDEXED) {
+        entryIndex(context, column)
+            .getOrDefault(key, List.of())
+            .forEach(entry -> found.put(entry.id(), entry));
+        continue;
+      }
       for (Entry entry :
           key instanceof Long oid ? Oids.owners(schema, oid) : named(schema, (String) key)) {
         found.put(entry.id(), entry);
-        if (reference) {
+        if (kind == SystemTable.Key.REFERENCE) {
           schema.catalog().dependents(entry.id()).keySet().stream()
               .map(schema::entry)
               .filter(schema::isVisible)
@@ -111,6 +124,34 @@ final class Sources {
       }
     }
     return found.values();
+  }
+
+  /// Returns the entries that yield each value of a column that is looked up as
+  /// [SystemTable.Key#INDEXED].
+  private Map<Object, List<Entry>> entryIndex(StatementContext context, int column) {
+    Schema schema = context.schema();
+    SoftReference<EntryIndex> reference = entryIndexes.get(column);
+    EntryIndex known = reference == null ? null : reference.get();
+    if (known != null
+        && known.catalog == schema.catalog()
+        && known.temporary == schema.path().temporary()) {
+      return known.entries;
+    }
+    Map<Object, List<Entry>> index = new HashMap<>();
+    Rows rows = new Rows(table, headers, context, new int[] {column});
+    for (Entry entry : schema.entries()) {
+      rows.added.clear();
+      perEntry.forEach(source -> source.accept(rows, entry));
+      rows.added.stream()
+          .map(row -> requireNonNull(row.values()[column]))
+          .filter(value -> table.key(column, value) == SystemTable.Key.INDEXED)
+          .distinct()
+          .forEach(value -> index.computeIfAbsent(value, _ -> new ArrayList<>(1)).add(entry));
+    }
+    entryIndexes.put(
+        column,
+        new SoftReference<>(new EntryIndex(schema.catalog(), schema.path().temporary(), index)));
+    return index;
   }
 
   /// Returns the schemas, relations and types with a name, and the types with such an array type.

@@ -24,7 +24,7 @@ final class Estimates {
   private static final long MIN_TABLE_ROWS = 100;
 
   private static final Set<String> UNIQUE_SYSTEM_KEYS =
-      Set.of("oid", "relname", "typname", "nspname", "indexrelid", "seqrelid");
+      Set.of("oid", "relname", "typname", "nspname", "conname", "indexrelid", "seqrelid");
 
   final IdentityHashMap<Table, Long> tableRows = new IdentityHashMap<>(4);
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();

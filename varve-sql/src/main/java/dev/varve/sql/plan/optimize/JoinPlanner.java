@@ -18,6 +18,9 @@ final class JoinPlanner {
   private static final double PROBE_COST = 0.4;
   private static final int MAX_PROBED_SOURCES = 5;
 
+  /// Below this size, reading a system view whole is faster than planning to probe it.
+  private static final int MANY_SYSTEM_ROWS = 5000;
+
   private final Optimizer optimizer;
   private final Estimates estimates;
 
@@ -105,7 +108,7 @@ final class JoinPlanner {
 
   /// Plans the inner side of an index join, or returns null if no index applies.
   @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer) {
-    if (!canProbe(inner)
+    if (!(canProbe(inner) || (largestSystemTable(inner) > MANY_SYSTEM_ROWS && isSmall(inner)))
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
@@ -123,7 +126,20 @@ final class JoinPlanner {
     return base instanceof Rel.Scan || (base instanceof Rel.Barrier && isSmall(base));
   }
 
-  /// A view behind a barrier is planned again for each join order, so it must be quick to plan.
+  private long largestSystemTable(Rel rel) {
+    long rows =
+        rel instanceof Rel.Scan scan && scan.table().isVirtual()
+            ? estimates.storedRows(scan.table())
+            : 0;
+    if (rel instanceof Rel.Join || rel instanceof Rel.Filter || rel instanceof Rel.Compute) {
+      for (Rel input : Rels.inputs(rel)) {
+        rows = Math.max(rows, largestSystemTable(input));
+      }
+    }
+    return rows;
+  }
+
+  /// A view is planned again for each join order, so it must be quick to plan.
   private static boolean isSmall(Rel view) {
     return sources(view) <= MAX_PROBED_SOURCES;
   }
