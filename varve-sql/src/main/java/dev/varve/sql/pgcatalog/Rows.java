@@ -9,6 +9,7 @@ import dev.varve.sql.storage.StatementContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class Rows {
   private final Map<String, int[]> headers;
   private final @Nullable StatementContext context;
   private final int[] wanted;
+  private int keyColumn = -1;
+  private Set<Object> keys = Set.of();
   final List<SystemRow> added = new ArrayList<>();
 
   Rows(
@@ -51,6 +54,16 @@ public final class Rows {
       }
     }
     return false;
+  }
+
+  void restrict(int column, Set<Object> values) {
+    keyColumn = column;
+    keys = values;
+  }
+
+  /// Returns false if the reader looks up other values in a column, so that a row can be left out.
+  public boolean accepts(String column, Object value) {
+    return positions(column)[0] != keyColumn || keys.contains(value);
   }
 
   /// Adds a row. The other columns have their defaults, unless they are [set][SystemRow#set].

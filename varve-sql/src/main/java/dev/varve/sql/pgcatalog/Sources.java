@@ -58,6 +58,7 @@ final class Sources {
 
   Iterator<SystemRow> read(StatementContext context, int column, Set<Object> keys, int[] wanted) {
     Rows rows = new Rows(table, headers, context, wanted);
+    rows.restrict(column, keys);
     if (column < 0) {
       rows.added.addAll(fixedRows());
     } else {

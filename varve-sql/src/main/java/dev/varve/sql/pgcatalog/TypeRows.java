@@ -35,11 +35,7 @@ final class TypeRows {
 
   static void addTo(SystemCatalog catalog) {
     catalog.fixed("pg_type", TypeRows::builtIn);
-    catalog.live(
-        "pg_type",
-        rows ->
-            OF_EXTENSIONS.forEach(
-                pg -> builtIn(rows, pg, ExtensionKind.schemaOf(rows.schema(), pg.type()))));
+    catalog.live("pg_type", TypeRows::ofExtensions);
     catalog.perEntry("pg_type", TypeRows::defined);
     catalog.perEntry("pg_enum", TypeRows::labels);
     catalog.fixed(
@@ -72,6 +68,14 @@ final class TypeRows {
                 "p",
                 name.equals("unknown") ? "X" : "P",
                 "p"));
+  }
+
+  private static void ofExtensions(Rows rows) {
+    for (PgType pg : OF_EXTENSIONS) {
+      if (rows.accepts("oid", (long) pg.oid()) && rows.accepts("typname", pg.typeName())) {
+        builtIn(rows, pg, ExtensionKind.schemaOf(rows.schema(), pg.type()));
+      }
+    }
   }
 
   private static void builtIn(Rows rows, PgType pg, Namespace schema) {

@@ -79,8 +79,11 @@ public record Collation(int id, String name, String locale, boolean deterministi
 
   /// Returns the object identifier of a built-in collation.
   public int builtInOid() {
-    return BY_CODE_POINT.getOrDefault(
-        name, name.equals("unicode") ? UNICODE_OID : FIRST_LOCALE_OID + builtIn().indexOf(this));
+    Integer known = BY_CODE_POINT.get(name);
+    if (known != null) {
+      return known;
+    }
+    return name.equals("unicode") ? UNICODE_OID : FIRST_LOCALE_OID + builtIn().indexOf(this);
   }
 
   /// Returns whether text is ordered by code point.

@@ -7,6 +7,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,6 +106,13 @@ final class Estimates {
     double rows = (double) Math.max(1, storedRows(table));
     if (isUnique(column)) {
       return rows;
+    }
+    // A system table has few kinds of object, and most databases have few schemas.
+    if (table.isVirtual()
+        && column.ordinal() >= 0
+        && (column.type().isSame(NameType.BYTE)
+            || table.columns().get(column.ordinal()).name().endsWith("namespace"))) {
+      return 3;
     }
     boolean indexed =
         isSystemKey(column)
