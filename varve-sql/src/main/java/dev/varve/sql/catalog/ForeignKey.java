@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 /// @param columns positions in the child table, in the order of the parent index's columns
 /// @param matchFull whether the columns must be all null or all not null
 /// @param resetOnDelete the columns that `ON DELETE SET ...` changes; empty for all
+/// @param order the place in `columns` of each column as it was declared; empty if that is the same
 public record ForeignKey(
     String name,
     List<Integer> columns,
@@ -18,7 +19,34 @@ public record ForeignKey(
     boolean matchFull,
     List<Integer> resetOnDelete,
     Deferral deferral,
-    Validity validity) {
+    Validity validity,
+    List<Integer> order) {
+  /// Creates a key that was declared in the order of its parent's index.
+  public ForeignKey(
+      String name,
+      List<Integer> columns,
+      int parentId,
+      int parentIndexId,
+      Action onDelete,
+      Action onUpdate,
+      boolean matchFull,
+      List<Integer> resetOnDelete,
+      Deferral deferral,
+      Validity validity) {
+    this(
+        name,
+        columns,
+        parentId,
+        parentIndexId,
+        onDelete,
+        onUpdate,
+        matchFull,
+        resetOnDelete,
+        deferral,
+        validity,
+        List.of());
+  }
+
   /// The effect on child rows when their parent key is removed.
   public enum Action {
     NO_ACTION,
@@ -33,6 +61,11 @@ public record ForeignKey(
     }
   }
 
+  /// Puts this key's columns, or those of the parent's index, into the declared order.
+  public List<Integer> asDeclared(List<Integer> positions) {
+    return order.isEmpty() ? positions : order.stream().map(positions::get).toList();
+  }
+
   /// Returns a copy whose column positions are mapped.
   public ForeignKey withPositions(UnaryOperator<List<Integer>> map) {
     return new ForeignKey(
@@ -45,7 +78,8 @@ public record ForeignKey(
         matchFull,
         map.apply(resetOnDelete),
         deferral,
-        validity);
+        validity,
+        order);
   }
 
   /// Returns a copy with another name.
@@ -60,7 +94,8 @@ public record ForeignKey(
         matchFull,
         resetOnDelete,
         deferral,
-        validity);
+        validity,
+        order);
   }
 
   /// Returns a copy that is checked at another time or for other rows.
@@ -75,6 +110,7 @@ public record ForeignKey(
         matchFull,
         resetOnDelete,
         when,
-        rows);
+        rows,
+        order);
   }
 }

@@ -76,7 +76,7 @@ public record PgConstraint(long oid, String name, char type, Entry entry, Object
     }
     return switch (source) {
       case Index index -> index.columns();
-      case ForeignKey key -> key.columns();
+      case ForeignKey key -> key.asDeclared(key.columns());
       case Check check -> columnsIn(table, check.sql());
       default -> List.of(table.columnIndex(((Column) source).name()));
     };

@@ -200,7 +200,8 @@ public final class TableCodec {
         .flag(7, key.matchFull())
         .numbers(8, key.resetOnDelete())
         .choice(9, key.deferral(), Deferral.NOT_DEFERRABLE)
-        .choice(10, key.validity(), Validity.VALID);
+        .choice(10, key.validity(), Validity.VALID)
+        .numbers(11, key.order());
   }
 
   private static ForeignKey readForeignKey(Reader in) {
@@ -214,6 +215,7 @@ public final class TableCodec {
         in.flag(7),
         in.integers(8),
         in.choice(9, Deferral.NOT_DEFERRABLE),
-        in.choice(10, Validity.VALID));
+        in.choice(10, Validity.VALID),
+        in.integers(11));
   }
 }

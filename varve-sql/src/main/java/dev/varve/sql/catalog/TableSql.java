@@ -112,10 +112,10 @@ public record TableSql(SqlText text) {
   /// Returns a foreign key. `parentName` is SQL text.
   public String foreignKey(Table table, ForeignKey key, Table parent, String parentName) {
     return "FOREIGN KEY "
-        + names(table, key.columns())
+        + names(table, key.asDeclared(key.columns()))
         + " REFERENCES "
         + parentName
-        + names(parent, parent.index(key.parentIndexId()).columns())
+        + names(parent, key.asDeclared(parent.index(key.parentIndexId()).columns()))
         + (key.matchFull() ? " MATCH FULL" : "")
         + action(" ON UPDATE ", key.onUpdate())
         + action(" ON DELETE ", key.onDelete())

@@ -37,6 +37,7 @@ public final class TypeRoutines {
     for (PgType type : PgType.values()) {
       addAll(type.functionPrefix(), type.oid(), List.of());
     }
+    PgType.PSEUDO.forEach((oid, name) -> addAll(name + "_", oid, List.of()));
   }
 
   private TypeRoutines() {}

@@ -56,7 +56,10 @@ record ForeignKeyDefinitions(TableDraft draft) {
             spec.matchFull(),
             spec.resetOnDelete().stream().map(draft::position).distinct().toList(),
             Constraints.deferral(spec.checking()),
-            validity);
+            validity,
+            targets.equals(index.columns())
+                ? List.of()
+                : targets.stream().map(index.columns()::indexOf).toList());
     requireComparable(draft.build(), key, parent);
     requireWritable(key);
     draft.foreignKeys.add(key);

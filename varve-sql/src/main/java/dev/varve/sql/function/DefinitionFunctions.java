@@ -41,6 +41,7 @@ final class DefinitionFunctions {
         "pg_get_viewdef(text, any?) text",
         a -> view(a, new CatalogNames(a.context().schema()).oid(ObjectIdType.REGCLASS, a.text(0))),
         STABLE);
+    table.add("pg_get_ruledef(bigint, boolean?) text", DefinitionFunctions::rule, STABLE);
     table.add("pg_get_expr(text, bigint, boolean?) text", DefinitionFunctions::expression, STABLE);
   }
 
@@ -73,6 +74,19 @@ final class DefinitionFunctions {
               schema.displayName(schema.entry(key.parentId())));
       default -> "NOT NULL";
     };
+  }
+
+  private static @Nullable String rule(Arguments a) {
+    Schema schema = a.context().schema();
+    for (Entry entry : Oids.owners(schema, a.integer(0))) {
+      if (entry.query() != null && Oids.ofRule(entry.id()) == a.integer(0)) {
+        return "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO %s DO INSTEAD %s"
+            .formatted(
+                isPretty(a, 1) ? schema.displayName(entry) : schema.qualifiedName(entry),
+                view(a, Oids.of(entry)));
+      }
+    }
+    return null;
   }
 
   private static @Nullable String index(Arguments a) {

@@ -4,6 +4,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.SystemRow;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Functions on the objects of any system table.
@@ -71,6 +73,14 @@ final class ObjectFunctions {
     table.add(
         "pg_options_to_table(text[]) text",
         TableFunction.rows("option_name text, option_value text", ObjectFunctions::options));
+    table.add(
+        "pg_available_extensions() text",
+        TableFunction.rows(
+            "name name, default_version text, comment text",
+            _ ->
+                Stream.of(ExtensionKind.values())
+                    .map(kind -> new Object[] {kind.sqlName(), kind.version(), kind.description()})
+                    .iterator()));
     table.add("oidvectortypes(oidvector) text", ObjectFunctions::typeNames, STABLE);
     table.add("pg_tablespace_location(bigint) text", _ -> "");
     table.add(

@@ -64,7 +64,7 @@ final class ConstraintRows {
     Index index = parent.index(key.parentIndexId());
     row.set("conindid", Oids.of(index))
         .set("confrelid", Oids.of(parent.id()))
-        .set("confkey", AttributeRows.numbers(parent, index.columns()))
+        .set("confkey", AttributeRows.numbers(parent, key.asDeclared(index.columns())))
         .set("confupdtype", letter(key.onUpdate()))
         .set("confdeltype", letter(key.onDelete()))
         .set("confmatchtype", key.matchFull() ? "f" : "s");

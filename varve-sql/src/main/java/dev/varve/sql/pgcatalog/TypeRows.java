@@ -2,6 +2,7 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Enumeration;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Namespace;
@@ -13,6 +14,7 @@ import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.TypeRoutines;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.EnumValue;
 import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.RowType;
@@ -58,7 +60,8 @@ final class TypeRows {
     PgType.PSEUDO.forEach(
         (oid, name) ->
             rows.add(
-                "oid typname typnamespace typowner typlen typbyval typtype typcategory typstorage",
+                "oid typname typnamespace typowner typlen typbyval typtype typcategory typstorage"
+                    + " typinput typoutput typreceive typsend",
                 oid,
                 name,
                 schema,
@@ -67,7 +70,11 @@ final class TypeRows {
                 true,
                 "p",
                 name.equals("unknown") ? "X" : "P",
-                "p"));
+                "p",
+                TypeRoutines.oid(name + "_in"),
+                TypeRoutines.oid(name + "_out"),
+                TypeRoutines.oid(name + "_recv"),
+                TypeRoutines.oid(name + "_send")));
   }
 
   private static void ofExtensions(Rows rows) {
@@ -95,12 +102,7 @@ final class TypeRows {
     int oid = (int) Oids.ofType(entry.id());
     long schema = Oids.of(entry.namespace());
     long owner = PgRoles.owner(entry);
-    String kind =
-        switch (entry.kind()) {
-          case DOMAIN -> "domain_";
-          case ENUM -> "enum_";
-          default -> "record_";
-        };
+    String kind = entry.kind() == EntryKind.DOMAIN ? "domain_" : prefix(type);
     PgType own = new PgType(oid, entry.name(), type.definition().identity().length(), type);
     SystemRow row =
         add(rows, own, type, schema, owner, kind)
@@ -113,6 +115,8 @@ final class TypeRows {
           .set("typtypmod", PgType.modifier(domain.base()))
           .set("typndims", domain.base().isArray() ? 1 : 0)
           .set("typelem", 0)
+          .set("typoutput", TypeRoutines.oid(prefix(domain.base()) + "out"))
+          .set("typsend", TypeRoutines.oid(prefix(domain.base()) + "send"))
           .set("typnotnull", domain.notNull() != null);
       String sql = domain.defaultSql();
       if (sql != null) {
@@ -125,6 +129,18 @@ final class TypeRows {
     }
     PgType array = new PgType(oid + 1, "_" + entry.name(), -1, type.array());
     add(rows, array, type.array(), schema, owner, "array_").set("typtype", "b");
+  }
+
+  /// Returns the start of the names of the functions that write a type's values.
+  private static String prefix(SqlType type) {
+    if (type.isArray()) {
+      return "array_";
+    }
+    return type.definition() instanceof EnumType
+        ? "enum_"
+        : type.definition() instanceof RowType
+            ? "record_"
+            : PgType.of(type.base()).functionPrefix();
   }
 
   private static SystemRow add(

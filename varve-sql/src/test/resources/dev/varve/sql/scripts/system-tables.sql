@@ -108,3 +108,13 @@ SELECT routine_type, data_type, is_deterministic FROM information_schema.routine
 SELECT parameter_mode, data_type FROM information_schema.parameters WHERE specific_name LIKE 'pg\_options\_to\_table%' ORDER BY ordinal_position => IN|ARRAY; OUT|text; OUT|text
 CREATE VIEW v AS SELECT c, a + 1 AS d FROM t => ok
 SELECT m[1]::oid::regclass, m[2] FROM pg_rewrite, regexp_matches(ev_action::text, ':resorigtbl (\d+) :resorigcol (\d+)', 'g') m WHERE ev_class = 'v'::regclass => t|3; -|0
+SELECT replace(pg_get_ruledef(oid), E'\n', ' ') FROM pg_rewrite WHERE ev_class = 'v'::regclass
+SELECT typname, typinput, typsend FROM pg_type WHERE typname IN ('short', 'void') ORDER BY 1
+SELECT default_version FROM pg_available_extensions() WHERE name = 'plpgsql'
+
+## A foreign key keeps the declared order of its columns
+CREATE TABLE p (a int, b text, c int, UNIQUE (a, b, c))
+CREATE TABLE f (x int, y text, z int, FOREIGN KEY (y, z, x) REFERENCES p (b, c, a))
+ALTER TABLE f RENAME CONSTRAINT f_y_z_x_fkey TO k
+SELECT conkey, confkey, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f'
+SELECT column_name, ordinal_position, position_in_unique_constraint FROM information_schema.key_column_usage WHERE table_name = 'f' ORDER BY 2
