@@ -3,8 +3,11 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Ddl;
@@ -68,10 +71,18 @@ record ForeignKeyDefinitions(TableDraft draft) {
 
   /// Returns whether a name means this table, which may not be in the schema yet.
   private boolean isSelf(Name table) {
-    return table.text().equals(draft.name)
-        && (table.schema() == null
-            || draft.ddl.schema().namespace(table.schema(), table.position()).id()
-                == draft.namespace);
+    Schema schema = draft.ddl.schema();
+    if (!table.text().equals(draft.name)) {
+      return false;
+    }
+    if (table.schema() != null) {
+      return schema.namespace(table.schema(), table.position()).id() == draft.namespace;
+    }
+    Entry other = schema.findRelation(table);
+    List<Integer> path = schema.searchedSchemas(true).stream().map(Namespace::id).toList();
+    return other == null
+        || other.id() == 0
+        || path.subList(0, path.indexOf(other.namespace()) + 1).contains(draft.namespace);
   }
 
   private List<Integer> targets(Ddl.ForeignKey spec, Table parent) {

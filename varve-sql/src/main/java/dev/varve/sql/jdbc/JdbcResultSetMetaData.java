@@ -98,7 +98,8 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public boolean isAutoIncrement(int index) throws SQLException {
-    String name = getColumnName(index);
+    String name =
+        column(index).baseName().isEmpty() ? getColumnName(index) : column(index).baseName();
     Table table = Errors.call(session::schema).findTable(column(index).tableId());
     return table != null
         && table.columns().stream()

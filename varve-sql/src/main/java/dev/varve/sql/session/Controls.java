@@ -34,8 +34,16 @@ record Controls(Session session) {
       "CASE table_schema WHEN current_schema() THEN table_name ELSE table_schema || '.' ||"
           + " table_name END";
 
-  private static final String NOT_SYSTEM =
-      "table_schema NOT IN ('pg_catalog', 'information_schema')";
+  /// Unlike `information_schema`, `SHOW` lists the tables and views of all users, and no system
+  /// table.
+  private static final String RELATIONS =
+      """
+      (SELECT c.oid, nspname::text AS table_schema, relname::text AS table_name,
+         CASE WHEN relkind = 'v' THEN 'VIEW' WHEN relpersistence = 't' THEN 'LOCAL TEMPORARY'
+           ELSE 'BASE TABLE' END AS type, _pg_table_engine(c.oid) AS engine
+       FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+       WHERE relkind IN ('r', 'v') AND c.oid >= 16384) relations\
+      """;
 
   SqlResult execute(Statement.Control control) {
     Transactions transactions = session.transactions;
@@ -234,12 +242,12 @@ record Controls(Session session) {
     return switch (subject) {
       case "tables" ->
           session.execute(
-              "SELECT %s AS name, table_type AS type, engine FROM information_schema.tables WHERE %s ORDER BY 1"
-                  .formatted(SHOWN_NAME, NOT_SYSTEM));
+              "SELECT %s AS name, type, engine FROM %s ORDER BY 1"
+                  .formatted(SHOWN_NAME, RELATIONS));
       case "views" ->
           session.execute(
-              "SELECT %s AS name, view_definition AS definition FROM information_schema.views WHERE %s ORDER BY 1"
-                  .formatted(SHOWN_NAME, NOT_SYSTEM));
+              "SELECT %s AS name, pg_get_viewdef(oid) AS definition FROM %s WHERE type = 'VIEW' ORDER BY 1"
+                  .formatted(SHOWN_NAME, RELATIONS));
       case "index", "indexes" ->
           session.execute(
               "SELECT "

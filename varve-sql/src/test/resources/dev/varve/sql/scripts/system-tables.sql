@@ -108,13 +108,35 @@ SELECT routine_type, data_type, is_deterministic FROM information_schema.routine
 SELECT parameter_mode, data_type FROM information_schema.parameters WHERE specific_name LIKE 'pg\_options\_to\_table%' ORDER BY ordinal_position => IN|ARRAY; OUT|text; OUT|text
 CREATE VIEW v AS SELECT c, a + 1 AS d FROM t => ok
 SELECT m[1]::oid::regclass, m[2] FROM pg_rewrite, regexp_matches(ev_action::text, ':resorigtbl (\d+) :resorigcol (\d+)', 'g') m WHERE ev_class = 'v'::regclass => t|3; -|0
-SELECT replace(pg_get_ruledef(oid), E'\n', ' ') FROM pg_rewrite WHERE ev_class = 'v'::regclass
-SELECT typname, typinput, typsend FROM pg_type WHERE typname IN ('short', 'void') ORDER BY 1
-SELECT default_version FROM pg_available_extensions() WHERE name = 'plpgsql'
+SELECT replace(pg_get_ruledef(oid), E'\n', ' ') FROM pg_rewrite WHERE ev_class = 'v'::regclass => CREATE RULE "_RETURN" AS     ON SELECT TO public.v DO INSTEAD  SELECT c,     (a + 1) AS d    FROM t;
+SELECT typname, typinput, typsend FROM pg_type WHERE typname IN ('short', 'void') ORDER BY 1 => short|domain_in|varcharsend; void|void_in|void_send
+SELECT default_version FROM pg_available_extensions() WHERE name = 'plpgsql' => 1.0
 
 ## A foreign key keeps the declared order of its columns
-CREATE TABLE p (a int, b text, c int, UNIQUE (a, b, c))
-CREATE TABLE f (x int, y text, z int, FOREIGN KEY (y, z, x) REFERENCES p (b, c, a))
-ALTER TABLE f RENAME CONSTRAINT f_y_z_x_fkey TO k
-SELECT conkey, confkey, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f'
-SELECT column_name, ordinal_position, position_in_unique_constraint FROM information_schema.key_column_usage WHERE table_name = 'f' ORDER BY 2
+CREATE TABLE p (a int, b text, c int, UNIQUE (a, b, c)) => ok
+CREATE TABLE f (x int, y text, z int, FOREIGN KEY (y, z, x) REFERENCES p (b, c, a)) => ok
+ALTER TABLE f RENAME CONSTRAINT f_y_z_x_fkey TO k => ok
+SELECT conkey, confkey, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f' => {2,3,1}|{2,3,1}|FOREIGN KEY (y, z, x) REFERENCES p(b, c, a)
+SELECT column_name, ordinal_position, position_in_unique_constraint FROM information_schema.key_column_usage WHERE table_name = 'f' ORDER BY 2 => y|1|2; z|2|3; x|3|1
+
+## information_schema shows what the role has a privilege on
+CREATE ROLE onlooker
+CREATE SCHEMA closed
+CREATE TABLE open (a serial PRIMARY KEY, b int)
+CREATE TABLE partly (a int, b int)
+CREATE TABLE shut (a int PRIMARY KEY)
+CREATE TABLE closed.shut (a int REFERENCES shut)
+GRANT INSERT ON open TO onlooker
+GRANT SELECT (b) ON partly TO onlooker
+SELECT confrelid::regclass FROM pg_constraint WHERE contype = 'f'
+SET ROLE onlooker
+SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1
+SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, 2
+SELECT constraint_name FROM information_schema.key_column_usage WHERE table_schema = 'public'
+SELECT schema_name FROM information_schema.schemata WHERE schema_name !~ '^pg_t' ORDER BY 1
+SELECT count(*) FROM information_schema.sequences
+SELECT count(*) FROM information_schema.columns WHERE table_name = 'pg_am'
+SHOW TABLES => @varve closed.shut|BASE TABLE|btree; open|BASE TABLE|btree; partly|BASE TABLE|btree; shut|BASE TABLE|btree
+RESET ROLE
+DROP OWNED BY onlooker
+DROP ROLE onlooker

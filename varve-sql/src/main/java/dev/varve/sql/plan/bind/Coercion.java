@@ -205,13 +205,19 @@ final class Coercion {
     boolean found = false;
     for (Scalar value : values) {
       if (value.type().isSame(NameType.NAME)) {
-        found |=
-            value instanceof Var column && column.table() != null && column.table().isVirtual();
+        found |= isSystemName(value);
       } else if (value.type().kind() != SqlType.Kind.TEXT && !isUntyped(value)) {
         return false;
       }
     }
     return found;
+  }
+
+  static boolean isSystemName(Scalar value) {
+    return value instanceof Var column
+        && column.type().isSame(NameType.NAME)
+        && column.table() != null
+        && column.table().isVirtual();
   }
 
   Scalar compare(Op op, Scalar left, Scalar right) {

@@ -240,8 +240,11 @@ record Composites(Binder binder, Scope scope) {
   private Scalar quantified(boolean all, String operator, Expr left, Expr right) {
     Scalar value = exprs().bind(left);
     Scalar array = exprs().bind(right);
+    boolean identifier = Coercion.isSystemName(value);
     if (Coercion.isUntyped(array) || array.type().kind() == SqlType.Kind.TEXT) {
-      array = binder.types.cast(array, value.type().unconstrained().array());
+      array =
+          binder.types.cast(
+              array, (identifier ? SqlType.TEXT : value.type().unconstrained()).array());
     }
     if (!array.type().isArray()) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an array or a subquery");
@@ -260,7 +263,10 @@ record Composites(Binder binder, Scope scope) {
     Scalar test =
         exprs()
             .operator(
-                operator, Scalars.placeholder(0, value.type()), Scalars.placeholder(1, element));
+                operator,
+                Scalars.placeholder(
+                    0, identifier && element.isSame(SqlType.TEXT) ? element : value.type()),
+                Scalars.placeholder(1, element));
     if (!test.type().isSame(SqlType.BOOLEAN)) {
       throw new SqlException(
           SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an operator that yields boolean");
