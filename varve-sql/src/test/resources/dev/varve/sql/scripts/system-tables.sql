@@ -120,23 +120,23 @@ SELECT conkey, confkey, pg_get_constraintdef(oid) FROM pg_constraint WHERE conty
 SELECT column_name, ordinal_position, position_in_unique_constraint FROM information_schema.key_column_usage WHERE table_name = 'f' ORDER BY 2 => y|1|2; z|2|3; x|3|1
 
 ## information_schema shows what the role has a privilege on
-CREATE ROLE onlooker
-CREATE SCHEMA closed
-CREATE TABLE open (a serial PRIMARY KEY, b int)
-CREATE TABLE partly (a int, b int)
-CREATE TABLE shut (a int PRIMARY KEY)
-CREATE TABLE closed.shut (a int REFERENCES shut)
-GRANT INSERT ON open TO onlooker
-GRANT SELECT (b) ON partly TO onlooker
-SELECT confrelid::regclass FROM pg_constraint WHERE contype = 'f'
-SET ROLE onlooker
-SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1
-SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, 2
-SELECT constraint_name FROM information_schema.key_column_usage WHERE table_schema = 'public'
-SELECT schema_name FROM information_schema.schemata WHERE schema_name !~ '^pg_t' ORDER BY 1
-SELECT count(*) FROM information_schema.sequences
-SELECT count(*) FROM information_schema.columns WHERE table_name = 'pg_am'
+CREATE ROLE onlooker => ok
+CREATE SCHEMA closed => ok
+CREATE TABLE open (a serial PRIMARY KEY, b int) => ok
+CREATE TABLE partly (a int, b int) => ok
+CREATE TABLE shut (a int PRIMARY KEY) => ok
+CREATE TABLE closed.shut (a int REFERENCES shut) => ok
+GRANT INSERT ON open TO onlooker => ok
+GRANT SELECT (b) ON partly TO onlooker => ok
+SELECT confrelid::regclass FROM pg_constraint WHERE contype = 'f' => shut
+SET ROLE onlooker => ok
+SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1 => open; partly
+SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, 2 => open|a; open|b; partly|b
+SELECT constraint_name FROM information_schema.key_column_usage WHERE table_schema = 'public' => open_pkey
+SELECT schema_name FROM information_schema.schemata WHERE schema_name !~ '^pg_t' ORDER BY 1 => information_schema; pg_catalog; public
+SELECT count(*) FROM information_schema.sequences => 0
+SELECT count(*) FROM information_schema.columns WHERE table_name = 'pg_am' => 4
 SHOW TABLES => @varve closed.shut|BASE TABLE|btree; open|BASE TABLE|btree; partly|BASE TABLE|btree; shut|BASE TABLE|btree
-RESET ROLE
-DROP OWNED BY onlooker
-DROP ROLE onlooker
+RESET ROLE => ok
+DROP OWNED BY onlooker => ok
+DROP ROLE onlooker => ok
