@@ -5,6 +5,7 @@ import dev.varve.cli.input.ReadOptions;
 import dev.varve.cli.load.LoadFormat;
 import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.quickstart.Quickstart;
+import dev.varve.cli.quickstart.WorkbenchOffer;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,13 @@ final class QuickstartCommand implements Callable<Integer> {
       description = "The key column of FILE. Default: the first.")
   private @Nullable String key;
 
+  @Option(
+      names = "--workbench",
+      negatable = true,
+      description =
+          "Serve the store to your browser at the end. Default: ask, if there is a terminal.")
+  private @Nullable Boolean workbench;
+
   @Mixin private ReadChoice reading = new ReadChoice();
 
   QuickstartCommand(VarveCommand root) {
@@ -57,10 +65,18 @@ final class QuickstartCommand implements Callable<Integer> {
 
   private int run(Path directory, boolean isKept) throws IOException {
     try (LoadSource source = source()) {
-      return new Quickstart(root.console(), directory, isKept).run(source)
-          ? ExitCode.DONE
-          : ExitCode.FAILED;
+      if (!new Quickstart(root.console(), directory, isKept).run(source)) {
+        return ExitCode.FAILED;
+      }
     }
+    ServerOptions.useOneLineLogs();
+    WorkbenchOffer offer = new WorkbenchOffer(root.console(), directory);
+    if (workbench == null) {
+      offer.offer();
+    } else if (workbench) {
+      offer.serve();
+    }
+    return ExitCode.DONE;
   }
 
   private @Nullable LoadSource source() throws IOException {

@@ -39,8 +39,7 @@ final class ServerOptions {
   @Option(
       names = "--http-port",
       paramLabel = "N",
-      description =
-          "The port of the admin page and metrics, or 'off'. Default: 9090 if it is free.")
+      description = "The port of the workbench and metrics, or 'off'. Default: 9090 if it is free.")
   void httpPort(String value) {
     flags.put("http-port", value);
   }

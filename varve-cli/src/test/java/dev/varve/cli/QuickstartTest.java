@@ -44,9 +44,11 @@ final class QuickstartTest {
         second.lines().stream()
             .dropWhile(line -> !line.equals("Try next:"))
             .skip(1)
+            .takeWhile(line -> !line.isEmpty())
             .map(String::strip)
             .toList();
     assertTrue(proposed.size() >= 4, second.text());
+    assertTrue(second.lines().getLast().startsWith("Add --workbench"), second.text());
     for (String line : proposed) {
       String[] words = line.split(" ", -1);
       Ran ran = Ran.varve(List.of(words).subList(1, words.length).toArray(String[]::new));

@@ -366,7 +366,7 @@ public final class ClusterNode implements AutoCloseable {
     return sharding.layout();
   }
 
-  /// Returns the port of the admin page, unless HTTP is off or the store is being replaced.
+  /// Returns the port of the workbench, unless HTTP is off or the store is being replaced.
   public OptionalInt httpPort() {
     VarveServer current = holder.server();
     return current == null ? OptionalInt.empty() : current.httpPort();

@@ -122,7 +122,7 @@ public final class VarveServer implements AutoCloseable {
     return address.getPort();
   }
 
-  /// Returns the port of the admin page, metrics and health checks, unless HTTP is off.
+  /// Returns the port of the workbench, metrics and health checks, unless HTTP is off.
   public OptionalInt httpPort() {
     return httpPort;
   }

@@ -16,17 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
-/// The JSON requests of the admin page. They are not a stable interface.
+/// The requests of the workbench for statistics and Redis commands.
 final class AdminApi {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private AdminApi() {}
 
-  static Response status(Service service, Health health) {
+  static Response status(Service service, Health health, History history) {
     ServerStats stats = service.stats();
     StoreStats store = service.store().stats();
     Runtime runtime = Runtime.getRuntime();
@@ -41,6 +37,7 @@ final class AdminApi {
     status.put(
         "latencyBounds", Arrays.copyOf(Metrics.boundSeconds(), LatencyHistogram.BUCKETS - 1));
     status.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
+    status.put("sample", history.latest());
     status.put("store", store);
     status.put("replicas", service.replicas());
     // The permission to read statistics does not cover the names of keys.
@@ -48,26 +45,19 @@ final class AdminApi {
         .ifPresent(each -> status.put("layout", each.withoutHotKeys()));
     status.put("site", SiteCommands.lastStatus(service));
     status.put("keyspaces", StoreMetrics.keyspaces(service.store(), store));
-    return json(status);
+    return Response.json(status);
   }
 
   /// Runs `{"db": 0, "lines": ["GET key"]}` in a new session and returns an array of replies.
   static Response commands(Peer peer, Request request) {
-    // A browser sends this type to another origin only after a preflight, which is never granted.
-    if (!request.header("Content-Type").startsWith("application/json")) {
-      throw new Rejection(415, "the content type must be application/json");
-    }
+    JsonNode body = request.json();
+    int db = body.path("db").asInt();
     List<Args> commands = new ArrayList<>();
-    int db;
     try {
-      JsonNode body = JSON.readTree(request.body());
-      db = body.path("db").asInt();
       for (JsonNode line : body.required("lines")) {
         commands.add(
             new Args(InlineWords.split(line.asString().getBytes(UTF_8)).toArray(byte[][]::new)));
       }
-    } catch (JacksonException e) {
-      throw new Rejection(400, "expected a JSON object with 'db' and 'lines'");
     } catch (CommandException e) {
       throw new Rejection(400, String.valueOf(e.getMessage()));
     }
@@ -77,11 +67,7 @@ final class AdminApi {
           if (db != 0) {
             Peer.require(run.apply(Args.of("SELECT", "" + db)), 400);
           }
-          return json(commands.stream().map(run).map(new ReplyJson()::convert).toList());
+          return Response.json(commands.stream().map(run).map(new ReplyJson()::convert).toList());
         });
-  }
-
-  private static Response json(Object value) {
-    return new Response(200, "application/json", JSON.writeValueAsBytes(value));
   }
 }

@@ -1,7 +1,6 @@
 package dev.varve.server.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves one request at a time on a worker. Pipelining, which browsers and Prometheus do not use,
 /// closes the connection.
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
-  /// The time allowed for sending a request, and again for processing it and reading the response.
+  /// The time allowed for each of sending a request, processing it and reading the response.
   private static final int DEADLINE_SECONDS = 40;
 
   private final Routes routes;
@@ -71,7 +70,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             message.method().name(),
             message.uri().split("\\?", 2)[0],
             message.headers(),
-            message.content().toString(UTF_8));
+            ByteBufUtil.getBytes(message.content()));
+    if (deadline != null && Routes.mayTakeLong(request)) {
+      deadline.cancel(false);
+    }
     boolean keepAlive = HttpUtil.isKeepAlive(message);
     workers.execute(() -> send(context, routes.handle(peer, request), keepAlive));
   }
@@ -80,6 +82,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     if (!context.channel().isActive()) {
       return;
     }
+    context.executor().execute(() -> restartDeadline(context));
     // Listening before the write ensures that `busy` is cleared before the next request is read.
     var written =
         context

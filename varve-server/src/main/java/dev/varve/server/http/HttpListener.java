@@ -13,7 +13,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -34,7 +33,6 @@ public final class HttpListener implements AutoCloseable {
 
   private static final int CONNECTIONS_MAX = 128;
   private static final int CONNECTIONS_PER_ADDRESS_MAX = 32;
-  private static final int BODY_BYTES_MAX = 64 << 10;
 
   private final Routes routes;
   private final EventLoopGroup loop;
@@ -54,6 +52,9 @@ public final class HttpListener implements AutoCloseable {
             1,
             service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping),
             NioIoHandler.newFactory());
+    var _ =
+        loop.scheduleAtFixedRate(
+            () -> workers.execute(routes::tick), 0, History.STEP_SECONDS, TimeUnit.SECONDS);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop)
@@ -109,7 +110,7 @@ public final class HttpListener implements AutoCloseable {
         .pipeline()
         .addLast(
             new HttpServerCodec(),
-            new HttpObjectAggregator(BODY_BYTES_MAX, true),
+            new BodyLimit(routes),
             new HttpConnection(routes, workers, channel.remoteAddress()));
   }
 
@@ -121,6 +122,7 @@ public final class HttpListener implements AutoCloseable {
   public void close() {
     stopping = true;
     loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(20, TimeUnit.SECONDS);
+    routes.close();
     workers.close();
   }
 }

@@ -2,18 +2,22 @@ package dev.varve.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.session.Identity;
 import dev.varve.server.session.LocalSession;
 import dev.varve.server.session.Service;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The client of one connection. Its requests run in ordinary sessions, so ACL rules, the login
@@ -23,8 +27,9 @@ final class Peer {
   private static final long GRANT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Service service;
+  private final Tokens tokens;
   private final InetSocketAddress remote;
-  private volatile @Nullable LocalSession current;
+  private volatile @Nullable Runnable cancel;
   private volatile boolean disconnected;
 
   /// The credentials last allowed to read statistics. Polling would otherwise flood the audit log.
@@ -32,22 +37,28 @@ final class Peer {
 
   private long grantedAt;
 
-  Peer(Service service, InetSocketAddress remote) {
+  Peer(Service service, Tokens tokens, InetSocketAddress remote) {
     this.service = service;
+    this.tokens = tokens;
     this.remote = remote;
+  }
+
+  InetSocketAddress remote() {
+    return remote;
   }
 
   /// Ends a running command, so that a blocked one takes no element that nobody would receive.
   void disconnected() {
     disconnected = true;
-    LocalSession session = current;
-    if (session != null) {
-      session.close();
+    Runnable running = cancel;
+    if (running != null) {
+      running.run();
     }
   }
 
   /// Rejects the request unless its user may run `VARVE STATS`.
   void requireStatistics(Request request) {
+    var _ = tokenUser(request);
     byte[] credentials = request.header("Authorization").getBytes(UTF_8);
     if (!MessageDigest.isEqual(credentials, granted)
         || System.nanoTime() - grantedAt > GRANT_NANOS) {
@@ -57,20 +68,76 @@ final class Peer {
     }
   }
 
+  /// Returns the request's user, after checking its token or password.
+  Identity identify(Request request) {
+    Identity known = tokenUser(request);
+    if (known != null) {
+      return known;
+    }
+    String header = request.header("Authorization");
+    // Looking the user up first means that a password change during the check revokes the result.
+    Optional<Identity> user =
+        join(Identity.find(service, header.isEmpty() ? User.DEFAULT : parseBasic(header)[0]));
+    if (!header.isEmpty()) {
+      withSession(request, _ -> Reply.OK);
+    }
+    return user.filter(each -> !header.isEmpty() || each.isOpen())
+        .orElseThrow(() -> new Rejection(401, "NOAUTH Authentication required."));
+  }
+
+  /// Returns null if the request has no token.
+  private @Nullable Identity tokenUser(Request request) {
+    String header = request.header("Authorization");
+    Identity user = tokens.find(header);
+    if (user == null && header.startsWith(Tokens.SCHEME)) {
+      throw signedOut();
+    }
+    return user;
+  }
+
+  static Rejection signedOut() {
+    return new Rejection(401, "the login has ended; sign in again");
+  }
+
   /// Opens a session as the request's user and gives `work` a function that runs commands in it.
   <T> T withSession(Request request, Function<Function<Args, Reply>, T> work) {
-    try (LocalSession session = service.openLocal(remote)) {
-      current = session;
+    Identity known = tokenUser(request);
+    try (LocalSession session =
+        known == null ? service.openLocal(remote) : service.openLocal(remote, known)) {
+      return cancellable(
+          session::close,
+          () -> {
+            if (known == null && !request.header("Authorization").isEmpty()) {
+              String[] credentials = parseBasic(request.header("Authorization"));
+              require(await(session.login(credentials[0], credentials[1])), 401);
+            }
+            return work.apply(args -> await(session.execute(args)));
+          });
+    } catch (CommandException full) {
+      throw new Rejection(503, String.valueOf(full.getMessage()));
+    }
+  }
+
+  /// Runs SQL work, and calls `stop` if the client disconnects first. It gets a platform thread,
+  /// since a few statements that compute would otherwise occupy all carriers of virtual threads.
+  <T> T onSqlWorker(Runnable stop, Supplier<T> work) {
+    try {
+      return cancellable(
+          stop, () -> CompletableFuture.supplyAsync(work, service.sql().workers()).join());
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  private <T> T cancellable(Runnable stop, Supplier<T> work) {
+    cancel = stop;
+    try {
       if (disconnected) {
         throw new Rejection(503, "the connection is closed");
       }
-      if (!request.header("Authorization").isEmpty()) {
-        String[] credentials = parseBasic(request.header("Authorization"));
-        require(await(session.login(credentials[0], credentials[1])), 401);
-      }
-      return work.apply(args -> await(session.execute(args)));
-    } catch (CommandException full) {
-      throw new Rejection(503, String.valueOf(full.getMessage()));
+      return work.get();
+    } finally {
+      cancel = null;
     }
   }
 
@@ -97,12 +164,16 @@ final class Peer {
   }
 
   private static Reply await(CompletableFuture<Reply> future) {
+    Reply reply = join(future);
+    if (reply instanceof Reply.Failure failure && failure.text().startsWith("NOAUTH")) {
+      throw new Rejection(401, failure.text());
+    }
+    return reply;
+  }
+
+  private static <T> T join(CompletableFuture<T> future) {
     try {
-      Reply reply = future.orTimeout(COMMAND_SECONDS, TimeUnit.SECONDS).join();
-      if (reply instanceof Reply.Failure failure && failure.text().startsWith("NOAUTH")) {
-        throw new Rejection(401, failure.text());
-      }
-      return reply;
+      return future.orTimeout(COMMAND_SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       throw new Rejection(
           504,

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A complete HTTP response.
 record Response(int status, String type, byte[] body) {
@@ -18,6 +19,10 @@ record Response(int status, String type, byte[] body) {
 
   static Response text(int status, String text) {
     return new Response(status, "text/plain", (text + "\n").getBytes(UTF_8));
+  }
+
+  static Response json(Object value) {
+    return new Response(200, "application/json", JsonMapper.shared().writeValueAsBytes(value));
   }
 
   FullHttpResponse encode(boolean keepAlive) {

@@ -1,14 +1,13 @@
 package dev.varve.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.session.Identity;
 import dev.varve.server.session.Service;
 import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,25 +15,34 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 
 /// Maps requests to responses. Runs on worker threads and may block.
+///
+/// The paths under `/api` serve the workbench and are not a stable interface.
 final class Routes {
   private static final System.Logger LOG = System.getLogger(Routes.class.getName());
-  private static final Pattern ASSET = Pattern.compile("/([a-z]+\\.(html|css|js|svg))");
-  private static final Map<String, String> TYPES =
-      Map.of(
-          "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+  private static final Pattern POSTED =
+      Pattern.compile("/api/(commands|login|logout|sql|upload)(/.*)?");
+  private static final Set<String> LONG_RUNNING =
+      Set.of("/api/sql", "/api/sql/next", "/api/upload/preview", "/api/upload/load");
 
   private final Service service;
   private final Health health;
+  private final History history;
+  private final Tokens tokens = new Tokens(System::nanoTime);
+  private final SqlApi sql;
+  private final UploadApi uploads;
   private final Set<String> hostNames = new HashSet<>();
   private final boolean loopback;
 
   Routes(Service service) {
     this.service = service;
     health = new Health(service);
+    history = new History(service);
+    sql = new SqlApi(service);
+    uploads = new UploadApi(service);
     ServerConfig config = service.config();
     loopback = config.bindAddress().isLoopbackAddress();
     String names = "localhost," + config.text(Setting.BIND) + "," + config.text(Setting.HTTP_HOSTS);
@@ -42,7 +50,30 @@ final class Routes {
   }
 
   Peer newPeer(InetSocketAddress remote) {
-    return new Peer(service, remote);
+    return new Peer(service, tokens, remote);
+  }
+
+  /// Returns whether the request runs until it is done or cancelled, without a deadline.
+  static boolean mayTakeLong(Request request) {
+    return LONG_RUNNING.contains(request.path());
+  }
+
+  /// Returns whether an `Authorization` header holds a valid token. Does not block.
+  boolean isSignedIn(String authorization) {
+    return tokens.find(authorization) != null;
+  }
+
+  /// Takes a sample for the charts and closes what browsers have abandoned.
+  void tick() {
+    sql.closeIdle();
+    uploads.closeIdle();
+    history.sample();
+  }
+
+  /// Cancels all statements and loads.
+  void close() {
+    sql.close();
+    uploads.close();
   }
 
   Response handle(Peer peer, Request request) {
@@ -50,6 +81,8 @@ final class Routes {
       return route(peer, request);
     } catch (Rejection e) {
       return Response.text(e.status, String.valueOf(e.getMessage()));
+    } catch (JacksonException e) {
+      return Response.text(400, "the body is not a JSON object with the expected fields");
     } catch (IOException | RuntimeException e) {
       LOG.log(System.Logger.Level.ERROR, "an HTTP request failed", e);
       return Response.text(500, "internal error; see the server's log");
@@ -58,7 +91,8 @@ final class Routes {
 
   private Response route(Peer peer, Request request) throws IOException {
     String path = request.path();
-    List<String> methods = path.equals("/api/commands") ? List.of("POST") : List.of("GET", "HEAD");
+    List<String> methods =
+        POSTED.matcher(path).matches() ? List.of("POST") : List.of("GET", "HEAD");
     if (!methods.contains(request.method())) {
       throw new Rejection(405, "use " + methods.getFirst());
     }
@@ -74,6 +108,9 @@ final class Routes {
       checkHost(request);
     }
     checkOrigin(request);
+    if (path.equals(UploadApi.PATH) || path.startsWith(UploadApi.PATH + "/")) {
+      return uploads.handle(peer, request);
+    }
     return switch (path) {
       case "/metrics" -> {
         peer.requireStatistics(request);
@@ -82,10 +119,34 @@ final class Routes {
       }
       case "/api/status" -> {
         peer.requireStatistics(request);
-        yield AdminApi.status(service, health);
+        yield AdminApi.status(service, health, history);
       }
+      case "/api/history" -> {
+        peer.requireStatistics(request);
+        yield Response.json(history.samples());
+      }
+      case "/api/login" -> {
+        request.requireType("application/json");
+        Identity user = peer.identify(request);
+        yield Response.json(
+            Map.of(
+                "token",
+                tokens.issue(user, request.header("Authorization")),
+                "user",
+                user.name(),
+                "open",
+                user.isOpen()));
+      }
+      case "/api/logout" -> {
+        tokens.revoke(request.header("Authorization"));
+        yield Response.json(true);
+      }
+      case "/api/sql" -> sql.run(peer, request);
+      case "/api/sql/next" -> sql.next(peer, request);
+      case "/api/sql/cancel" -> sql.cancel(peer, request);
+      case "/api/sql/close" -> sql.close(peer, request);
       case "/api/commands" -> AdminApi.commands(peer, request);
-      default -> asset(path.equals("/") ? "/index.html" : path);
+      default -> Assets.get(path);
     };
   }
 
@@ -105,16 +166,6 @@ final class Routes {
     if (!origin.isEmpty()
         && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(request.header("Host"))) {
       throw new Rejection(403, "requests from other origins are not allowed");
-    }
-  }
-
-  private static Response asset(String path) throws IOException {
-    Matcher name = ASSET.matcher(path);
-    try (InputStream in = name.matches() ? Routes.class.getResourceAsStream(name.group(1)) : null) {
-      if (in == null) {
-        throw new Rejection(404, "not found; try /, /metrics, /livez or /readyz");
-      }
-      return new Response(200, requireNonNull(TYPES.get(name.group(2))), in.readAllBytes());
     }
   }
 }

@@ -1,4 +1,5 @@
-/// The HTTP port: metrics, health checks and the admin page. See `docs/server/monitoring.md`.
+/// The HTTP port: metrics, health checks and the workbench. See `docs/server/monitoring.md` and
+/// `docs/server/workbench.md`.
 @NullMarked
 package dev.varve.server.http;
 

@@ -39,7 +39,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   public static final String SCHEDULED = "scheduled";
 
   private static final System.Logger LOG = System.getLogger(Maintenance.class.getName());
-  private static final Pattern BACKUP_NAME = Pattern.compile("\\w[\\w.-]{0,99}");
+  static final Pattern BACKUP_NAME = Pattern.compile("\\w[\\w.-]{0,99}");
   private static final long PAUSE_NANOS = 50_000_000;
   private static final long LOG_GROWTH_MAX = 1L << 30;
 

@@ -118,6 +118,19 @@ public final class ExternalSession implements AutoCloseable {
         .join();
   }
 
+  /// Continues an earlier login. Returns false if its credentials no longer hold.
+  public boolean resume(Identity identity, String library) {
+    return service
+        .shard
+        .call(
+            () -> {
+              session.lastCommand = entry.name();
+              session.libraryName = library;
+              return identity.applyTo(session);
+            })
+        .join();
+  }
+
   /// Returns the user after a login.
   public Principal principal() {
     return new SqlPrincipal(session, session.user, roleId);

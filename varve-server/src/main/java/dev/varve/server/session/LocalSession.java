@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// A session without a socket, for HTTP. Users, limits and the audit log apply as usual.
 ///
@@ -19,9 +20,11 @@ public final class LocalSession implements AutoCloseable {
 
   private final Queue<CompletableFuture<Reply>> pending = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final @Nullable Identity identity;
   private final Session session;
 
-  LocalSession(Service service, InetSocketAddress remote) {
+  LocalSession(Service service, InetSocketAddress remote, @Nullable Identity identity) {
+    this.identity = identity;
     session =
         service.open(
             new Replies(), remote, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -81,6 +84,11 @@ public final class LocalSession implements AutoCloseable {
       if (output.isLast()) {
         close();
       }
+    }
+
+    @Override
+    public @Nullable Identity identity() {
+      return identity;
     }
 
     @Override

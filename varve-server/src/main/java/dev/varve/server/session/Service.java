@@ -184,7 +184,12 @@ public final class Service implements AutoCloseable {
 
   /// Opens a session for a client of another protocol, as [#open] does.
   public LocalSession openLocal(InetSocketAddress remote) {
-    return new LocalSession(this, remote);
+    return new LocalSession(this, remote, null);
+  }
+
+  /// Opens such a session for a user who has logged in before.
+  public LocalSession openLocal(InetSocketAddress remote, Identity identity) {
+    return new LocalSession(this, remote, identity);
   }
 
   /// Returns the replicas of the cluster; none for a standalone server.

@@ -238,6 +238,10 @@ public final class Session {
   void opened() {
     service.sessions.put(id, this);
     logOut();
+    Identity known = transport.identity();
+    if (known != null) {
+      var _ = known.applyTo(this);
+    }
     flow.addInput(-OPENING);
     schedule();
   }

@@ -9,7 +9,7 @@ import dev.varve.sql.syntax.Parser;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 
-/// The subcommands of `SQL`, which the command line and the admin page use.
+/// The subcommands of `SQL`, which the command line uses.
 final class SqlCommands {
   static final String RUN = "sql|run";
 

@@ -13,6 +13,7 @@ import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.Store;
 import dev.varve.server.auth.Denial;
 import dev.varve.server.command.Args;
+import dev.varve.server.maintenance.BackupListing;
 import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -72,6 +73,17 @@ final class StoreCommands {
         ADMIN + " audit:5",
         "Adds a backup under the configured directory and returns a JSON report.",
         StoreCommands::backup);
+    table.add(
+        "varve|backups",
+        2,
+        ADMIN,
+        "Returns the backups under the configured directory, and the schedule, as JSON.",
+        (call, _) ->
+            call.offload(
+                call.service.readWorkers,
+                () ->
+                    Texts.json(
+                        BackupListing.of(call.service.maintenance(), call.service.config()))));
     table.add(
         "varve|keyid",
         2,

@@ -1,5 +1,7 @@
 package dev.varve.server.session;
 
+import org.jspecify.annotations.Nullable;
+
 /// The connection behind a [Session].
 ///
 /// @threads called on any thread; must not block
@@ -16,5 +18,10 @@ public interface Transport {
   /// Returns whether an output may hold part of a reply.
   default boolean takesPages() {
     return false;
+  }
+
+  /// Returns the user as whom the session starts, if the client has logged in before.
+  default @Nullable Identity identity() {
+    return null;
   }
 }

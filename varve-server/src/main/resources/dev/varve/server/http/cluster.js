@@ -1,5 +1,5 @@
 // Draws the sites, the slot map, migrations, nodes and replicas.
-import { run, text } from "./api.js";
+import { report } from "./api.js";
 import { byId, bytes, count, duration, element, handler, table } from "./view.js";
 
 const SLOTS = 16384;
@@ -9,8 +9,7 @@ const colour = (shard) => `hsl(${(172 + shard * 137.5) % 360} 48% 40%)`;
 const warning = (message) => element("span.error", message);
 
 export function drawCluster({ replicas, layout, site }) {
-  document.querySelector("nav a[href='#cluster']").hidden = !layout;
-  if (!layout) return;
+  if (!layout) throw new Error("This server is not part of a cluster.");
   const parts = {
     sites: sites(site),
     slots: slotMap(layout),
@@ -24,13 +23,12 @@ export function drawCluster({ replicas, layout, site }) {
 
 // Key names need more permission than statistics, so they come from a command.
 byId("find-hot").onclick = handler(async () => {
-  const [reply] = await run(0, ["CLUSTER", "LAYOUT"]);
-  const rows = JSON.parse(text(reply)).shards.flatMap(({ shard, hotKeys }) =>
+  const rows = (await report("CLUSTER", "LAYOUT")).shards.flatMap(({ shard, hotKeys }) =>
     hotKeys.map((hot) => [element("pre", hot.key), shardName(shard), count(hot.commandsPerSecond)]));
   byId("hot").replaceChildren(table(["Key", "Shard", "Commands per second"], rows, "No key is hot."));
 });
 
-function sites({ role, epoch, nodes, otherRole, otherNodes, standby, divergedAt, problem }) {
+export function sites({ role, epoch, nodes, otherRole, otherNodes, standby, divergedAt, problem }) {
   if (otherNodes.length === 0) return [element("p.note", "This cluster has no second site.")];
   const lag = standby.lagMillis < 0 ? "no complete copy" : `${duration(standby.lagMillis / 1000)} behind`;
   const row = (name, itsRole, addresses) => [
@@ -120,7 +118,7 @@ function nodes(layout, replicas) {
     }));
 }
 
-function replicaTable(replicas) {
+export function replicaTable(replicas) {
   return table(
     ["Shard", "Node", "Role", "State", "Term", "Applied", "Lag"],
     replicas.map((each) => [

@@ -1,43 +1,45 @@
-// Browses Redis databases and plain keyspaces, one bounded page at a time.
-import { DATABASES, run, text, toBinary } from "./api.js";
-import { status } from "./overview.js";
-import { byId, count, element, handler, table } from "./view.js";
+// Browses Redis databases and plain keyspaces as a tree, one bounded page at a time.
+import { attempt, DATABASES, run, text, toBinary } from "./api.js";
+import { requireStatus } from "./status.js";
+import { createTree } from "./tree.js";
+import { createKey, showEntry, showKey } from "./value.js";
+import { badge, byId, count, element, empty, failure, fill, handler, loading, plural } from "./view.js";
 
-const PAGE = 100;
+const PAGE = 500;
 const SCANS_PER_PAGE = 50;
-const pairs = (items) => items.flatMap((item, i) => (i % 2 ? [[items[i - 1], item]] : []));
-const TYPES = {
-  string: { size: "STRLEN", read: ["GETRANGE", 0, 65535] },
-  list: { size: "LLEN", read: ["LRANGE", 0, PAGE - 1], headings: ["Index", "Element"],
-    rows: (items) => items.map((item, i) => [String(i), item]) },
-  set: { size: "SCARD", read: ["SSCAN", 0, "COUNT", PAGE], headings: ["Member"],
-    rows: ([, items]) => items.map((item) => [item]) },
-  hash: { size: "HLEN", read: ["HSCAN", 0, "COUNT", PAGE], headings: ["Field", "Value"],
-    rows: ([, items]) => pairs(items) },
-  zset: { size: "ZCARD", read: ["ZRANGE", 0, PAGE - 1, "WITHSCORES"], headings: ["Member", "Score"],
-    rows: pairs },
-  stream: { size: "XLEN", read: ["XREVRANGE", "+", "-", "COUNT", PAGE], headings: ["Id", "Fields"],
-    rows: (items) => items.filter(Array.isArray) },
-};
+const TYPES_PER_REQUEST = 250;
+const SEPARATOR = /[:/]/g;
+const tree = createTree(byId("key-tree"));
 
-/** The current search. Its next() returns more keys and sets done at the end. */
+/** The current search. Its `next()` returns more keys and sets `done` at the end. */
 let source;
 
-function database(db, pattern) {
+function database(db, filter) {
+  // Text without wildcards is looked for anywhere in a key.
+  const pattern = /[*?[\\]/.test(filter) ? filter : filter ? `*${filter}*` : "*";
   let cursor = "0";
   return {
     async next() {
       const keys = [];
       for (let i = 0; i < SCANS_PER_PAGE && keys.length < PAGE && !this.done; i++) {
-        const step = i === 0 ? PAGE : 20 * PAGE;
-        const [[next, page]] = await run(db, ["SCAN", cursor, "MATCH", pattern || "*", "COUNT", step]);
-        keys.push(...page);
+        const [[next, page]] = await run(db, ["SCAN", cursor, "MATCH", pattern, "COUNT", filter && i > 0 ? 4 * PAGE : PAGE]);
+        const whole = page.filter((key) => typeof key === "string");
+        this.skipped ||= whole.length < page.length;
+        keys.push(...whole);
         cursor = next;
         this.done = cursor === "0";
       }
-      return keys.sort();
+      return keys;
     },
-    describe: (key) => describe(db, key),
+    async readTypes(keys) {
+      for (let i = 0; i < keys.length; i += TYPES_PER_REQUEST) {
+        const some = keys.slice(i, i + TYPES_PER_REQUEST);
+        const replies = await attempt(db, ...some.map((key) => ["TYPE", key])).catch(() => []);
+        some.forEach((key, j) => this.types.set(key, replies[j]?.status ?? ""));
+      }
+    },
+    show: (key) => showKey(db, key, changed),
+    create: () => createKey({ db }),
   };
 }
 
@@ -48,63 +50,108 @@ function keyspace(name, prefix) {
       const [, page] = await run(0, ["KV.SCAN", name, "FROM", from], ["KV.NEXT", name, PAGE]);
       const read = page.map((entry) => entry[0]).filter((key) => typeof key === "string");
       const keys = read.filter((key) => key.startsWith(prefix));
-      this.done = keys.length === 0 || keys.length < read.length;
       from = keys.at(-1) + "\0";
+      this.done = keys.length === 0 || keys.length < read.length;
+      if (!this.done && page.length < PAGE) this.done = (await run(0, ["KV.SCAN", name, "FROM", from], ["KV.NEXT", name, 1]))[1].length === 0;
       return keys;
     },
-    describe: async (key) => [element("pre", text(await run(0, ["KV.GET", name, key])))],
+    readTypes() {},
+    show: (key) => showEntry(name, key, changed),
+    create: () => createKey({ keyspace: name }),
   };
 }
 
-async function describe(db, key) {
-  const [name, ttl] = (await run(db, ["TYPE", key], ["TTL", key])).map(text);
-  const type = TYPES[name];
-  if (!type) return [element("p.note", "The key no longer exists.")];
-  const [size, value] = await run(db, [type.size, key], type.read.toSpliced(1, 0, key));
-  const rows = type.rows?.(value).map((cells) => cells.map((cell) => element("pre", text(cell))));
-  const shown = (rows ?? value).length;
-  const facts = [name, `length ${count(size.integer)}`, ttl < 0 ? "no expiry" : `expires in ${count(ttl)} s`];
-  if (shown < size.integer) facts.push(`showing ${count(shown)}`);
-  return [element("p.note", facts.join(" · ")), rows ? table(type.headings, rows) : element("pre", text(value))];
+/** Groups keys that continue `prefix` by their next part. A part that only one key has gets no folder. */
+async function nodes(from, keys, prefix) {
+  const groups = Map.groupBy(keys, (key) => {
+    SEPARATOR.lastIndex = prefix.length;
+    return SEPARATOR.test(key) ? key.slice(0, SEPARATOR.lastIndex) : `${key}\u0100`;
+  });
+  const folders = [...groups].filter(([, members]) => members.length > 1);
+  const leaves = [...groups.values()].filter((members) => members.length === 1).flat();
+  await from.readTypes(leaves.filter((key) => !from.types.has(key)));
+  const name = (path) => element("span.name", { title: text(path) }, text(path.slice(prefix.length)) || "(empty name)");
+  return [
+    ...folders.map(([path, members]) => ({
+      id: `folder ${path}`,
+      open: groups.size === 1,
+      label: () => [name(path), element("span.aside", count(members.length))],
+      children: () => nodes(from, members, path),
+    })),
+    ...leaves.map((key) => ({
+      id: `key ${key}`,
+      label: () => [name(key), from.types.get(key) && badge(from.types.get(key), `type-${from.types.get(key).replace(/\W/g, "")}`)],
+      activate: () => open(key),
+    })),
+  ];
 }
 
+async function open(key) {
+  await source.show(key);
+  byId("value").scrollIntoView({ block: "nearest" });
+}
+
+async function draw(from) {
+  const collator = new Intl.Collator(undefined, { numeric: true });
+  const roots = await nodes(from, [...from.keys].sort(collator.compare), "");
+  if (from !== source) return;
+  byId("found").textContent = plural(from.keys.size, "key") + (from.done ? "" : " so far") + (from.skipped ? "; some long names are left out" : "");
+  byId("more").hidden = !!from.done;
+  if (roots.length) await tree.show(roots);
+  else if (byId("pattern").value) tree.message(empty(from.done ? "No key matches" : "No key matches so far"));
+  else tree.message(empty("No keys", "Add one with New key, or from a Redis client."));
+}
+
+/** Follows a deletion, a creation or a renaming. */
+async function changed(removed, added) {
+  for (const key of [removed, added]) source.types.delete(key);
+  source.keys.delete(removed);
+  if (added !== undefined) source.keys.add(added);
+  await Promise.all([draw(source), added === undefined ? showNothing() : open(added)]);
+}
+
+const showNothing = () => fill(byId("value"), empty("Choose a key", "Keys are grouped at each colon and slash."));
+
 async function loadMore() {
-  const current = source;
+  const from = source;
   byId("more").hidden = true;
-  const keys = await current.next();
-  if (current !== source) return;
-  for (const key of keys) {
-    const button = element("button", text(key) || "(empty name)");
-    button.onclick = handler(async () =>
-      byId("value").replaceChildren(element("h2", text(key)), ...(await current.describe(key))));
-    byId("key-list").append(button);
+  try {
+    (await from.next()).forEach((key) => from.keys.add(key));
+    await draw(from);
+  } catch (error) {
+    if (from === source) tree.message(failure(error));
   }
-  byId("found").textContent = `Keys: ${count(byId("key-list").children.length)}${source.done ? "" : " so far"}`;
-  byId("more").hidden = source.done;
 }
 
 function search() {
   const { selectedIndex, value } = byId("source");
   const filter = toBinary(byId("pattern").value);
   const plain = selectedIndex >= DATABASES;
-  source = plain ? keyspace(toBinary(value), filter) : database(selectedIndex, filter);
-  byId("pattern").placeholder = plain ? "Key prefix" : "Pattern, such as user:*";
-  byId("found").textContent = "Keys";
-  byId("key-list").replaceChildren();
-  byId("value").replaceChildren(element("p.note", "Select a key to see its value."));
+  source = Object.assign(plain ? keyspace(toBinary(value), filter) : database(selectedIndex, filter), { keys: new Set(), types: new Map() });
+  byId("pattern").placeholder = plain ? "Key prefix" : "Text, or a pattern: user:*";
+  byId("found").textContent = "";
+  tree.message(loading());
+  showNothing();
   return loadMore();
 }
 
-export function showKeys() {
+export async function showKeys(parameters) {
+  const status = await requireStatus().catch(() => undefined);
   const select = byId("source");
   const selected = Math.max(0, select.selectedIndex);
   const size = (db) => (status?.keys[db] ? ` (${count(status.keys[db])})` : "");
+  const keyspaces = (status?.store.keyspaces ?? []).map(({ name }) => name);
   select.replaceChildren(
     ...Array.from({ length: DATABASES }, (_, db) => new Option(`Database ${db}${size(db)}`)),
-    ...(status?.store.keyspaces ?? []).map(({ name }) => new Option(`Keyspace ${name}`, name)));
-  select.selectedIndex = Math.min(selected, select.length - 1);
+    ...keyspaces.map((name) => new Option(`Keyspace ${name}`, name)));
+  const linked = keyspaces.indexOf(parameters.get("keyspace"));
+  select.selectedIndex = linked < 0 ? Math.min(selected, select.length - 1) : DATABASES + linked;
   return search();
 }
 
 byId("search").onsubmit = byId("source").onchange = handler(search);
 byId("more").onclick = handler(loadMore);
+byId("new-key").onclick = handler(async () => {
+  const key = await source.create();
+  if (key !== undefined) await changed(undefined, key);
+});

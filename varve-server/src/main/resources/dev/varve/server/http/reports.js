@@ -1,39 +1,67 @@
-// The pages that show one command's reply as a table.
-import { run, text } from "./api.js";
-import { byId, bytes, duration, element, handler, table } from "./view.js";
+// The pages that show one command's or query's reply as a table.
+import { report, run, text } from "./api.js";
+import { reportPage } from "./page.js";
+import { query } from "./session.js";
+import { ask, badge, button, bytes, card, dateTime, duration, element, empty, note, shorten, table } from "./view.js";
 
-function report(page, title, command, render) {
-  return async function show() {
-    const [reply] = await run(0, command);
-    const refresh = Object.assign(element("button", "Refresh"), { onclick: handler(show) });
-    byId(`page-${page}`).replaceChildren(element("div.bar", element("h2", title), refresh), render(reply));
+const STATEMENT_LENGTH = 2000;
+
+export const showStatements = reportPage("statements", async (refresh) => {
+  const sessions = await query(`
+    SELECT pid, usename, application_name, host(client_addr) AS address, state, wait_event_type, query,
+      extract(epoch FROM clock_timestamp() - CASE WHEN state = 'active' THEN query_start ELSE xact_start END) AS seconds
+    FROM pg_catalog.pg_stat_activity
+    WHERE pid <> pg_backend_pid() AND state <> 'idle' ORDER BY seconds DESC NULLS LAST`);
+  const signal = async (name, pid) => {
+    await query(`SELECT pg_catalog.${name}(${Number(pid)})`);
+    await refresh();
   };
-}
+  const rows = sessions.map((each) => [
+    each.pid,
+    each.usename,
+    [each.application_name, each.address].filter(Boolean).join(", "),
+    each.wait_event_type === "Lock" ? badge("waiting for a lock", "warn") : badge(each.state, each.state === "active" ? "good" : "warn"),
+    each.seconds === null ? "" : duration(Math.max(0, each.seconds)),
+    element("pre", shorten(each.query ?? "", STATEMENT_LENGTH)),
+    element("div.bar.actions",
+      each.state === "active" && button("Cancel", () => signal("pg_cancel_backend", each.pid)),
+      button("Disconnect", () => ask(`Disconnect session ${each.pid}?`, [note("Its transaction is rolled back.")],
+        "Disconnect", () => signal("pg_terminate_backend", each.pid)))),
+  ]);
+  return [card("Running statements", [], rows.length
+    ? table(["Session", "User", "Client", "State", ">For", "Statement", ""], rows)
+    : empty("Nothing is running", "Statements and open transactions appear here as they happen."))];
+});
 
-export const showClients = report("clients", "Connected clients", ["CLIENT", "LIST"], (reply) => {
+export const showClients = reportPage("clients", async (refresh) => {
+  const [reply] = await run(0, ["CLIENT", "LIST"]);
   const rows = text(reply).split("\n").slice(0, -1).map((line) => {
     const client = Object.fromEntries(line.split(" ").map((field) => field.split(/=(.*)/)));
     const { id, addr, name, user, db, age, idle, cmd } = client;
-    return [id, addr, name, user, db, `${age} s`, `${idle} s`, bytes(client["tot-mem"]), cmd];
+    return [id, addr, name || client["lib-name"], user, db, `${age} s`, `${idle} s`, bytes(client["tot-mem"]), cmd];
   });
-  return element("div",
-    reply.omitted ? element("p.note", `Showing the first ${rows.length} clients.`) : "",
-    table(["Id", "Address", "Name", "User", "Database", "Age", "Idle", "Memory", "Last command"], rows));
+  return [card("Connected clients", [button("Refresh", refresh)],
+    reply.omitted && note(`Showing the first ${rows.length} clients.`),
+    table([">Id", "Address", "Name", "User", ">Database", ">Age", ">Idle", ">Memory", "Last command"], rows))];
 });
 
-export const showSlowLog = report("slowlog", "Slow commands", ["SLOWLOG", "GET", 128], (entries) =>
-  table(
-    ["Time", "Duration", "Client", "Command"],
-    entries.filter((entry) => entry.length > 4).map(([, time, micros, words, ...client]) => [
-      new Date(time.integer * 1000).toLocaleString(),
-      duration(micros.integer / 1e6),
-      text(client),
-      element("pre", text(words)),
-    ]),
-    "No command has taken longer than slowlog-log-slower-than."));
+export const showSlowLog = reportPage("slowlog", async (refresh) => {
+  const [entries] = await run(0, ["SLOWLOG", "GET", 128]);
+  const rows = entries.filter((entry) => entry.length > 4).map(([, time, micros, words, ...client]) => [
+    dateTime(time.integer * 1000),
+    duration(micros.integer / 1e6),
+    text(client),
+    element("pre", text(words)),
+  ]);
+  return [card("Slow commands", [button("Refresh", refresh)], rows.length
+    ? table(["Time", ">Duration", "Client", "Command"], rows)
+    : empty("Nothing was slow", "No command has taken longer than slowlog-log-slower-than."))];
+});
 
-export const showAdvice = report("advice", "Tuning advice", ["VARVE", "ADVICE"], (reply) =>
-  table(
-    ["Keyspace", "Change", "Reason"],
-    JSON.parse(text(reply)).map(({ keyspace, change, reason }) => [keyspace ?? "Whole store", change, reason]),
-    "The workload so far suggests no change."));
+export const showAdvice = reportPage("advice", async (refresh) => {
+  const rows = (await report("VARVE", "ADVICE")).map(({ keyspace, change, reason }) =>
+    [keyspace ?? "Whole store", change, element("p.prose", reason)]);
+  return [card("Tuning advice", [button("Refresh", refresh)], rows.length
+    ? table(["Keyspace", "Change", "Reason"], rows)
+    : empty("No advice", "The workload so far suggests no change."))];
+});

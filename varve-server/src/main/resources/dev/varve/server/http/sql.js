@@ -1,53 +1,164 @@
-// The SQL console. Each run has its own session, and shows the result of its last statement.
-import { runLines, text, toBinary } from "./api.js";
-import { byId, count, element, handler, table } from "./view.js";
+// The SQL page: runs what is in the editor, and shows the outcome.
+import { loadIndexes } from "./catalog.js";
+import { createEditor } from "./editor.js";
+import { mayStore, remember, showHistory } from "./history.js";
+import { showResult } from "./result.js";
+import { catalog, refreshCatalog, startSchema } from "./schema.js";
+import { quoteText, Session } from "./session.js";
+import { splitStatements } from "./statements.js";
+import { login } from "./api.js";
+import { ask, button, byId, count, dialog, duration, element, empty, failure, fill, handler, loading, note, plural, shorten, table, tabStore } from "./view.js";
 
-const input = element("textarea");
-const output = element("div.card");
-const escapeByte = (character) => "\\x" + character.charCodeAt(0).toString(16).padStart(2, "0");
-const note = (message) => element("p.note", message);
+const SIMILAR_ROWS = 20;
+const KEEPS_CATALOG = /^(SELECT|EXPLAIN|SHOW|SET|BEGIN|FETCH)/;
+const CHANGES_ROWS = /^(INSERT|UPDATE|DELETE|MERGE)/;
+const output = byId("sql-output");
+const session = new Session();
+let editor;
+let running = false;
+let dispose;
 
-function describeError(error) {
-  const [, state, message] = /^SQLERR (\w+) \S+ \S+ (.*)/s.exec(error) ?? [];
-  return element("pre.error", state ? `${message} (SQLSTATE ${state})` : error);
+function show(...children) {
+  dispose?.();
+  dispose = undefined;
+  fill(output, element("div.messages", ...children));
 }
 
-function describeResult([columns, rows, changed, more, open]) {
-  if (!Array.isArray(rows)) return [note("The result has too many columns to show.")];
-  const whole = rows.filter(Array.isArray);
-  const cells = whole.map((row) => row.map((cell) => (cell === null ? element("em", "NULL") : text(cell))));
-  // A reply that exceeds the size limit lacks its last items.
-  const summary = more?.integer !== "0" ? `The first ${count(whole.length)} rows. Use LIMIT and OFFSET for others.`
-    : columns.length ? `${count(whole.length)} ${whole.length === 1 ? "row" : "rows"}`
-    : changed.integer === "0" ? "OK" : `${changed.integer} changed`;
+function setRunning(now) {
+  running = now;
+  byId("cancel").hidden = !now;
+  byId("transaction").hidden = !session.inTransaction;
+  output.ariaBusy = now;
+  for (const id of ["run", "run-all", "explain", "analyze", "commit", "rollback"]) byId(id).ariaDisabled = now;
+}
+
+function describeError({ state, message, detail, hint, position, start }, locate) {
+  const place = locate?.(position < 0 ? start : position, position >= 0);
+  return element("div.failure", { role: "alert" },
+    element("pre.error", message),
+    detail && element("pre", detail),
+    hint && element("pre", `Hint: ${hint}`),
+    note(`SQLSTATE ${state} `, place && button(`Line ${place.line}, column ${place.column}`, place.visit, "link")));
+}
+
+function describeStatements({ statements, ran, error }, sql) {
+  const outcome = ({ tag, changed }) => (CHANGES_ROWS.test(tag) ? `${tag}: ${plural(changed, "row")} changed` : `${tag}: done`);
+  if (ran === 1 && !error) return [element("p.done", `${outcome(statements[0])} in ${duration(statements[0].millis / 1000)}`)];
   return [
-    ...(whole.length ? [table(columns.map((column) => text(column[0] ?? column)), cells)] : []),
-    note(summary),
-    ...(open?.integer === "1" ? [element("pre.error", "The open transaction was rolled back. End the input with COMMIT.")] : []),
+    ran > statements.length && note(`The last ${statements.length} of ${count(ran)} statements.`),
+    ran > 0 && table(["Statement", "Outcome", ">Time"], statements.map((each) =>
+      [element("pre", shorten(sql.slice(each.start, each.end).replace(/\s+/g, " "), 100)), outcome(each), duration(each.millis / 1000)])),
   ];
 }
 
-async function submit() {
-  if (!input.value.trim()) return;
-  output.replaceChildren(note("Running…"));
+/** Runs `prefix` and `text`. `range` is where the editor has that text, if it does. */
+async function execute(text, range, prefix = "") {
+  if (running) return;
+  const sql = prefix + text;
+  const before = editor.text();
+  const began = performance.now();
+  const clock = loading("Running…");
+  const timer = setInterval(() => (clock.textContent = `Running for ${((performance.now() - began) / 1000).toFixed(1)} s. Esc cancels.`), 200);
+  if (range) editor.markRun(range);
+  show(clock);
+  setRunning(true);
   try {
-    const statements = toBinary(input.value).replace(/[^ !#-[\]-~]/g, escapeByte);
-    const [reply] = await runLines(0, [`SQL RUN "${statements}"`]);
-    output.replaceChildren(...(reply.error ? [describeError(text(reply))] : describeResult(reply)));
+    const reply = await session.run(sql);
+    remember(sql, reply.millis, !!reply.error);
+    const locate = range && editor.text() === before
+      ? (offset, exact) => exact && editor.markError(range.start + Math.max(0, offset - prefix.length)) : undefined;
+    const notices = reply.notices.map((notice) => element("pre.notice", notice));
+    if (reply.result) {
+      const messages = notices.length || reply.ran > 1 ? [...notices, ...describeStatements(reply, sql)] : undefined;
+      dispose = showResult(output, reply, { messages, findSimilar, cancel: () => session.cancel() });
+    } else {
+      show(reply.error && describeError(reply.error, locate), ...notices, ...describeStatements(reply, sql),
+        !reply.error && reply.ran === 0 && note("There was no statement to run."));
+    }
+    if (reply.statements.some(({ tag }) => !KEEPS_CATALOG.test(tag))) refreshCatalog();
   } catch (error) {
-    output.replaceChildren(note("No result."));
-    throw error;
+    show(failure(error));
+  } finally {
+    clearInterval(timer);
+    setRunning(false);
   }
 }
 
-export const showSql = () => input.focus();
+const runRange = (range, prefix) => range && execute(editor.text().slice(range.start, range.end), range, prefix);
+const runCurrent = () => runRange(editor.current());
+const runAll = () => runRange({ start: 0, end: editor.text().length });
+const runNew = (sql) => running || runRange(editor.append(sql));
 
-const form = element("form.bar", input, element("button.primary", "Run SQL"));
-Object.assign(input, { id: "sql-input", rows: 5, spellcheck: false, placeholder: "SHOW TABLES", ariaLabel: "SQL" });
-Object.assign(output, { id: "sql-output", role: "log" });
-output.append(note("Ctrl+Enter runs the statements and shows the last result. Enter BEGIN through COMMIT together."));
-form.onsubmit = handler(submit);
-input.onkeydown = (event) => {
-  if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) handler(submit)(event);
-};
-byId("page-sql").append(form, output);
+async function explain(analyze) {
+  const range = editor.current();
+  const text = range ? editor.text().slice(range.start, range.end) : "";
+  const statements = splitStatements(text);
+  if (statements.length !== 1) throw new Error("Put the cursor in one statement, or select one.");
+  const { start } = statements[0];
+  const own = /^explain\s*(\([^)]*\)|((analy[sz]e|verbose)\b\s*)*)/i.exec(text.slice(start))?.[0].length ?? 0;
+  if (analyze && /\b(insert|update|delete|merge|execute|create)\b/i.test(text)
+    && !(await ask("Run this statement?", [note("Analyzing a statement runs it, including the changes that it makes.")], "Analyze"))) return;
+  await runRange({ start: range.start + start + own, end: range.end }, analyze ? "EXPLAIN ANALYZE " : "EXPLAIN ");
+}
+
+/** Searches the column's table with the distance of its vector index, so that the index is used. */
+async function findSimilar(column, vector) {
+  const relation = catalog.relations.find((each) => each.oid === column.table);
+  const vectors = (catalog.columns.get(column.table) ?? []).filter((each) => /\b(vector|halfvec)\b/.test(each.type));
+  const source = vectors.length === 1 ? vectors[0] : vectors.find((each) => each.label === column.name);
+  if (!relation || !source) throw new Error("To find similar rows, select the vector column of a table under its own name.");
+  const index = (await loadIndexes(relation.oid)).find((each) => each.columns === source.attnum && /hnsw|ivfflat|vector/i.test(each.definition));
+  const method = index?.definition.replace(/^.*?\(/, "") ?? "cosine";
+  const operator = /cosine/.test(method) ? "<=>" : /'dot'|_ip_ops/.test(method) ? "<#>" : "<->";
+  await runNew(`SELECT ${source.name} ${operator} ${quoteText(vector)} AS distance, *\nFROM ${relation.name} ORDER BY 1 LIMIT ${SIMILAR_ROWS};`);
+}
+
+function showSchema(shown) {
+  byId("page-sql").classList.toggle("browsing", shown);
+  byId("schema-toggle").ariaExpanded = shown;
+}
+
+function openRelation({ name }) {
+  showSchema(false);
+  return runNew(`SELECT * FROM ${name};`);
+}
+
+function start() {
+  const draft = `draft.${login.user}`;
+  const key = (action) => () => void handler(action)();
+  editor = createEditor(byId("editor"), tabStore.get(draft) ?? "", {
+    "Ctrl-Enter": key(runCurrent), "Cmd-Enter": key(runCurrent), "Shift-Ctrl-Enter": key(runAll), "Shift-Cmd-Enter": key(runAll),
+  });
+  editor.onChange(() => tabStore.set(draft, mayStore(editor.text()) ? editor.text() : ""));
+  startSchema({ open: openRelation, insert: editor.insert, describe: (name, definition) => dialog(name, element("pre", definition)) });
+  const cancel = () => running && session.cancel();
+  Object.entries({
+    run: runCurrent,
+    "run-all": runAll,
+    explain: () => explain(false),
+    analyze: () => explain(true),
+    cancel,
+    commit: () => execute("COMMIT"),
+    rollback: () => execute("ROLLBACK"),
+    history: () => showHistory((sql) => (editor.append(sql), editor.focus())),
+    "schema-toggle": () => showSchema(byId("schema-toggle").ariaExpanded !== "true"),
+  }).forEach(([id, action]) => (byId(id).onclick = handler(action)));
+  byId("page-sql").addEventListener("keydown", (event) => event.key === "Escape" && running && handler(cancel)(event));
+  addEventListener("beforeunload", (event) => session.inTransaction && event.preventDefault());
+  addEventListener("pagehide", session.close);
+  const keys = (...names) => element("kbd", names.join("+"));
+  show(empty("Run a statement, or choose a table",
+    keys("Ctrl", "Enter"), " runs the statement at the cursor. ", keys("Ctrl", "Space"), " completes a name."));
+}
+
+/** `?table=` shows a table's rows. A link can never supply SQL, as another site could have made it. */
+export async function showSql(parameters) {
+  if (!editor) start();
+  if (matchMedia("(hover: hover)").matches) editor.focus();
+  await refreshCatalog();
+  const name = parameters.get("table");
+  const tables = catalog.relations.filter((each) => each.isTable);
+  const wanted = tables.find((each) => each.name === name) ?? tables.find((each) => each.label === name);
+  if (wanted) await openRelation(wanted);
+  else if (name) throw new Error("The table in the link does not exist.");
+}

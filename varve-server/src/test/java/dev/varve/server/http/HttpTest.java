@@ -154,6 +154,10 @@ class HttpTest {
     expect(400, request("POST /api/commands", "[".repeat(5000), HOST, JSON));
     expect(400, request("POST /api/commands", "", HOST, JSON));
     expect(413, "POST / HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n".getBytes(UTF_8));
+    String post = "POST /api/sql HTTP/1.1\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n";
+    String token = ApiClient.anonymous(varve).logIn().authorization();
+    expect(413, post.formatted("Bearer guessed", (64 << 10) + 1).getBytes(UTF_8));
+    expect(413, post.formatted(token, (1 << 20) + 1).getBytes(UTF_8));
     varve.connect().call("set k " + "x".repeat(100_000));
     String reply = expect(200, command("mget" + " k".repeat(20), HOST, JSON));
     assertTrue(reply.length() < 400_000 && reply.contains("\"omitted\":16"));

@@ -1,0 +1,67 @@
+package dev.varve.server.maintenance;
+
+import dev.varve.Varve;
+import dev.varve.kv.BackupInfo;
+import dev.varve.kv.UsageException;
+import dev.varve.kv.VarveException;
+import dev.varve.server.config.ServerConfig;
+import dev.varve.server.config.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The report of `VARVE BACKUPS`.
+///
+/// @param directory the setting `backup-dir`, or null
+/// @param intervalMillis the time between scheduled backups, or 0
+/// @param keep how many scheduled backups are kept
+public record BackupListing(
+    @Nullable String directory,
+    long intervalMillis,
+    long keep,
+    Maintenance.Status scheduled,
+    Maintenance.Status verification,
+    List<Series> series) {
+
+  /// The backups with one name, oldest first.
+  ///
+  /// @param problem why they cannot be listed, or null
+  public record Series(String name, List<BackupInfo> backups, @Nullable String problem) {}
+
+  /// Reads the backup directory.
+  public static BackupListing of(Maintenance maintenance, ServerConfig config) {
+    Path root = config.path(Setting.BACKUP_DIR);
+    return new BackupListing(
+        root == null ? null : root.toString(),
+        config.number(Setting.BACKUP_INTERVAL),
+        config.number(Setting.BACKUP_KEEP),
+        maintenance.backupStatus(),
+        maintenance.verifyStatus(),
+        root == null || !Files.isDirectory(root) ? List.of() : list(root));
+  }
+
+  private static List<Series> list(Path root) {
+    try (Stream<Path> children = Files.list(root)) {
+      return children
+          .filter(Files::isDirectory)
+          .map(child -> child.getFileName().toString())
+          .filter(Maintenance.BACKUP_NAME.asMatchPredicate())
+          .sorted()
+          .map(name -> read(root, name))
+          .toList();
+    } catch (IOException e) {
+      throw new UsageException("cannot read the backup-dir " + root + ": " + e);
+    }
+  }
+
+  private static Series read(Path root, String name) {
+    try {
+      return new Series(name, Varve.backups(root.resolve(name)).list(), null);
+    } catch (VarveException e) {
+      return new Series(name, List.of(), e.getMessage());
+    }
+  }
+}

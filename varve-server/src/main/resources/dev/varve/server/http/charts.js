@@ -1,0 +1,58 @@
+// What the charts share: colours, axes, and following the size and the theme.
+import { element } from "./view.js";
+
+export const SERIES_COLOURS = 8;
+export const FONT = "11px system-ui, sans-serif";
+
+/** Resolves a style variable, which a canvas cannot use. */
+export function colour(name) {
+  const probe = document.body.appendChild(element("i"));
+  probe.style.color = `var(--${name})`;
+  const value = getComputedStyle(probe).color;
+  probe.remove();
+  return value;
+}
+
+export const seriesColour = (i) => colour(`series${i % SERIES_COLOURS}`);
+
+export function axis(options) {
+  const line = { stroke: colour("line"), width: 1 };
+  return { stroke: colour("muted"), font: FONT, grid: line, ticks: { ...line, size: 4 }, ...options };
+}
+
+const TIME_LABELS = [
+  [365 * 86400, "{YYYY}", null, null, null, null, null, null, 1],
+  [28 * 86400, "{MMM}", "\n{YYYY}", null, null, null, null, null, 1],
+  [86400, "{MMM} {D}", "\n{YYYY}", null, null, null, null, null, 1],
+  [60, "{HH}:{mm}", "\n{YYYY}-{MM}-{DD}", null, "\n{MMM} {D}", null, null, null, 1],
+  [1, "{HH}:{mm}:{ss}", "\n{YYYY}-{MM}-{DD}", null, "\n{MMM} {D}", null, null, null, 1],
+  [0.001, ":{ss}.{fff}", "\n{YYYY}-{MM}-{DD} {HH}:{mm}", null, null, null, "\n{HH}:{mm}", null, 1],
+];
+
+export const timeAxis = () => axis({ values: TIME_LABELS, space: 80, size: 42 });
+
+/** Formats an axis value or a coordinate without the noise of binary fractions. */
+export const figure = (value) => (Math.abs(value) >= 1e9 ? value.toExponential(3) : String(Number(value.toPrecision(9))));
+
+/**
+ * Keeps a chart in `host`. `build(width, height)` creates it, and does so again when the size or
+ * the theme changes. The returned object has the current `plot`, `redraw()` and `dispose()`.
+ */
+export function mount(host, build) {
+  const chart = {
+    redraw() {
+      if (host.clientWidth === 0) return;
+      chart.plot?.destroy();
+      chart.plot = build(host.clientWidth, host.clientHeight);
+    },
+    dispose() {
+      observer.disconnect();
+      removeEventListener("theme", chart.redraw);
+      chart.plot?.destroy();
+    },
+  };
+  const observer = new ResizeObserver(chart.redraw);
+  observer.observe(host);
+  addEventListener("theme", chart.redraw);
+  return chart;
+}

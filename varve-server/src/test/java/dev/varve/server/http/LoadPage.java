@@ -1,0 +1,34 @@
+package dev.varve.server.http;
+
+import static dev.varve.server.http.Browser.MARKUP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/// Drops a file on the workbench in a browser.
+abstract class LoadPage {
+  @Test
+  void a_dropped_file_is_previewed_and_loaded(Workbench workbench) {
+    Browser browser = workbench.open("overview");
+    browser.script(
+        """
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([arguments[0], '\\nsecond\\n', 'x'.repeat(2.5e6)], '<b>.txt'));
+        document.body.dispatchEvent(new DragEvent('drop', {dataTransfer, bubbles: true}));
+        """,
+        MARKUP);
+    browser.awaitText(
+        ".preview", "lines text new table read <b>.txt line text " + MARKUP + " second");
+    browser.enter("Primary key", "id\t");
+    browser.awaitText("#upload", "unknown option --key=id");
+    browser.enter("Primary key", "");
+    browser.enter("Table", "dropped\t");
+    browser.awaitText(".preview", "dropped text new table");
+    assertEquals("", workbench.sql("SELECT to_regclass('dropped')"));
+    browser.click("Load");
+    browser.awaitText("#upload", "dropped 3 0");
+    assertEquals("2500000", workbench.sql("SELECT max(length(line)) FROM dropped"));
+    browser.click("dropped");
+    browser.awaitText("#sql-output", "3 rows");
+  }
+}

@@ -1,0 +1,23 @@
+package dev.varve.server.http;
+
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Uses every page in headless Chromium. The tests are in one class so that they run in one JVM,
+/// with one browser.
+@Tag("acceptance")
+@ExtendWith(Workbench.Shared.class)
+class WorkbenchTest {
+  @Nested
+  class Sql extends SqlPage {}
+
+  @Nested
+  class Load extends LoadPage {}
+
+  @Nested
+  class Keys extends KeysPages {}
+
+  @Nested
+  class Server extends ServerPages {}
+}
