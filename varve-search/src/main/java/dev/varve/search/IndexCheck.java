@@ -49,7 +49,7 @@ record IndexCheck(Layout<?> layout, DerivedView view, Tail<?> tail) {
     long found = 0;
     try (RowCursor rows = view.scan()) {
       while (rows.next()) {
-        @Nullable Object[] values = rows.row();
+        @Nullable Object[] values = view.values(rows);
         if (tail.contains(rows.key()) || layout.fields(values).isEmpty()) {
           continue;
         }

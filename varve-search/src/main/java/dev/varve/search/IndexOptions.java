@@ -14,7 +14,7 @@ record IndexOptions(Index index) {
       if (!List.of(names).contains(given)) {
         throw invalid(
             "a "
-                + index.kind()
+                + index.method()
                 + " index has no option "
                 + Names.quote(given)
                 + "; expected "

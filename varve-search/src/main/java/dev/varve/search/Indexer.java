@@ -196,7 +196,7 @@ final class Indexer {
                     try (RowCursor rows = view.scan()) {
                       while (rows.next()) {
                         checkCancelled.run();
-                        out.put(rows.key(), rows.row());
+                        out.put(rows.key(), view.values(rows));
                       }
                     }
                     return view;

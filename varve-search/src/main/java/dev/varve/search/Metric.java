@@ -1,64 +1,60 @@
 package dev.varve.search;
 
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import org.apache.lucene.index.VectorSimilarityFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The distance by which a vector index orders rows.
 enum Metric {
   L2,
   COSINE,
-  DOT;
+  DOT,
+  L1,
+  HAMMING,
+  JACCARD;
 
-  /// Larger elements could overflow Lucene's single-precision sums.
-  private static final float ELEMENT_MAX = 1e15f;
+  private static final Pattern CLASS =
+      Pattern.compile(
+          "(?:(?:vector|halfvec|sparsevec)_(l2|cosine|ip|l1)|bit_(hamming|jaccard))_ops");
 
+  /// Returns the metric of an index's operator class, or else of its option.
   static Metric of(Index index) {
-    return switch (new IndexOptions(index).choice("metric", "l2", "euclidean", "cosine", "dot")) {
-      case "cosine" -> COSINE;
-      case "dot" -> DOT;
-      default -> L2;
+    Metric chosen =
+        named(
+            new IndexOptions(index)
+                .choice("metric", "l2", "euclidean", "cosine", "dot", "l1", "hamming", "jaccard"));
+    String operatorClass = index.shape().classes().get(0);
+    if (operatorClass == null) {
+      return chosen;
+    }
+    Matcher parts = CLASS.matcher(operatorClass);
+    Metric metric =
+        parts.matches() ? named(Objects.requireNonNullElse(parts.group(1), parts.group(2))) : null;
+    if (metric == null || (index.options().containsKey("metric") && metric != chosen)) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT,
+          "operator class "
+              + Names.quote(operatorClass)
+              + " does not exist for this kind of index");
+    }
+    return metric;
+  }
+
+  private static Metric named(String name) {
+    return switch (name) {
+      case "euclidean" -> L2;
+      case "ip" -> DOT;
+      default -> valueOf(name.toUpperCase(Locale.ROOT));
     };
   }
 
-  static void requireInRange(float[] vector) {
-    for (float element : vector) {
-      if (!(Math.abs(element) <= ELEMENT_MAX)) {
-        throw new SqlException(
-            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-            "a vector index accepts elements from -1e15 to 1e15, not " + element);
-      }
-    }
-  }
-
-  VectorSimilarityFunction similarity() {
-    return switch (this) {
-      case L2 -> VectorSimilarityFunction.EUCLIDEAN;
-      case COSINE -> VectorSimilarityFunction.DOT_PRODUCT;
-      case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
-    };
-  }
-
-  /// Returns the vector as the index stores it, or null for a zero vector, which has no cosine.
-  float @Nullable [] prepare(float[] vector) {
-    requireInRange(vector);
-    if (this != COSINE) {
-      return vector;
-    }
-    double squares = 0;
-    for (float element : vector) {
-      squares += (double) element * element;
-    }
-    if (squares == 0) {
-      return null;
-    }
-    double scale = 1 / Math.sqrt(squares);
-    float[] unit = new float[vector.length];
-    for (int i = 0; i < unit.length; i++) {
-      unit[i] = (float) (vector[i] * scale);
-    }
-    return unit;
+  /// Returns whether the metric compares bit strings.
+  boolean isBinary() {
+    return this == HAMMING || this == JACCARD;
   }
 }

@@ -7,7 +7,8 @@ import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.DerivedStorage;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE VECTOR INDEX`: an HNSW graph on one `VECTOR(n)` column.
+/// `CREATE VECTOR INDEX`: an HNSW graph on one column or expression. It also serves pgvector's
+/// methods `hnsw` and `ivfflat`.
 record VectorKind(Resources resources) implements DerivedKind {
   static final String NAME = "vector";
 
@@ -19,6 +20,11 @@ record VectorKind(Resources resources) implements DerivedKind {
   @Override
   public void validate(Table table, Index index) {
     var _ = new VectorLayout(table, index);
+  }
+
+  @Override
+  public boolean acceptsComputed() {
+    return true;
   }
 
   @Override
@@ -34,14 +40,17 @@ record VectorKind(Resources resources) implements DerivedKind {
       case "<=>", "cosine_distance" -> metric == Metric.COSINE && !descending;
       case "<#>" -> metric == Metric.DOT && !descending;
       case "inner_product" -> metric == Metric.DOT && descending;
+      case "<+>", "l1_distance" -> metric == Metric.L1 && !descending;
+      case "<~>", "hamming_distance" -> metric == Metric.HAMMING && !descending;
+      case "<%>", "jaccard_distance" -> metric == Metric.JACCARD && !descending;
       default -> false;
     };
   }
 
   @Override
   public void check(Index index, @Nullable Object[] values) {
-    if (values[0] instanceof float[] vector) {
-      Metric.requireInRange(vector);
+    if (values[0] != null) {
+      VectorSpace.check(values[0]);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.varve.search;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.storage.DerivedIndex.Hit;
 import dev.varve.sql.storage.DerivedView;
 import dev.varve.sql.type.SqlException;
@@ -15,12 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.AcceptDocs;
-import org.apache.lucene.search.KnnCollector;
 import org.apache.lucene.search.ScoreDoc;
-import org.apache.lucene.search.TopKnnCollector;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's searches in a vector index.
@@ -40,39 +38,27 @@ final class VectorSearch extends Search<float[]> {
 
   @Override
   public List<Hit> best(Object query, int count) {
-    float[] given = (float[]) query;
-    if (given.length != layout.dimensions) {
-      throw new SqlException(
-          SqlState.DATA_EXCEPTION,
-          "expected " + layout.dimensions + " dimensions, not " + given.length);
-    }
-    float[] target = layout.metric.prepare(given);
+    float[] target = layout.space.prepare(query);
     if (target == null) {
       return List.of();
     }
     List<Hit> recent = new ArrayList<>();
     tail.forEach(
-        view,
-        (key, vector) ->
-            recent.add(new Hit(key, layout.metric.similarity().compare(target, vector))));
+        view, (key, vector) -> recent.add(new Hit(key, layout.space.score(target, vector))));
     return merge(recent, count, width -> searchGraphs(target, width));
   }
 
   private ScoreDoc[] searchGraphs(float[] target, int count) throws IOException {
-    int effort = view.statement().efSearch() > 0 ? view.statement().efSearch() : layout.efSearch;
+    int effort = layout.effort(view.statement(), reader.numDocs());
     // The last results of a beam are the least reliable, so a wide search keeps a margin.
-    int beam = Math.max(effort, count > 2 * effort / 3 && count > 32 ? count + count / 2 : count);
+    int beam = Math.max(effort, count > 2L * effort / 3 && count > 32 ? count + count / 2 : count);
     List<ScoreDoc> found = new ArrayList<>();
     for (LeafReaderContext leaf : reader.leaves()) {
-      LeafReader segment = leaf.reader();
-      KnnCollector collector =
-          new TopKnnCollector(Math.min(beam, segment.maxDoc()), Integer.MAX_VALUE);
-      segment.searchNearestVectors(
-          Layout.VALUE,
-          target,
-          collector,
-          AcceptDocs.fromLiveDocs(segment.getLiveDocs(), segment.maxDoc()));
-      for (ScoreDoc document : collector.topDocs().scoreDocs) {
+      SegmentSearch search = new SegmentSearch(layout.space, leaf.reader(), target, count);
+      for (ScoreDoc document :
+          beam == Integer.MAX_VALUE
+              ? search.exact(view.statement()::checkCancelled)
+              : search.approximate(beam)) {
         document.doc += leaf.docBase;
         found.add(document);
       }
@@ -120,17 +106,16 @@ final class VectorSearch extends Search<float[]> {
           SqlState.INVALID_PARAMETER_VALUE,
           "the count of KNN_SEARCH must be from 1 to " + NEAREST_MAX + ", not " + count);
     }
-    float[] target = layout.metric.prepare(query);
+    float[] target = layout.space.prepare(query);
     return best(query, candidates((int) count)).stream()
         .map(
             hit ->
                 layout.quantized
                     ? new Hit(
                         hit.rowKey(),
-                        layout
-                            .metric
-                            .similarity()
-                            .compare(target, layout.document(view.values(hit.rowKey()))))
+                        layout.space.score(
+                            requireNonNull(target),
+                            requireNonNull(layout.document(view.values(hit.rowKey())))))
                     : hit)
         .sorted(BEST_FIRST)
         .limit(count)

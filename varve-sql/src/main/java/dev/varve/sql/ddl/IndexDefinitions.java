@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.IndexShape;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates and checks the definitions of a draft's indexes, primary key and unique constraints.
 record IndexDefinitions(TableDraft draft) {
-
-  private static final Map<String, String> VECTOR_METRICS =
-      Map.of("vector_l2_ops", "l2", "vector_cosine_ops", "cosine", "vector_ip_ops", "dot");
 
   /// Returns the index of `CREATE INDEX`.
   Index index(Ddl.CreateIndex create) {
@@ -210,10 +208,15 @@ record IndexDefinitions(TableDraft draft) {
       options = IndexMethods.withoutHints(kind, options);
       kind = IndexMethods.kind(kind, type, classes.get(0));
       shape = shape.using(kind.equals(create.kind()) ? null : create.kind(), classes);
-    } else {
-      for (Ddl.IndexColumn part : parts) {
-        applyOperatorClass(kind, part.operatorClass(), options);
-      }
+    } else if (IndexMethods.isVector(draft.ddl, kind)) {
+      shape = shape.using(kind.equals("vector") ? null : kind, classes);
+      kind = "vector";
+    } else if (!classes.isEmpty()) {
+      throw new SqlException(
+          SqlState.UNDEFINED_OBJECT,
+          "operator class "
+              + Names.quote(classes.values().iterator().next())
+              + " does not exist for this kind of index");
     }
     String name =
         name(create.name(), parts.stream().map(part -> part.name().text()).toList(), shape, suffix);
@@ -269,22 +272,6 @@ record IndexDefinitions(TableDraft draft) {
         sql, value.type().equals(SqlType.NULL) ? SqlType.TEXT : value.type());
   }
 
-  private static void applyOperatorClass(
-      String kind, @Nullable Name name, Map<String, String> options) {
-    if (name == null) {
-      return;
-    }
-    String metric = kind.equals("vector") ? VECTOR_METRICS.get(name.text()) : null;
-    if (metric == null || !options.getOrDefault("metric", metric).equals(metric)) {
-      throw error(
-          SqlState.UNDEFINED_OBJECT,
-          "operator class",
-          name,
-          "does not exist for this kind of index");
-    }
-    options.put("metric", metric);
-  }
-
   private String name(@Nullable Name given, List<String> parts, IndexShape shape, String suffix) {
     List<String> words = new ArrayList<>();
     for (String word :
@@ -318,16 +305,21 @@ record IndexDefinitions(TableDraft draft) {
               ? null
               : "a " + index.method() + " index cannot have INCLUDE";
     } else if (!index.isOrdered()) {
-      if (index.unique() || index.descending().contains(true) || !index.shape().isPlain()) {
+      DerivedKind derived = draft.ddl.statement().derivedKind(index.kind());
+      IndexShape shape = index.shape();
+      boolean supported =
+          shape.isPlain()
+              || (derived != null
+                  && derived.acceptsComputed()
+                  && shape.included().isEmpty()
+                  && shape.nullsLow().isEmpty());
+      if (index.unique() || index.descending().contains(true) || !supported) {
         problem = "this kind of index cannot be unique, descending or partial, or have expressions";
       } else {
         draft.ddl.statement().indexKind(index).validate(table, index);
       }
     } else if (!index.options().isEmpty()) {
       problem = "a btree index takes no options";
-    } else if (IntStream.range(0, index.columns().size())
-        .anyMatch(i -> index.type(table, i).kind() == SqlType.Kind.VECTOR)) {
-      problem = "a btree index cannot contain a vector";
     }
     if (problem != null) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);

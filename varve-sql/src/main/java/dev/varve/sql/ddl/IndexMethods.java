@@ -30,7 +30,7 @@ final class IndexMethods {
   private static final String TYPES =
       "(int[248]|float[48]|numeric|money|bool|text|varchar|bpchar|char|name|citext|bytea|bit|varbit"
           + "|date|time|timetz|timestamp|timestamptz|interval|uuid|jsonb|array|record|enum|range"
-          + "|inet|cidr|macaddr|oid|tsvector|tsquery)";
+          + "|inet|cidr|macaddr|oid|tsvector|tsquery|vector|halfvec|sparsevec)";
 
   /// The operator classes that an ordered index serves, by method. None changes what it finds.
   private static final Map<String, String> ORDERED_CLASSES =
@@ -54,6 +54,13 @@ final class IndexMethods {
   /// Returns whether a name after `USING` is one of these methods. A registered kind comes first.
   static boolean has(DdlContext ddl, String method) {
     return METHODS.contains(method) && !ddl.editor().hasIndexKind(method);
+  }
+
+  /// Returns whether the kind `vector` serves a method. That kind checks the classes and options.
+  static boolean isVector(DdlContext ddl, String method) {
+    return method.equals("vector")
+        || method.equals("hnsw")
+        || (method.equals("ivfflat") && !ddl.editor().hasIndexKind(method));
   }
 
   /// Returns the kind of index that serves a method for the type and class of the first part.

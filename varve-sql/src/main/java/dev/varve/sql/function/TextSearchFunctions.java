@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// The full-text functions that parse text. Each has a form that takes a configuration first, and
 /// one that uses `default_text_search_config` and so cannot be indexed.
 final class TextSearchFunctions {
-  private static final long PARSER_OID = 3722;
   private static final List<String> JSON_PARTS = List.of("key", "string", "numeric", "boolean");
 
   /// A body whose arguments after the configuration start at `first`.
@@ -243,7 +242,7 @@ final class TextSearchFunctions {
 
   private static void requireParser(Arguments a) {
     String name = a.get(0).toString();
-    if (!name.matches("(pg_catalog\\.)?default|" + PARSER_OID)) {
+    if (!name.matches("(pg_catalog\\.)?default|" + Tokenizer.OID)) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT, "text search parser " + Names.quote(name) + " does not exist");
     }

@@ -2,6 +2,7 @@ package dev.varve.sql.function;
 
 import dev.varve.sql.function.textsearch.Matching;
 import dev.varve.sql.function.textsearch.Ranking;
+import dev.varve.sql.function.textsearch.Rewriting;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -96,6 +97,9 @@ final class TsValueFunctions {
     f.add("@> tsq_mcontains(tsquery, tsquery) bool", a -> lexemes(a, 0).containsAll(lexemes(a, 1)));
     f.add(
         "<@ tsq_mcontained(tsquery, tsquery) bool", a -> lexemes(a, 1).containsAll(lexemes(a, 0)));
+    f.add(
+        "ts_rewrite(tsquery, tsquery, tsquery) tsquery",
+        a -> Rewriting.rewrite(query(a, 0), query(a, 1), query(a, 2)));
     f.add("numnode(tsquery) int", a -> (long) query(a, 0).nodes().size());
     f.add("querytree(tsquery) text", a -> queryTree(query(a, 0)));
   }

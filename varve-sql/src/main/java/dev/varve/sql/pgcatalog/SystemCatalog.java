@@ -41,6 +41,7 @@ public final class SystemCatalog implements SystemRows {
     IndexRows.addTo(this);
     TypeRows.addTo(this);
     CollationRows.addTo(this);
+    TextSearchRows.addTo(this);
     ExtensionRows.addTo(this);
     DependencyRows.addTo(this);
     FunctionRows.addTo(this, functions);

@@ -21,6 +21,11 @@ public interface DerivedKind extends IndexKind {
   /// query)`.
   boolean ranks(Index index, String function, boolean descending);
 
+  /// Returns whether an index may be partial or have expressions.
+  default boolean acceptsComputed() {
+    return false;
+  }
+
   /// Throws `SqlException` if [#open] would fail, as it does when a plugin is missing.
   default void requireAvailable(Index index) {}
 

@@ -30,14 +30,20 @@ public final class DerivedView {
   private final StatementContext context;
   private final Table table;
   private final Space space;
+  private final Index index;
+
+  /// The columns that are read: those of the index, or all if it is computed.
   private final int[] columns;
+
+  private @Nullable IndexKeys computed;
 
   DerivedView(StatementContext context, Table table, Index index) {
     this.context = context;
     this.table = table;
     space = index.space();
-    columns = new int[index.columns().size()];
-    Arrays.setAll(columns, index.columns()::get);
+    this.index = index;
+    columns = new int[index.isComputed() ? table.columns().size() : index.columns().size()];
+    Arrays.setAll(columns, i -> index.isComputed() ? i : index.columns().get(i));
   }
 
   /// Returns the statement, for cancellation and settings.
@@ -74,18 +80,34 @@ public final class DerivedView {
     return changes;
   }
 
-  /// Returns a row's indexed values. They are all null if the row does not exist.
+  /// Returns a row's indexed values. They are all null if the index lacks the row.
   public @Nullable Object[] values(byte[] rowKey) {
     context.checkCancelled();
-    Object[] values = new Object[columns.length];
     byte[] stored = context.read(table.space(), rowKey);
-    if (stored != null) {
-      RowCodec.decode(table, new ByteSlice().wrap(stored), rowKey, columns, values, 0);
+    if (stored == null) {
+      return new Object[index.columns().size()];
     }
-    return values;
+    Object[] row = new Object[columns.length];
+    RowCodec.decode(table, new ByteSlice().wrap(stored), rowKey, columns, row, 0);
+    return indexed(row);
   }
 
-  /// Scans the indexed values of all rows.
+  /// Returns the indexed values of the current row of a [#scan].
+  public @Nullable Object[] values(RowCursor rows) {
+    return indexed(rows.row());
+  }
+
+  private @Nullable Object[] indexed(@Nullable Object[] row) {
+    if (!index.isComputed()) {
+      return row;
+    }
+    if (computed == null) {
+      computed = new IndexKeys(table, index, context.transaction.store.compiler(context.schema()));
+    }
+    return computed.valuesOrNulls(context, row);
+  }
+
+  /// Scans all rows.
   public RowCursor scan() {
     return context.scan(table, columns);
   }

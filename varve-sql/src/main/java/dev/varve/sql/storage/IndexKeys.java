@@ -71,6 +71,12 @@ final class IndexKeys {
     return Keys.pick(requireNonNull(source(context, row)), positions);
   }
 
+  /// Returns the parts of a row's key, or nulls if the index leaves the row out.
+  @Nullable Object[] valuesOrNulls(StatementContext context, @Nullable Object[] row) {
+    @Nullable Object[] source = source(context, row);
+    return source == null ? new Object[positions.size()] : Keys.pick(source, positions);
+  }
+
   private boolean mustDiffer(@Nullable Object[] source) {
     return index.unique() && (index.shape().nullsNotDistinct() || !Keys.hasNull(source, positions));
   }

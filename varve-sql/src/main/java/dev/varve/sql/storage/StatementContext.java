@@ -419,7 +419,8 @@ public final class StatementContext extends CallingContext implements AutoClosea
 
   /// Returns the session's `ef_search`, or 0 if each vector index uses its own.
   public int efSearch() {
-    return settings().get(SettingTable.EF_SEARCH);
+    int pgvector = settings().get(SettingTable.HNSW_EF_SEARCH);
+    return pgvector > 0 ? pgvector : settings().get(SettingTable.EF_SEARCH);
   }
 
   /// Reads rows whose keys came from an index.

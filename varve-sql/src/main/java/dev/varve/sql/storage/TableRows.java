@@ -199,7 +199,7 @@ final class TableRows {
     Index index = keys.index;
     DerivedKind derived = derivedKind(index);
     if (derived != null) {
-      derived.check(index, Keys.pick(row, index.columns()));
+      derived.check(index, keys.valuesOrNulls(context, row));
       recordChange(index, rowKey);
       return;
     }

@@ -13,7 +13,6 @@ final class IndexParser {
           "timestamp", "btree",
           "octree", "spatial",
           "geometry", "spatial",
-          "hnsw", "vector",
           "fulltext", "text");
 
   private final Tokens in;

@@ -14,7 +14,11 @@ public final class TermClasses {
   public static final List<TermClass> ALL =
       List.of(
           // One on each line.
-          new ArrayTerms(), new JsonbTerms(true), new JsonbTerms(false));
+          new ArrayTerms(),
+          new JsonbTerms(true),
+          new JsonbTerms(false),
+          new LexemeTerms(),
+          new TrigramTerms());
 
   private TermClasses() {}
 

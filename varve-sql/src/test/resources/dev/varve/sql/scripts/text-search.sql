@@ -79,3 +79,12 @@ SELECT ts_headline(body, to_tsquery('silt | kept'), 'MaxFragments=3, MinWords=2,
 SELECT ts_headline(body, to_tsquery('glac:*'), 'HighlightAll=true'), ts_headline(body, 'sand') FROM page => Each year a <i><b>glacial</b></i> lake lays down two layers: coarse silt in summer, and fine clay in winter. Counting the layers of a well-kept core dates it to the year, as rings date a tree, and thick silt marks a warm summer.|Each year a  glacial  lake lays down two layers: coarse silt in summer, and fine
 SELECT ts_headline('a', 'a'::tsquery, 'MinWords=40') => error 22023
 SELECT ts_headline('a', 'a'::tsquery, 'Colour=red') => error 22023
+
+## Rewriting
+SELECT ts_rewrite('ice & core & deep | !(core & ice)', 'core & ice'::tsquery, 'sample | drill') => !( 'sample' | 'drill' ) | 'deep' & ( 'drill' | 'sample' )
+SELECT ts_rewrite('ice <-> core & silt', 'ice'::tsquery, ''), ts_rewrite('!ice', 'ice'::tsquery, '') => 'silt' & 'core'|''
+
+## The catalog
+SELECT count(*), min(cfgname) FROM pg_ts_config c JOIN pg_ts_parser p ON p.oid = cfgparser => 30|arabic
+SELECT dictname, tmplname, dictinitoption FROM pg_ts_dict JOIN pg_ts_template t ON t.oid = dicttemplate WHERE dictname ~ '^(si|e)' ORDER BY 1 => english_stem|snowball|language = 'english', stopwords = 'english'; estonian_stem|snowball|language = 'estonian'; simple|simple|NULL
+SELECT mapdict::regdictionary, count(*) FROM pg_ts_config_map WHERE mapcfg = 'russian'::regconfig GROUP BY 1 ORDER BY 1 => simple|13; english_stem|3; russian_stem|3

@@ -221,7 +221,7 @@ public final class Headline {
     int end = fragment.range.last();
     int spare = options.maxWords() - fragment.words;
     int first = start;
-    while (first > 0 && words(first, start - 1) < spare / 2 && !shown.get(first - 1)) {
+    while (first > 0 && words(first, start - 1) < spare / 2 && !isWritten(first - 1)) {
       first--;
     }
     while (first < start && isPoorEnd(first)) {
@@ -229,13 +229,17 @@ public final class Headline {
     }
     spare -= words(first, start - 1);
     int last = end;
-    while (last + 1 < entries.size() && words(end + 1, last) < spare && !shown.get(last + 1)) {
+    while (last + 1 < entries.size() && words(end + 1, last) < spare && !isWritten(last + 1)) {
       last++;
     }
     while (last > end && isPoorEnd(last)) {
       last--;
     }
     return new Range(first, last);
+  }
+
+  private boolean isWritten(int index) {
+    return shown.get(index) && !entries.get(index).repeated;
   }
 
   private String write() {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Splits text as PostgreSQL's default parser does in a UTF-8 locale. A URL or a hyphenated word is
 /// followed by its parts. Methods that try one kind of token return null if the text is not one.
 public final class Tokenizer implements Iterator<Tokenizer.Token> {
+  /// The identifier of the parser in `pg_ts_parser`.
+  public static final long OID = 3722;
+
   /// A token and its text.
   public record Token(TokenKind kind, String text) {}
 

@@ -71,15 +71,12 @@ public final class Trigrams {
   }
 
   /// Returns trigrams that every text has which matches a `LIKE` or `ILIKE` pattern.
-  ///
-  /// @param escape the escape character, or -1
-  public static int[] ofPattern(String pattern, int escape) {
+  public static int[] ofPattern(String pattern) {
     Trigrams all = new Trigrams();
     StringBuilder word = new StringBuilder("  ");
     for (int at = 0; at < pattern.length(); at += Character.charCount(pattern.codePointAt(at))) {
-      boolean escaped =
-          pattern.codePointAt(at) == escape && at + Character.charCount(escape) < pattern.length();
-      at += escaped ? Character.charCount(escape) : 0;
+      boolean escaped = pattern.charAt(at) == '\\' && at + 1 < pattern.length();
+      at += escaped ? 1 : 0;
       int c = pattern.codePointAt(at);
       if (Characters.isAlphanumeric(c)) {
         word.appendCodePoint(c);

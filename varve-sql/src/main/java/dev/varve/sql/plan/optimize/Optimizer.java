@@ -38,6 +38,7 @@ public final class Optimizer {
   private final StatementContext context;
   private final Estimates estimates;
   private final JoinPlanner joins;
+  private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
 
   /// Creates an optimizer for one statement.
   public Optimizer(StatementContext context, FunctionRegistry functions) {
@@ -358,7 +359,18 @@ public final class Optimizer {
         sort.keys().equals(outer.order()));
   }
 
+  /// Returns a logical operator that stands for a finished plan. No filter or join key enters it.
+  Rel pin(Candidate planned) {
+    Rel.Limit wrapper = new Rel.Limit(planned.plan(), Scalars.NULL, Scalars.NULL);
+    pinned.put(wrapper, planned);
+    return wrapper;
+  }
+
   private Candidate limit(Rel.Limit limit) {
+    Candidate finished = pinned.get(limit);
+    if (finished != null) {
+      return finished;
+    }
     // Columns that the sort does not need are computed only for the rows within the limit.
     Rel.Sort sort = limit.input() instanceof Rel.Sort s ? s : null;
     if ((sort == null ? limit.input() : sort.input()) instanceof Rel.Compute compute
@@ -376,7 +388,7 @@ public final class Optimizer {
         limit.count() == Scalars.NULL
             ? Double.POSITIVE_INFINITY
             : number(limit.count(), UNKNOWN_LIMIT);
-    Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count);
+    Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count, this);
     Candidate input =
         ranked != null
             ? ranked

@@ -163,7 +163,7 @@ final class ScanPlanner {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
     for (Index index : scan.table().indexes()) {
-      if (index.ready() && index.isComputed()) {
+      if (index.ready() && index.isComputed() && (index.isOrdered() || index.isInverted())) {
         best = goal.cheaper(best, computed(index));
       }
     }

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
+import dev.varve.sql.plan.Implication;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
@@ -9,12 +10,15 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,79 +64,116 @@ final class SearchPlanner {
 
   /// Returns an input for a limit over a sort, if an index can find the first rows of that sort.
   /// The sort stays in the plan and orders those candidates exactly.
-  @Nullable Candidate ranked(Rel.Limit limit, double rows) {
-    if (limit.count() == Scalars.NULL || !(limit.input() instanceof Rel.Sort sort)) {
+  @Nullable Candidate ranked(Rel.Limit limit, double rows, Optimizer optimizer) {
+    if (limit.count() == Scalars.NULL
+        || !(limit.input() instanceof Rel.Sort sort)
+        || sort.keys().getFirst().column().table() != null) {
       return null;
     }
-    List<Rel.Compute> computes = new ArrayList<>();
-    Scalar order = sort.keys().getFirst().column();
-    Rel source = sort.input();
-    while (source instanceof Rel.Compute compute) {
-      int position = compute.columns().indexOf(order);
-      order = position < 0 ? order : compute.values().get(position);
-      computes.addFirst(compute);
-      source = compute.input();
-    }
-    Rel.Scan scan = scanOf(source);
-    if (scan == null
-        || !(order instanceof Scalar.Call call)
-        || Rels.expressions(limit).stream().anyMatch(Scalars::isVolatile)
-        || Rels.isVolatile(source)) {
+    SortKey key = sort.keys().getFirst();
+    IdentityHashMap<Scalar, Scalar> definitions = new IdentityHashMap<>();
+    List<RankedInput> inputs = RankedInput.all(sort.input(), definitions);
+    if (!(definitions.get(key.column()) instanceof Scalar.Call call)
+        || Rels.expressions(limit).stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
-    List<Scalar> conditions =
-        source instanceof Rel.Filter filter ? Conditions.simplify(filter.conditions()) : List.of();
-    for (Index index : scan.table().readableIndexes()) {
-      Scalar query = query(scan, index, call, sort.keys().getFirst());
-      if (query != null) {
-        Access.Ranking ranking =
-            new Access.Ranking(
-                index,
-                query,
-                limit.count(),
-                limit.offset(),
-                sort.keys().size() > 1,
-                Scalars.join(Op.AND, Estimates.cheapFirst(conditions)));
-        Candidate found =
-            new ScanPlanner(context, estimates, scan, conditions, Goal.NONE).ranked(ranking, rows);
-        return found == null ? null : sorted(found, computes, sort);
+    for (RankedInput input : inputs) {
+      Rel plan = narrowed(limit, rows, input, call, optimizer);
+      if (plan != null) {
+        return optimizer.plan(
+            new Rel.Sort(plan, sort.keys()), List.of(), new Goal(List.of(), Math.max(1, rows)));
       }
     }
     return null;
   }
 
-  private Candidate sorted(Candidate found, List<Rel.Compute> computes, Rel.Sort sort) {
-    Rel plan = found.plan();
-    for (Rel.Compute compute : computes) {
-      plan =
-          estimates
-              .candidate(
-                  new Rel.Compute(plan, compute.columns(), compute.values()),
-                  found.rows(),
-                  found.cost(),
-                  false)
-              .plan();
+  /// Returns the sort's input with a ranked scan of one table, or null.
+  private @Nullable Rel narrowed(
+      Rel.Limit limit, double rows, RankedInput input, Scalar.Call order, Optimizer optimizer) {
+    Rel.Scan scan = input.scan();
+    if (scan.table().indexes().stream().allMatch(Index::isOrdered)) {
+      return null;
     }
-    return estimates.candidate(new Rel.Sort(plan, sort.keys()), found.rows(), found.cost(), false);
+    Rel.Sort sort = (Rel.Sort) limit.input();
+    Set<Var> others = input.otherColumns();
+    List<Scalar> own = new ArrayList<>(input.conditions());
+    boolean narrows =
+        !Conditions.take(own, each -> Scalars.reads(each, others)).isEmpty()
+            || input.hasNarrowingJoin();
+    if (narrows ? Rels.isVolatile(sort) : own.stream().anyMatch(Scalars::isVolatile)) {
+      return null;
+    }
+    for (Index index : scan.table().indexes()) {
+      Scalar query = index.ready() ? query(scan, index, own, order, sort.keys().getFirst()) : null;
+      if (query == null
+          || Scalars.reads(query, others)
+          || (input.isJoined() && keepsFew(input, sort, rows, optimizer))) {
+        continue;
+      }
+      List<Scalar> tests =
+          Rels.concat(
+              Estimates.cheapFirst(own), narrows ? List.of(input.yieldsRow(own)) : List.of());
+      Access.Ranking ranking =
+          new Access.Ranking(
+              index,
+              query,
+              limit.count(),
+              limit.offset(),
+              sort.keys().size() > 1,
+              Scalars.join(Op.AND, tests));
+      Candidate found =
+          new ScanPlanner(context, estimates, scan, own, Goal.NONE).ranked(ranking, rows);
+      return found == null ? null : input.with(optimizer.pin(found), own);
+    }
+    return null;
+  }
+
+  /// Returns whether a join reaches so few of a table's rows by index that sorting them is cheaper
+  /// than testing hits, of which only that share passes.
+  private boolean keepsFew(RankedInput input, Rel.Sort sort, double wanted, Optimizer optimizer) {
+    Candidate plain = optimizer.plan(sort.input(), List.of(), Goal.NONE);
+    boolean[] scanned = {false};
+    Rels.visit(
+        plain.plan(),
+        rel ->
+            scanned[0] |=
+                rel instanceof Rel.Scan scan
+                    && scan.columns().equals(input.scan().columns())
+                    && scan.access() instanceof Access.Full);
+    return !scanned[0]
+        && plain.rows() < wanted * estimates.rows(input.scan().table()) / plain.rows();
   }
 
   /// Returns the value by whose score or distance the index would rank the rows.
-  private @Nullable Scalar query(Rel.Scan scan, Index index, Scalar.Call call, SortKey key) {
+  private @Nullable Scalar query(
+      Rel.Scan scan, Index index, List<Scalar> conditions, Scalar.Call call, SortKey key) {
     DerivedKind kind = context.derivedKind(index.kind());
     if (kind == null || !kind.ranks(index, call.name(), key.descending())) {
       return null;
     }
     if (call.args().size() != 2) {
-      List<Scalar> operands = operands(call, scan, index);
+      List<Scalar> operands = index.isComputed() ? null : operands(call, scan, index);
       return operands == null ? null : operands.getFirst();
     }
-    // A distance is symmetric, and is null for a null column.
-    Var column = scan.columns().get(index.columns().getFirst());
-    int side = call.args().indexOf(column);
+    Scalar value = indexed(scan, index, conditions);
+    // A distance is symmetric, and is null for a null value.
+    int side = value == null ? -1 : call.args().indexOf(value);
     return side < 0
-            || (key.nullsFirst() && column.nullable())
+            || !call.function().parameterTypes().get(side).isSame(call.arg(side).type())
+            || (key.nullsFirst() && !(value instanceof Var column && !column.nullable()))
             || !Restriction.isKnown(call.arg(1 - side), scan.columns())
         ? null
         : argument(call, 1 - side);
+  }
+
+  /// Returns an index's column or expression, if it has all rows that the conditions allow.
+  private @Nullable Scalar indexed(Rel.Scan scan, Index index, List<Scalar> conditions) {
+    if (!index.isComputed()) {
+      return scan.columns().get(index.columns().getFirst());
+    }
+    IndexExpressions bound = estimates.computed.of(scan, index);
+    return bound != null && Implication.holds(conditions, bound.predicate())
+        ? bound.key().getFirst()
+        : null;
   }
 }
