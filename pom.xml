@@ -601,6 +601,13 @@
       </build>
     </profile>
     <profile>
+      <!-- The JDBC jar; in varve-cli also an archive with a runtime, a Debian package and a container file. -->
+      <id>packages</id>
+      <modules>
+        <module>integrations/varve-jdbc</module>
+      </modules>
+    </profile>
+    <profile>
       <id>format</id>
       <properties>
         <varve.format>rewrite</varve.format>

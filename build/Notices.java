@@ -18,8 +18,9 @@ import java.util.zip.ZipFile;
 
 /// Writes the names, versions, licences and notices of the libraries in the distribution.
 ///
-/// Usage: `java build/Notices.java NOTICES_DIRECTORY CLASS_PATH OUTPUT`. The directory holds
-/// `libraries.txt`, which describes its layout.
+/// Usage: `java build/Notices.java NOTICES_DIRECTORY CLASS_PATH OUTPUT [jar]`. The directory holds
+/// `libraries.txt`, which describes its layout. `jar` is for the JDBC jar, which has only some of
+/// the libraries.
 public final class Notices {
   private static final Pattern JAR = Pattern.compile("(.+?)-(\\d.*)\\.jar");
   private static final Pattern LEGAL =
@@ -35,16 +36,17 @@ public final class Notices {
   public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[0]);
     List<Project> projects = projects(directory.resolve("libraries.txt"));
-    List<Project> unused = new ArrayList<>(projects);
+    boolean isJar = args.length > 3;
+    List<Project> unused = new ArrayList<>(isJar ? List.of() : projects);
     List<String> problems = new ArrayList<>();
     StringBuilder out =
         new StringBuilder(
             """
-            The lib directory contains these libraries, unmodified. Their licence and notice texts
+            %s contains these libraries, unmodified. Their licence and notice texts
             follow the list. The text of Apache-2.0 is also in the file LICENSE. Where a library
             offers a choice of licences, Varve distributes it under the first.
 
-            """);
+            """.formatted(isJar ? "This jar" : "The lib directory"));
     // Many jars share a text, which is written once.
     Map<String, List<String>> sourcesByText = new LinkedHashMap<>();
     for (Path jar : jars(args[1])) {

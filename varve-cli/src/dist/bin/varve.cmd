@@ -3,6 +3,7 @@ rem Runs Varve. VARVE_JAVA selects the JDK (25 or newer), and VARVE_OPTS adds JV
 setlocal
 set "JAVA=java"
 if exist "%JAVA_HOME%\bin\java.exe" set "JAVA=%JAVA_HOME%\bin\java.exe"
+if exist "%~dp0..\runtime\bin\java.exe" set "JAVA=%~dp0..\runtime\bin\java.exe"
 if exist "%VARVE_JAVA%\bin\java.exe" set "JAVA=%VARVE_JAVA%\bin\java.exe"
 if not "%JAVA%"=="java" goto run
 where java >nul 2>nul && goto run
