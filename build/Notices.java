@@ -46,7 +46,8 @@ public final class Notices {
             follow the list. The text of Apache-2.0 is also in the file LICENSE. Where a library
             offers a choice of licences, Varve distributes it under the first.
 
-            """.formatted(isJar ? "This jar" : "The lib directory"));
+            """
+                .formatted(isJar ? "This jar" : "The lib directory"));
     // Many jars share a text, which is written once.
     Map<String, List<String>> sourcesByText = new LinkedHashMap<>();
     for (Path jar : jars(args[1])) {

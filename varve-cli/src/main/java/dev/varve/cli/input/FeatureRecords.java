@@ -70,11 +70,11 @@ record FeatureRecords(JsonRecords objects) implements RecordReader {
     return index < 0 ? null : object.values().get(index);
   }
 
-  /// A property that has the name of the geometry or of the id gets an underscore.
+  /// A property that has the name of the geometry or of the id gets a suffix.
   private static void add(Values record, String name, @Nullable String value, Kind kind) {
     String free = name;
     while (kind != Kind.GEOMETRY && (free.equals(GEOMETRY) || record.names().contains(free))) {
-      free += "_";
+      free += "_property";
     }
     record.names().add(free);
     record.values().add(value);

@@ -50,7 +50,8 @@ public enum Signature {
   SPSS("\\$FL[23]@", "an SPSS file", Signature.CONVERT),
   SHAPEFILE("\\x00\\x00\\x27\\x0a", "a shapefile", "convert it to GeoJSON"),
   ROS_BAG("#ROSBAG V", "a ROS 1 bag", "convert it to MCAP"),
-  PG_ARCHIVE("PGDMP", "a pg_dump archive", "restore it with pg_restore through serve --pg-port"),
+  PG_ARCHIVE(
+      "PGDMP\\x01", "a pg_dump archive", "restore it with pg_restore through serve --pg-port"),
   PG_DUMP("--\\r?\\n-- PostgreSQL database", "a PostgreSQL dump", "run it with varve sql -f FILE"),
   MYSQL_DUMP("(/\\*M?![^\\n]*+\\n)?-- (MySQL|MariaDB) dump", "a MySQL dump", Signature.CONVERT),
   PDF("%PDF-", "a PDF document", Signature.CONVERT),
