@@ -9,6 +9,7 @@ import dev.varve.cli.input.Signature;
 import dev.varve.cli.load.InputFile;
 import dev.varve.cli.load.LoadFormat;
 import dev.varve.kv.ExportReport;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.ImportMode;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Parameters;
             + " complete it. A SQLite database, or its .dump, becomes SQL tables. A Redis or Valkey"
             + " RDB file, or a directory of them, becomes the Redis data of a store that has none.")
 final class ImportCommand implements Callable<Integer> {
+  /// A shorter file may be an export that was cut off.
+  private static final int MAGIC_BYTES = 8;
 
   private final VarveCommand root;
 
@@ -152,6 +155,13 @@ final class ImportCommand implements Callable<Integer> {
               + " seems to be a "
               + rows.text()
               + " file; load it with varve load FILE --table NAME");
+    }
+    if (signature == null && Inputs.peek(in, MAGIC_BYTES).length == MAGIC_BYTES) {
+      throw new FormatException(
+          Path.of(name),
+          name
+              + " is not a Varve export, nor another format that import reads; see varve help"
+              + " import");
     }
     return staged(access, target -> fromExport(target, in, regular, name));
   }

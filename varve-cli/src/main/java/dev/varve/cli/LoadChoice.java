@@ -38,7 +38,7 @@ final class LoadChoice {
   @Option(
       names = "--sheet",
       paramLabel = "NAME",
-      description = "The sheet of a workbook. Default: the first visible one with cells.")
+      description = "The sheet of a workbook. Default: the first visible one with a table.")
   private @Nullable String sheet;
 
   @Option(

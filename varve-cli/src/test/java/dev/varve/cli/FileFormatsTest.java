@@ -127,7 +127,7 @@ final class FileFormatsTest {
 
   private static byte[] workbook() throws IOException {
     return Packed.workbook(
-        "",
+        row(1, "Read me") + row(2, "a_x000D_b"),
         row(1, "Stock")
             + row(3, "Item", "Price", "Day", "Seen", "At", "Zip", "Sum")
             + row(
@@ -154,6 +154,8 @@ final class FileFormatsTest {
         loads.sql("SELECT * FROM t WHERE item <> 'short'; DROP TABLE t"));
     expect(0, "loaded 1 row", loads.load("xlsx", workbook(), "--sheet=s3"));
     assertEquals("{'only':true}", loads.take());
+    expect(0, "loaded 1 row", load("book.xlsx", workbook(), "--sheet=S1"));
+    assertEquals("{'read_me':'a\\rb'}", loads.take());
     expect(2, "has no sheet 'x'", load("book.xlsx", workbook(), "--sheet=x"));
     expect(2, "does not apply to a workbook", load("book.xlsx", workbook(), "--delimiter=;"));
     expect(2, "expands to more than", load("book.xlsx", workbook(), "--max-expanded-size=1KiB"));
@@ -194,6 +196,10 @@ final class FileFormatsTest {
     }
     expect(2, "OpenDocument", load("a.ods", Packed.zip("META-INF/manifest.xml", "")));
     expect(0, "loaded 1 row", load("text.csv", "PGDMP,b\n1,2\n".getBytes(UTF_8)));
+    expect(
+        3,
+        "is not a Varve export",
+        loads.run("import", Files.write(directory.resolve("x"), new byte[99]).toString()));
     expect(2, "varve load", loads.run("import", directory.resolve("text.csv").toString()));
   }
 

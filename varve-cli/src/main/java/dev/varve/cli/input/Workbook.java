@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -44,6 +45,8 @@ public final class Workbook {
 
   private static final Pattern ERROR = Pattern.compile("#(N/A|[A-Z/0_]+[!?])");
 
+  private static final Pattern ESCAPE = Pattern.compile("_x(00\\p{XDigit}{2})_");
+
   private final String name;
   private final Expansion expansion;
   private final Consumer<String> notes;
@@ -60,7 +63,7 @@ public final class Workbook {
     this.progress = progress;
   }
 
-  /// Converts the named sheet, or else the first visible one that has cells.
+  /// Converts the named sheet, or else the first visible one that holds a table.
   public void toCsv(Path file, @Nullable String wanted, Path target) throws IOException {
     checkSizes(file);
     try (ReadableWorkbook book =
@@ -68,21 +71,48 @@ public final class Workbook {
         Writer out = Files.newBufferedWriter(target)) {
       from1904 = book.isDate1904();
       List<Sheet> sheets = book.getSheets().toList();
-      for (Sheet sheet : candidates(sheets, wanted)) {
-        int width = width(sheet);
-        if (width > 0) {
-          if (wanted == null && sheets.size() > 1) {
-            notes.accept(
-                "reading the sheet '%s'; --sheet selects one of %s"
-                    .formatted(sheet.getName(), String.join(", ", names(sheets))));
-          }
-          write(sheet, width, out);
-          return;
-        }
+      Extent chosen = choose(candidates(sheets, wanted));
+      if (chosen == null) {
+        throw new UsageException(
+            (wanted == null ? name : "the sheet '" + wanted + "'") + " has no cells");
       }
-      throw new UsageException(
-          (wanted == null ? name : "the sheet '" + wanted + "'") + " has no cells");
+      if (wanted == null && sheets.size() > 1) {
+        notes.accept(
+            "reading the sheet '%s'; --sheet selects one of %s"
+                .formatted(chosen.sheet.getName(), String.join(", ", names(sheets))));
+      }
+      write(chosen.sheet, chosen.columns, out);
     }
+  }
+
+  /// The number of rows with values in a sheet, and their greatest width.
+  private static final class Extent {
+    final Sheet sheet;
+    int rows;
+    int columns;
+
+    Extent(Sheet sheet) {
+      this.sheet = sheet;
+    }
+  }
+
+  /// Prefers a table to a cover sheet with a few lines of text.
+  private @Nullable Extent choose(List<Sheet> sheets) throws IOException {
+    Extent first = null;
+    for (Sheet sheet : sheets) {
+      Extent extent = new Extent(sheet);
+      forEach(
+          sheet,
+          row -> {
+            extent.rows += usedWidth(row) > 0 ? 1 : 0;
+            extent.columns = Math.max(extent.columns, usedWidth(row));
+          });
+      if (extent.rows > 1 && extent.columns > 1) {
+        return extent;
+      }
+      first = first == null && extent.rows > 0 ? extent : first;
+    }
+    return first;
   }
 
   /// Unpacks every part, since the sizes that an archive states prove nothing.
@@ -148,7 +178,12 @@ public final class Workbook {
     } catch (VarveException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw new IOException(name + " cannot be read as an xlsx workbook: " + e.getMessage(), e);
+      throw new IOException(
+          name
+              + " cannot be read as an xlsx workbook ("
+              + e.getMessage()
+              + "); open it in a spreadsheet and save it again as xlsx or CSV",
+          e);
     }
   }
 
@@ -170,12 +205,6 @@ public final class Workbook {
         action.accept(row);
       }
     }
-  }
-
-  private int width(Sheet sheet) throws IOException {
-    int[] width = {0};
-    forEach(sheet, row -> width[0] = Math.max(width[0], usedWidth(row)));
-    return width[0];
   }
 
   private static int usedWidth(Row row) {
@@ -231,8 +260,20 @@ public final class Workbook {
               .computeIfAbsent(
                   cell.getDataFormatId(), id -> CellText.of(id, cell.getDataFormatString()))
               .text(number.doubleValue(), cell.getDataFormatString(), from1904);
-      default -> cell.getText().isEmpty() ? "" : '"' + cell.getText().replace("\"", "\"\"") + '"';
+      default ->
+          cell.getText().isEmpty()
+              ? ""
+              : '"' + unescape(cell.getText()).replace("\"", "\"\"") + '"';
     };
+  }
+
+  /// A workbook spells a control character, such as a carriage return, as `_x000D_`.
+  private static String unescape(String text) {
+    return ESCAPE
+        .matcher(text)
+        .replaceAll(
+            code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16))));
   }
 
   private String missing(Cell cell, String reason) {

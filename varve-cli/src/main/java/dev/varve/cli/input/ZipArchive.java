@@ -68,7 +68,8 @@ public final class ZipArchive implements Closeable {
   /// Returns whether the archive is an xlsx workbook.
   public boolean isWorkbook() {
     return zip.getEntry("[Content_Types].xml") != null
-        && zip.stream().anyMatch(entry -> entry.getName().matches("xl/workbook\\d*\\.xml"));
+        && zip.stream()
+            .anyMatch(entry -> entry.getName().matches("(xl[/\\\\])?workbook\\d*\\.xml"));
   }
 
   /// Returns the entries that are not directories.

@@ -175,6 +175,11 @@ public final class InputFile implements AutoCloseable {
 
   private LoadFormat formatOf(@Nullable Signature signature) throws IOException {
     LoadFormat named = choice.format() != null ? choice.format() : LoadFormat.find(name);
+    if ((named == null || named == LoadFormat.XLSX)
+        && !name.equals(STANDARD_INPUT)
+        && Inputs.peek(stream, 1).length == 0) {
+      throw new UsageException(name + " is empty");
+    }
     // A first line of text may look like a signature by chance.
     boolean isText = named != null && named.compareTo(LoadFormat.GEOJSON) <= 0;
     if (signature == null || (isText && !Signature.isBinary(stream))) {
