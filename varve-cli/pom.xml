@@ -17,6 +17,7 @@
     <varve.os>linux</varve.os>
     <varve.arch>${os.arch}</varve.arch>
     <varve.deb.skip>false</varve.deb.skip>
+    <varve.deb.compression>gzip</varve.deb.compression>
     <varve.packages>${project.build.directory}/packages</varve.packages>
     <varve.bundle>varve-${project.version}-${varve.os}-${varve.arch}</varve.bundle>
   </properties>
@@ -420,6 +421,7 @@
                 <configuration>
                   <skip>${varve.deb.skip}</skip>
                   <attach>false</attach>
+                  <compression>${varve.deb.compression}</compression>
                   <controlDir>${project.basedir}/src/dist/debian</controlDir>
                   <deb>${varve.packages}/varve_[[version]]_${varve.arch}.deb</deb>
                   <dataSet>

@@ -162,7 +162,8 @@ final class ExportTest {
     Files.write(path("bad"), bad);
     Files.write(path("cut"), Arrays.copyOf(whole, whole.length - 1));
     Files.writeString(path("text"), "ident,name\n".repeat(30));
-    for (String file : List.of("bad", "cut", "text")) {
+    says(3, "is not a Varve export", Ran.varve("import", text("text"), text("new")));
+    for (String file : List.of("bad", "cut")) {
       says(3, path(file) + " is corrupt at byte ", Ran.varve("import", text(file), text("new")));
       assertFalse(Files.exists(path("new")), file);
       says(3, "byte", Ran.varve("import", "--overwrite", text(file), text("from")));
