@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,7 +208,7 @@ final class FileFormatsTest {
   void damaged_files_cause_no_internal_error() throws IOException {
     Random random = new Random(1);
     String sheet = row(1, "a", "b") + row(2, number(1, "46053"), " t='b'><v>1</v>");
-    for (int round = 0; round < 25; round++) {
+    for (int round = 0; round < Samples.size(6, 400); round++) {
       byte[] xml = damage(sheet.getBytes(UTF_8), random);
       for (Ran ran :
           List.of(

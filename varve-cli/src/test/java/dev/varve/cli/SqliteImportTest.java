@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ final class SqliteImportTest {
   @Test
   void damaged_dumps_cause_no_internal_error() throws IOException {
     Random random = new Random(1);
-    for (int round = 0; round < 25; round++) {
+    for (int round = 0; round < Samples.size(6, 400); round++) {
       StringBuilder text = new StringBuilder(SHOP + "COMMIT;");
       text.setCharAt(random.nextInt(text.length()), "'\"[;-/*( 0".charAt(random.nextInt(10)));
       Ran ran = dump(text.toString());
