@@ -15,6 +15,7 @@ import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.McapReader;
+import dev.varve.server.sql.FileLoader.Listener;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,7 +141,11 @@ final class ImportCommand implements Callable<Integer> {
       checkNoOptions("RDB");
       return staged(access, target -> RedisImport.run(in, name, target, root.console()));
     }
-    if (isSqlite(signature) || signature == Signature.MCAP) {
+    if (isSqlite(signature)
+        || signature == Signature.MCAP
+        || (signature == Signature.ZIP
+            && regular != null
+            && hasTables(regular, InputFile.Choice.of(null)))) {
       checkNoOptions(signature == Signature.MCAP ? "MCAP" : "SQLite");
       TableLoading loading = TableLoading.withDefaults(root, access);
       return regular == null ? loading.run(name, in) : loading.run(regular);
@@ -166,17 +171,20 @@ final class ImportCommand implements Callable<Integer> {
     return staged(access, target -> fromExport(target, in, regular, name));
   }
 
-  /// Returns the format of a regular file, after decompression, or null.
-  static @Nullable Signature signatureOf(Path path) throws IOException {
+  /// Returns whether a regular file, after unpacking, names its own tables.
+  static boolean hasTables(Path path, InputFile.Choice choice) throws IOException {
     if (!Files.isRegularFile(path)) {
-      return null;
+      return false;
     }
-    try (InputStream raw = Inputs.open(path)) {
-      return Signature.of(Inputs.decompress(raw));
+    try (InputFile input = InputFile.open(path, path.toString(), choice, new Listener() {})) {
+      return input.format().hasTables();
+    } catch (UsageException _) {
+      // The caller explains what it needs instead.
+      return false;
     }
   }
 
-  static boolean isSqlite(@Nullable Signature signature) {
+  private static boolean isSqlite(@Nullable Signature signature) {
     return signature == Signature.SQLITE
         || signature == Signature.SQLITE_DUMP
         || signature == Signature.SQLITE_SCRIPT;

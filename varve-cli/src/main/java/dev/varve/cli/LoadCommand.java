@@ -88,7 +88,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private boolean hasTables() throws IOException {
-    return ImportCommand.isSqlite(ImportCommand.signatureOf(Path.of(file)));
+    return ImportCommand.hasTables(Path.of(file), options.input());
   }
 
   private int send(Store store, LoadSource source, LoadMessages messages) throws IOException {

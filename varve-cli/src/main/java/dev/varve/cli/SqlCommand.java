@@ -3,7 +3,7 @@ package dev.varve.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.cli.console.Console;
-import dev.varve.cli.input.Signature;
+import dev.varve.cli.load.InputFile;
 import dev.varve.cli.sql.ResultPrinter.Format;
 import dev.varve.cli.sql.ScriptRunner;
 import dev.varve.cli.sql.SqlPrompt;
@@ -11,6 +11,7 @@ import dev.varve.cli.sql.SqlTarget;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.type.SqlState;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -74,14 +75,8 @@ final class SqlCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Console console = root.console();
     Format format = format(console);
-    if (file != null
-        && statements == null
-        && parquet == null
-        && ImportCommand.signatureOf(Path.of(file)) == Signature.SQLITE_DUMP) {
-      console.note(file + " is a SQLite dump, so its tables are imported");
-      return TableLoading.withDefaults(root, root.access()).run(Path.of(file));
-    }
-    try (InputStream script = script(console)) {
+    try (InputStream raw = script(console)) {
+      InputStream script = raw == null ? null : new BufferedInputStream(raw);
       if (parquet != null) {
         return ParquetOutput.query(
             root,
@@ -89,6 +84,11 @@ final class SqlCommand implements Callable<Integer> {
                 ? null
                 : new BufferedReader(new InputStreamReader(script, UTF_8.newDecoder())),
             parquet);
+      }
+      if (script != null && statements == null && startsSqliteDump(script)) {
+        String name = file == null || file.equals("-") ? InputFile.STANDARD_INPUT : file;
+        console.note(name + " is a SQLite dump, so its tables are imported");
+        return TableLoading.withDefaults(root, root.access()).run(name, script);
       }
       if (root.server().isGiven()) {
         return run(new SqlTarget.Remote(root.server().sql(console)), script, format);
@@ -98,6 +98,18 @@ final class SqlCommand implements Callable<Integer> {
         return run(new SqlTarget.Local(database, database.session()), script, format);
       }
     }
+  }
+
+  /// Reads no further than the first byte that differs, so that a pipe's statements run at once.
+  private static boolean startsSqliteDump(InputStream script) throws IOException {
+    byte[] start = "PRAGMA foreign_keys=OFF;".getBytes(UTF_8);
+    script.mark(start.length);
+    int matched = 0;
+    while (matched < start.length && script.read() == start[matched]) {
+      matched++;
+    }
+    script.reset();
+    return matched == start.length;
   }
 
   private int run(SqlTarget session, @Nullable InputStream script, Format format)

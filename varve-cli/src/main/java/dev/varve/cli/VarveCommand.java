@@ -30,6 +30,13 @@ final class VarveCommand implements Runnable {
   private static final Set<String> LOCAL_ONLY =
       Set.of("checkpoint", "drop", "compact", "options", "switch", "prepared");
 
+  /// Commands that work with `--server`, at least in some forms.
+  private static final Set<String> REMOTE =
+      Set.of(
+          ("get put delete scan count dump keyspaces stats doctor verify backup changes sql shell"
+                  + " rotate-key load import export snapshots consumers")
+              .split(" ", -1));
+
   /// Commands on local files, which would otherwise ignore `--server`.
   private static final Set<String> FILES_ONLY = Set.of("backups", "prune", "keygen");
 
@@ -113,7 +120,7 @@ final class VarveCommand implements Runnable {
 
   /// Returns advice for a command that found its store locked.
   String lockedHint() {
-    return LOCAL_ONLY.contains(commandName())
+    return !REMOTE.contains(commandName())
         ? ". If a server has it, stop that: " + commandName() + " does not work with --server"
         : ". If a server has it, use --server HOST:PORT instead of the directory";
   }

@@ -75,7 +75,10 @@ final class SqliteImportTest {
   void a_dump_given_to_sql_becomes_tables_with_their_keys() throws IOException {
     Path file = Files.writeString(directory.resolve("shop.sql"), START + SHOP + "COMMIT;\n");
     checkShop(loads.run("sql", "-f", file.toString()));
-    expect(2, "exists already", loads.run("import", file.toString()));
+    expect(2, "exists already", loads.run(Files.readAllBytes(file), "sql"));
+    Path zip =
+        Files.write(directory.resolve("a.zip"), Packed.zip("a.sql", Files.readAllBytes(file)));
+    expect(2, "exists already", loads.run("import", zip.toString()));
   }
 
   @Test

@@ -35,7 +35,7 @@ public final class Pager extends OutputStream {
   /// The size of a terminal.
   public record Screen(int rows, int columns) {}
 
-  /// Prepares to run a shell command from [#command].
+  /// Prepares to run a shell command from [#command(Map)].
   public Pager(Console console, String command, Screen screen) {
     this.console = console;
     this.command = command;

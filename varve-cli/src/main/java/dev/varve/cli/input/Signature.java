@@ -14,10 +14,7 @@ public enum Signature {
   ZIP("PK(\\x03\\x04|\\x05\\x06|\\x07\\x08)", "a zip archive or an xlsx workbook", Signature.LOAD),
   PARQUET("PAR[1E][\\x00-\\x1f]", "a Parquet file", Signature.LOAD),
   SQLITE("SQLite format 3\\x00", "a SQLite database", Signature.IMPORT),
-  SQLITE_DUMP(
-      Signature.SQL_START + "PRAGMA foreign_keys=OFF;\\s*+BEGIN TRANSACTION;",
-      "a SQLite dump",
-      Signature.IMPORT),
+  SQLITE_DUMP(Signature.SQL_START + "PRAGMA foreign_keys=OFF;", "a SQLite dump", Signature.IMPORT),
   /// As Python and database browsers write it. Other SQL scripts may start like this too.
   SQLITE_SCRIPT(
       Signature.SQL_START + "BEGIN TRANSACTION;\\s*+(CREATE|DROP) TABLE",

@@ -214,7 +214,7 @@ public final class InputFile implements AutoCloseable {
     return Files.createTempFile(scratch.path(), "part", "");
   }
 
-  /// Returns the content as a file, for random access. It may consume [#stream].
+  /// Returns the content as a file, for random access. It may consume [#stream()].
   public Path path() throws IOException {
     if (content == null) {
       Path copy = newFile();
@@ -264,7 +264,7 @@ public final class InputFile implements AutoCloseable {
     return (isEntry ? " " + name : "") + (choice.sheet() == null ? "" : " " + choice.sheet());
   }
 
-  /// Returns how many of the [#size] bytes were read.
+  /// Returns how many of the [#size()] bytes were read.
   public long bytesRead() {
     return counting.count();
   }

@@ -56,7 +56,8 @@ record ClientCopy(String sql, boolean isFrom, String file) {
     display.startClock();
     String word = file.toLowerCase(Locale.ROOT);
     if (word.matches("program|p?stdin")) {
-      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "give a file instead of " + file);
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED, "give a file, or use COPY ... FROM stdin in a script");
     }
     long rows;
     if (isFrom) {
