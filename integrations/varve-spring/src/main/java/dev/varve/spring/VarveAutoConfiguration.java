@@ -39,14 +39,18 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /// Opens a store and provides the beans that use it. Each yields to one that the application
 /// defines.
 @AutoConfiguration(
     before = DataSourceAutoConfiguration.class,
-    beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
+    beforeName = VarveAutoConfiguration.BOOT_CACHES)
 @EnableConfigurationProperties(VarveProperties.class)
 public final class VarveAutoConfiguration {
+  static final String BOOT_CACHES =
+      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration";
+
   @Bean
   static EmbeddedDefaults varveDefaults(ConfigurableEnvironment environment) {
     return new EmbeddedDefaults(environment);
@@ -123,8 +127,8 @@ public final class VarveAutoConfiguration {
     }
   }
 
-  /// An application that only replaces its embedded database keeps its caches, whose values need
-  /// not be serializable.
+  /// An application that only replaces its embedded database keeps Spring Boot's caches, whose
+  /// values need not be serializable.
   static final class NoOtherCache implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -133,7 +137,8 @@ public final class VarveAutoConfiguration {
           Binder.get(context.getEnvironment()).bind("varve", VarveProperties.class).isBound()
               || !EmbeddedDefaults.isDefinedBy(
                   beans, "varveStore", VarveAutoConfiguration.class.getName());
-      return configured && !context.getEnvironment().containsProperty("spring.cache.type");
+      return (configured || !ClassUtils.isPresent(BOOT_CACHES, context.getClassLoader()))
+          && !context.getEnvironment().containsProperty("spring.cache.type");
     }
   }
 

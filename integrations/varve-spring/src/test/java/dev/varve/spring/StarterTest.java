@@ -52,6 +52,9 @@ class StarterTest {
   private final ApplicationContextRunner memory = plain.withPropertyValues("varve.in-memory=true");
 
   @EnableCaching
+  static class Caching {}
+
+  @EnableCaching
   static class Squares {
     static final AtomicInteger CALLS = new AtomicInteger();
 
@@ -148,6 +151,15 @@ class StarterTest {
               assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
               assertThat(product(context)).isEqualTo("PostgreSQL");
             });
+  }
+
+  @Test
+  void the_starter_supplies_caches_if_spring_boot_cannot() {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(VarveAutoConfiguration.class))
+        .withClassLoader(new FilteredClassLoader(CacheAutoConfiguration.class))
+        .withUserConfiguration(Caching.class)
+        .run(context -> assertThat(context).hasSingleBean(VarveCacheManager.class));
   }
 
   @Test
