@@ -108,6 +108,9 @@ public sealed interface CatalogCommand {
   /// A statement that cannot change any result.
   record Ignored(String tag, Name name, String reason) implements CatalogCommand {}
 
+  /// `CREATE CAST` or `DROP CAST`.
+  record Cast(String tag, Name name, TypeName source, TypeName target) implements CatalogCommand {}
+
   /// A statement about roles or privileges.
   record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}
 
