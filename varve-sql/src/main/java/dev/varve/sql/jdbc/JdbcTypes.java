@@ -1,6 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.type.DataType;
+import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TimeArithmetic;
 import dev.varve.sql.type.TimeTzType;
@@ -17,7 +18,7 @@ final class JdbcTypes {
   }
 
   static int code(SqlType type) {
-    return of(type).code();
+    return type.isSame(RoutineType.REFCURSOR) ? Types.REF_CURSOR : of(type).code();
   }
 
   static Class<?> javaClass(SqlType type) {

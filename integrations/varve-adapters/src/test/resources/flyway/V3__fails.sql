@@ -1,0 +1,2 @@
+CREATE TABLE undone (n int);
+INSERT INTO lake (name) VALUES (NULL);
