@@ -50,6 +50,11 @@ public final class Schema {
     return new Schema(catalog, SearchPath.STORED_TEXT.in(path.database()));
   }
 
+  /// Returns whether this is the view of [#forStoredText].
+  public boolean isForStoredText() {
+    return path.temporary() == SearchPath.ANY_SESSION;
+  }
+
   /// Returns the entry of the session's database.
   public Entry database() {
     return DatabaseSettings.entry(catalog, path.database());

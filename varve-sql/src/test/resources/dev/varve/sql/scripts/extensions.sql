@@ -71,3 +71,15 @@ SELECT typname, typnamespace::regnamespace, format_type(oid, NULL), typcategory 
 SELECT e.extname FROM pg_depend d JOIN pg_extension e ON e.oid = d.refobjid WHERE d.deptype = 'e' AND d.objid = 'addons.citext'::regtype => citext
 SET search_path = addons => ok
 SELECT format_type(to_regtype('citext'), NULL) => citext
+CREATE EXTENSION "uuid-ossp" SCHEMA addons => ok
+RESET search_path => ok
+CREATE TABLE keyed (id uuid DEFAULT addons.uuid_generate_v4(), hash bytea DEFAULT public.digest('a', 'md5')) => ok
+INSERT INTO keyed DEFAULT VALUES RETURNING id IS NULL, hash => f|\x0cc175b9c0f1b6a831c399e269772661
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'keyed'::regclass ORDER BY adnum => addons.uuid_generate_v4(); digest('a'::text, 'md5'::text)
+SELECT addons.lower('A') => error 42883
+CREATE TABLE named (n text CHECK (n::addons.citext <> 'root'::addons.citext OR n IS NULL) DEFAULT addons.uuid_nil()) => ok
+CREATE VIEW made AS SELECT addons.uuid_nil(), 'A'::addons.citext AS c => ok
+ALTER SCHEMA addons RENAME TO moved => ok
+INSERT INTO named DEFAULT VALUES RETURNING * => 00000000-0000-0000-0000-000000000000
+SELECT * FROM made => 00000000-0000-0000-0000-000000000000|A
+SELECT addons.uuid_nil() => error 3F000

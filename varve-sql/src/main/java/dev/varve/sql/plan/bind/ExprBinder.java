@@ -1,5 +1,8 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
@@ -351,7 +354,11 @@ final class ExprBinder {
         call.schema() == null
             || call.schema().equals("pg_catalog")
             || call.schema().equals("public")
+            || binder.resolver.isHome(call.schema(), ExtensionKind.owning(call.name()))
             || (call.schema().equals("information_schema") && call.name().startsWith("_pg_"));
+    if (!bare) {
+      var _ = binder.schema().namespace(requireNonNull(call.schema()), call.position());
+    }
     return call(
         bare ? call : call.named(new Name(call.qualifiedName().qualified(), call.position())));
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
@@ -22,6 +23,7 @@ import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectId;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Types;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -123,7 +125,28 @@ final class Resolver {
     if (entry != null) {
       note(written, Form.TYPE, entry, List.of());
     }
-    return UserTypes.resolve(binder.schema(), name, entry);
+    SqlType builtIn = entry == null && name.schema() != null ? Types.find(name.name()) : null;
+    return UserTypes.resolve(
+        binder.schema(),
+        builtIn != null && isHome(name.schema(), ExtensionKind.of(builtIn))
+            ? new TypeName(
+                null,
+                name.name(),
+                name.arguments(),
+                name.array(),
+                name.position(),
+                name.collation())
+            : name,
+        entry);
+  }
+
+  /// Returns whether a schema can qualify an extension's objects. Stored text keeps the schema that
+  /// it was written with, wherever the extension has moved since.
+  boolean isHome(@Nullable String schema, @Nullable ExtensionKind extension) {
+    return extension != null
+        && (pinned != null
+            || binder.schema().isForStoredText()
+            || extension.home(binder.schema()).name().equals(schema));
   }
 
   Collation collation(Name name) {
