@@ -57,6 +57,7 @@ final class Builtins {
     MoneyFunctions.addTo(this);
     TextSearchFunctions.addTo(this);
     TsValueFunctions.addTo(this);
+    TsQueryingFunctions.addTo(this);
     TrigramFunctions.addTo(this);
 
     RangeFunctions.addTo(this);

@@ -16,10 +16,12 @@ import dev.varve.sql.type.IntervalStyle;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.type.Zone;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the running statement that a function may use.
@@ -118,6 +120,11 @@ public interface FunctionContext extends TypeContext {
   /// Returns the number of triggers that are running.
   default int triggerDepth() {
     return 0;
+  }
+
+  /// Runs a query that only reads and has columns of these types, and passes each row on.
+  default void query(String sql, List<SqlType> columns, Consumer<@Nullable Object[]> rows) {
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a query cannot run here");
   }
 
   /// Sends a notice or a warning to the client.

@@ -37,6 +37,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -270,6 +271,15 @@ public final class RoutineRunner implements Routines {
       bytes -= oldest.next().body.bytes();
       oldest.remove();
     }
+  }
+
+  @Override
+  public void query(
+      StatementContext caller,
+      String sql,
+      List<SqlType> columns,
+      Consumer<@Nullable Object[]> rows) {
+    var _ = activate(caller, false, false, on -> new TextQuery(sql, columns).run(on, rows));
   }
 
   /// Runs a client's `DO`. With `ownsTransaction` the block may commit, and closes the context.

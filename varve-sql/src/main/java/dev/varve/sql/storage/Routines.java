@@ -4,7 +4,9 @@ import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.syntax.RoutineCommand;
+import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the routines that users have defined, for one session.
@@ -25,6 +27,13 @@ public interface Routines {
   /// Calls a function with a value for each input. The result of one that returns a set is an
   /// [Iterator].
   @Nullable Object call(StatementContext caller, int id, Arguments arguments);
+
+  /// Runs a query for a built-in function. It may only read, and must have these columns.
+  void query(
+      StatementContext caller,
+      String sql,
+      List<SqlType> columns,
+      Consumer<@Nullable Object[]> rows);
 
   /// Throws if the caller may not execute a routine.
   void authorize(StatementContext caller, int id);

@@ -28,6 +28,7 @@ import dev.varve.sql.type.DomainType;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The data that one statement sees: a snapshot and the transaction's earlier statements. A
@@ -134,6 +136,11 @@ public final class StatementContext extends CallingContext implements AutoClosea
   @Override
   public Settings settings() {
     return transaction.interrupts.settings();
+  }
+
+  @Override
+  public void query(String sql, List<SqlType> columns, Consumer<@Nullable Object[]> rows) {
+    routines().query(this, sql, columns, rows);
   }
 
   @Override

@@ -88,3 +88,11 @@ SELECT ts_rewrite('ice <-> core & silt', 'ice'::tsquery, ''), ts_rewrite('!ice',
 SELECT count(*), min(cfgname) FROM pg_ts_config c JOIN pg_ts_parser p ON p.oid = cfgparser => 30|arabic
 SELECT dictname, tmplname, dictinitoption FROM pg_ts_dict JOIN pg_ts_template t ON t.oid = dicttemplate WHERE dictname ~ '^(si|e)' ORDER BY 1 => english_stem|snowball|language = 'english', stopwords = 'english'; estonian_stem|snowball|language = 'estonian'; simple|simple|NULL
 SELECT mapdict::regdictionary, count(*) FROM pg_ts_config_map WHERE mapcfg = 'russian'::regconfig GROUP BY 1 ORDER BY 1 => simple|13; english_stem|3; russian_stem|3
+
+## Functions that run a query
+CREATE TABLE doc AS SELECT v::tsvector FROM (VALUES ('ice:1A,2 core:3'), ('ice silt:4B'), (NULL)) t (v) => ok 3
+SELECT * FROM ts_stat('SELECT v FROM doc') ORDER BY word => core|1|1; ice|2|3; silt|1|1
+SELECT * FROM ts_stat('SELECT v FROM doc', 'ab') ORDER BY word => ice|1|1; silt|1|1
+SELECT * FROM ts_stat('SELECT 1') => error 22023
+SELECT * FROM ts_stat('DELETE FROM doc RETURNING v') => error 0A000
+SELECT ts_rewrite('ice & core', $$VALUES ('ice'::tsquery, 'snow | firn'::tsquery), ('firn', 'frost')$$) => 'core' & ( 'snow' | 'frost' )
