@@ -65,7 +65,7 @@ final class ManualTest {
   @Test
   void pages_in_the_archive_link_only_to_files_in_the_archive() throws IOException {
     // The descriptor's last list of includes is relative to the repository's root.
-    String descriptor = Files.readString(ROOT.resolve("varve-cli/src/dist/assembly.xml"));
+    String descriptor = Files.readString(ROOT.resolve("varve-cli/src/dist/contents.xml"));
     List<Path> included =
         Pattern.compile("<include>(.*?)(/\\*\\*)?</include>")
             .matcher(descriptor.substring(descriptor.lastIndexOf("<includes>")))
