@@ -18,10 +18,12 @@ import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlType;
@@ -48,6 +50,9 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     Name name = Name.parse(text);
     if (kind.equals(REGCLASS)) {
       return relation(name);
+    }
+    if (kind.equals(ObjectIdType.REGCOLLATION)) {
+      return UserCollation.oid(UserCollation.resolve(schema, name));
     }
     if (kind.equals(REGNAMESPACE)) {
       return Oids.of(schema.namespace(name.qualified(), -1).id());
@@ -97,6 +102,9 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     if (kind.equals(REGCLASS)) {
       return relationName(oid);
     }
+    if (kind.equals(ObjectIdType.REGCOLLATION)) {
+      return collationName(oid);
+    }
     if (kind.equals(REGTYPE)) {
       return typeName(oid, -2);
     }
@@ -120,6 +128,19 @@ public record CatalogNames(Schema schema, Caller caller) implements ObjectNames 
     }
     SqlType type = schema.findType(oid);
     return type == null ? null : UserTypes.declaration(schema, type);
+  }
+
+  private @Nullable String collationName(long oid) {
+    Stream<Collation> defined =
+        Oids.owners(schema, oid).stream()
+            .map(Entry::definition)
+            .filter(UserCollation.class::isInstance)
+            .map(each -> ((UserCollation) each).collation());
+    return Stream.concat(defined, Collation.builtIn().stream())
+        .filter(each -> UserCollation.oid(each) == oid)
+        .map(each -> UserCollation.displayName(schema, each))
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String schemaName(long oid) {

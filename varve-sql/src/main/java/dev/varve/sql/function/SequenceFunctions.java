@@ -3,7 +3,9 @@ package dev.varve.sql.function;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VOLATILE;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.CounterSequence;
+import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Oids;
@@ -172,18 +174,21 @@ final class SequenceFunctions {
 
   private static @Nullable Object serialSequence(Arguments a) {
     Schema schema = a.context().schema();
-    Table table = schema.table(Name.parse(a.text(0)));
-    int position = table.columnIndex(a.text(1));
+    Definition relation = schema.relation(Name.parse(a.text(0))).definition();
+    int position = relation.columns().stream().map(Column::name).toList().indexOf(a.text(1));
     if (position < 0) {
       throw new SqlException(
           SqlState.UNDEFINED_COLUMN,
           "column "
               + Names.quote(a.text(1))
               + " of relation "
-              + Names.quote(table.name())
+              + Names.quote(relation.name())
               + " does not exist");
     }
-    Sequence sequence = Sequence.ownedBy(schema, table, table.columns().get(position));
+    Sequence sequence =
+        relation instanceof Table table
+            ? Sequence.ownedBy(schema, table, table.columns().get(position))
+            : null;
     return sequence == null ? null : schema.qualifiedName(schema.entry(sequence.id()));
   }
 }

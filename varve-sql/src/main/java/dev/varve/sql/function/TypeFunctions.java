@@ -37,6 +37,7 @@ final class TypeFunctions {
     for (ObjectIdType kind :
         List.of(
             ObjectIdType.REGCLASS,
+            ObjectIdType.REGCOLLATION,
             ObjectIdType.REGNAMESPACE,
             ObjectIdType.REGOPER,
             ObjectIdType.REGOPERATOR,

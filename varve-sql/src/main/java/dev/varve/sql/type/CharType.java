@@ -3,6 +3,7 @@ package dev.varve.sql.type;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.storage.Identity;
 import dev.varve.sql.type.SqlType.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,6 @@ public final class CharType extends DataType {
     if (other.definition() instanceof NameType) {
       return SqlType.TEXT;
     }
-    return other.kind() == Kind.TEXT && other.precision() > 0 ? CHAR : null;
+    return other.kind() == Kind.TEXT && TextType.isVarchar(other) ? CHAR : null;
   }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Values have the class [ObjectId], and convert implicitly to integers.
 public final class ObjectIdType extends DataType {
   public static final ObjectIdType REGCLASS = new ObjectIdType("regclass", 2205, 2210);
+  public static final ObjectIdType REGCOLLATION = new ObjectIdType("regcollation", 4191, 4192);
   public static final ObjectIdType REGNAMESPACE = new ObjectIdType("regnamespace", 4089, 4090);
   public static final ObjectIdType REGPROC = new ObjectIdType("regproc", 24, 1008);
   public static final ObjectIdType REGPROCEDURE = new ObjectIdType("regprocedure", 2202, 2207);

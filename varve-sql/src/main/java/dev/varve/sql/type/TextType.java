@@ -2,6 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.storage.Identity;
 import dev.varve.sql.type.SqlType.Kind;
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class TextType extends DataType {
     super(kind, identity, names);
   }
 
-  private static boolean isVarchar(SqlType type) {
+  static boolean isVarchar(SqlType type) {
     return type.precision() > 0 || type.scale() > 0;
   }
 

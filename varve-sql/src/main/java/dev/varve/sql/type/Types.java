@@ -35,6 +35,7 @@ public final class Types {
           NumberListType.INT2VECTOR,
           NumberListType.OIDVECTOR,
           ObjectIdType.REGCLASS.type(),
+          ObjectIdType.REGCOLLATION.type(),
           ObjectIdType.REGNAMESPACE.type(),
           ObjectIdType.REGOPER.type(),
           ObjectIdType.REGOPERATOR.type(),

@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.SystemTable;
+import dev.varve.sql.catalog.View;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.plan.bind.Binder;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,6 +173,27 @@ class SystemTablesTest {
             column.tableOid() + " " + column.columnNumber() + " " + column.baseName());
         assertEquals(0, result.columns().getLast().tableOid());
       }
+    }
+  }
+
+  @Test
+  void a_view_of_a_system_table_that_had_fewer_columns_keeps_its_own() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      run(session, "CREATE VIEW v AS SELECT * FROM pg_class");
+      View view = session.schema().findView("v");
+      List<Column> released =
+          view.columns().stream().filter(c -> c.name().matches("oid|relkind")).toList();
+      Binder binder =
+          new Binder(
+              session.schema().with(view.withColumns(released)), new FunctionRegistry(), List.of());
+      assertEquals(
+          "relkind",
+          binder
+              .bind(Parser.parse("SELECT relkind FROM v").statement())
+              .columns()
+              .getFirst()
+              .baseName());
     }
   }
 

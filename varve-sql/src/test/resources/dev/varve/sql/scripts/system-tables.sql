@@ -111,6 +111,7 @@ SELECT m[1]::oid::regclass, m[2] FROM pg_rewrite, regexp_matches(ev_action::text
 SELECT replace(pg_get_ruledef(oid), E'\n', ' ') FROM pg_rewrite WHERE ev_class = 'v'::regclass => CREATE RULE "_RETURN" AS     ON SELECT TO public.v DO INSTEAD  SELECT c,     (a + 1) AS d    FROM t;
 SELECT typname, typinput, typsend FROM pg_type WHERE typname IN ('short', 'void') ORDER BY 1 => short|domain_in|varcharsend; void|void_in|void_send
 SELECT default_version FROM pg_available_extensions() WHERE name = 'plpgsql' => 1.0
+SELECT pg_get_serial_sequence('v', 'c'), '"POSIX"'::regcollation::oid, 950::regcollation, to_regcollation('nothing'), 'a'::char(3) = s FROM (VALUES ('a '::varchar)) x(s)
 
 ## A foreign key keeps the declared order of its columns
 CREATE TABLE p (a int, b text, c int, UNIQUE (a, b, c)) => ok

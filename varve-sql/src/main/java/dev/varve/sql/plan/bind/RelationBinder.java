@@ -134,7 +134,7 @@ record RelationBinder(Binder binder) {
             SqlState.UNDEFINED_COLUMN,
             "a column of view " + Names.quote(view.name()) + " no longer exists");
       }
-      rows = withTypesOf(view, rows);
+      rows = withTypesOf(view, byName(rows, names));
       Rel plan = guarded(entry, view, enclosing, rows.plan());
       binder.expanded.add(Map.entry(view.id(), plan));
       return new Relation(plan, rows.columns().subList(0, names.size()), names);
@@ -144,6 +144,20 @@ record RelationBinder(Binder binder) {
     } finally {
       binder.view = enclosing;
     }
+  }
+
+  /// Finds a view's columns by name if its `*` stands for those of a system table that has gained
+  /// others since.
+  private static Relation byName(Relation rows, List<String> names) {
+    if (rows.names().size() == names.size()
+        || rows.names().subList(0, names.size()).equals(names)
+        || !rows.names().containsAll(names)) {
+      return rows;
+    }
+    return new Relation(
+        rows.plan(),
+        names.stream().map(name -> rows.columns().get(rows.names().indexOf(name))).toList(),
+        names);
   }
 
   /// Keeps the column types of a view that an earlier release created, in which some expressions
