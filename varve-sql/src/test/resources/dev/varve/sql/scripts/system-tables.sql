@@ -79,6 +79,8 @@ INSERT INTO k VALUES (4000000000, '1 2', 'a', '{b}', '7') => ok 1
 SELECT * FROM k WHERE o = 4000000000 AND a = 'a'::text => 4000000000|1 2|a|{b}|7
 SELECT *, a || 'x', a::text, 'y'::varchar FROM k => @types o oid, v int2vector, a varchar, b _varchar, x xid, ?column? text, a text, varchar varchar
 SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'k'::regclass AND attnum > 0 ORDER BY attnum => oid; int2vector; character varying; character varying[]; xid
+UPDATE k SET a = 'a ' => ok 1
+SELECT a = 'a'::char(3), a::text = 'a'::char(3) FROM k => t|f
 
 ## Functions on objects
 CREATE SCHEMA hidden => ok
@@ -111,7 +113,7 @@ SELECT m[1]::oid::regclass, m[2] FROM pg_rewrite, regexp_matches(ev_action::text
 SELECT replace(pg_get_ruledef(oid), E'\n', ' ') FROM pg_rewrite WHERE ev_class = 'v'::regclass => CREATE RULE "_RETURN" AS     ON SELECT TO public.v DO INSTEAD  SELECT c,     (a + 1) AS d    FROM t;
 SELECT typname, typinput, typsend FROM pg_type WHERE typname IN ('short', 'void') ORDER BY 1 => short|domain_in|varcharsend; void|void_in|void_send
 SELECT default_version FROM pg_available_extensions() WHERE name = 'plpgsql' => 1.0
-SELECT pg_get_serial_sequence('v', 'c'), '"POSIX"'::regcollation::oid, 950::regcollation, to_regcollation('nothing'), 'a'::char(3) = s FROM (VALUES ('a '::varchar)) x(s)
+SELECT pg_get_serial_sequence('v', 'c'), '"POSIX"'::regcollation::oid, 950::regcollation, to_regcollation('nothing') => NULL|951|"C"|NULL
 
 ## A foreign key keeps the declared order of its columns
 CREATE TABLE p (a int, b text, c int, UNIQUE (a, b, c)) => ok

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
@@ -179,7 +180,11 @@ final class Coercion {
     }
     List<Scalar> result = new ArrayList<>(values);
     // Beside `char(n)`, the cast decides whether trailing spaces count.
-    if (values.stream().noneMatch(value -> value.type().isSame(CharType.CHAR))) {
+    Scalar padded = null;
+    for (Scalar value : values) {
+      padded = value.type().isSame(CharType.CHAR) ? value : padded;
+    }
+    if (padded == null) {
       result.replaceAll(TextOperands::unlabelled);
     }
     for (Scalar value : values) {
@@ -188,7 +193,8 @@ final class Coercion {
         break;
       }
     }
-    SqlType type = common(result, what);
+    // `char(n)` wins over `varchar` on either side.
+    SqlType type = common(padded == null ? result : Rels.concat(List.of(padded), result), what);
     boolean mixes =
         type.isNumeric() || (type.isDateTime() && type.kind() != SqlType.Kind.TIMESTAMPTZ);
     result.replaceAll(
