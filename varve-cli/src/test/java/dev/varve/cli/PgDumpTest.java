@@ -31,10 +31,10 @@ final class PgDumpTest {
   private static final String PROBE =
       """
       SHOW CREATE TABLE readings;
-      SELECT * FROM "Lab".owners, totals, newest, found;
+      SELECT * FROM "Lab".owners, totals, newest, found, calls;
       BEGIN;
       INSERT INTO counted (note) VALUES ('next') RETURNING id;
-      INSERT INTO "Lab".sample DEFAULT VALUES RETURNING id, ticket, kind;
+      INSERT INTO "Lab".sample DEFAULT VALUES RETURNING id, ticket, kind, took;
       ROLLBACK;
       """;
 

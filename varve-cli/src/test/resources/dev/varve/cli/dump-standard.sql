@@ -47,12 +47,22 @@ INSERT INTO nothing DEFAULT VALUES;
 ALTER TABLE "Lab".sample ADD CONSTRAINT large CHECK (ratio > 0) NOT VALID;
 CREATE UNIQUE INDEX by_role ON "user" (lower(role), id DESC NULLS LAST) INCLUDE (mood) WHERE role <> 'guest';
 CREATE INDEX ON "user" USING gin (doc jsonb_path_ops);
+CREATE INDEX ON "user" USING gin (bio gin_trgm_ops);
+CREATE INDEX ON "user" USING gin (words);
 CREATE INDEX ON "user" USING hash (token);
 CREATE INDEX ON "user" USING hnsw (embedding vector_cosine_ops) WITH (m = 8);
 CREATE VIEW admins WITH (security_barrier) AS SELECT * FROM "user" WHERE role = 'admin' WITH CHECK OPTION;
 CREATE VIEW "Lab".owners (who, samples) AS
   SELECT email, count(*) FROM "user" u JOIN "Lab".sample s ON s.owner = u.id
   WHERE email = 'a@B.c' AND embedding <-> '[1,1]' < 2 GROUP BY u.id;
+CREATE FUNCTION "Lab".twice(n numeric) RETURNS numeric IMMUTABLE RETURN n * 2;
+CREATE FUNCTION ids(least_id int DEFAULT 0) RETURNS TABLE (id int) LANGUAGE sql
+BEGIN ATOMIC SELECT id FROM "user" WHERE id > least_id; END;
+CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.took := '1 hour'; RETURN NEW; END $$;
+CREATE TRIGGER stamp BEFORE INSERT ON "Lab".sample FOR EACH ROW WHEN (NEW.kind <> 'B') EXECUTE FUNCTION stamp();
+CREATE AGGREGATE joined(text) (SFUNC = array_append, STYPE = text[]);
+CREATE INDEX ON "Lab".sample ("Lab".twice(ticket));
+CREATE VIEW calls AS SELECT joined("Lab".twice(id)::text) FROM ids();
 CREATE MATERIALIZED VIEW totals AS SELECT sum(samples) AS n FROM "Lab".owners;
 CREATE UNIQUE INDEX ON totals (n);
 CREATE MATERIALIZED VIEW later AS SELECT 1 AS one WITH NO DATA;

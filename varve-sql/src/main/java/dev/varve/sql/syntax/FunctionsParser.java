@@ -70,7 +70,6 @@ record FunctionsParser(Tokens in, QueryParser queries) {
     if (!isNext(in)) {
       throw in.expected("a function call");
     }
-    in.accept("public", ".");
     return queries.exprs.operand();
   }
 

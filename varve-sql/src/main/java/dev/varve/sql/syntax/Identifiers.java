@@ -56,7 +56,7 @@ public final class Identifiers {
   /// Returns whether an expression is one name with a list in parentheses.
   public static boolean isCall(String expression) {
     Tokens in = new Tokens(expression, 0, _ -> {});
-    if (!in.atName() || !in.peek(1).is("(")) {
+    if (!in.atName() || !in.peek(in.peek(1).is(".") ? 3 : 1).is("(")) {
       return false;
     }
     IndexParser.skipCall(in);

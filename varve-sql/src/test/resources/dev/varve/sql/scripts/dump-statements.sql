@@ -36,3 +36,8 @@ SELECT 1 = ANY (ARRAY[2, NULL]), 1 <> ALL (ARRAY[2, 3]), NULL::int = ANY (ARRAY[
 CREATE TABLE u (name varchar(9) COLLATE "und-x-icu") => ok
 INSERT INTO u VALUES ('a') => ok 1
 SELECT (name)::text < 'B'::text FROM u => t
+## functions in FROM under an empty search path
+CREATE FUNCTION two() RETURNS TABLE (n int) LANGUAGE sql AS 'VALUES (1), (2)' => ok
+SET search_path = '' => ok
+CREATE VIEW public.v AS SELECT n FROM public.two() t(n) => ok
+SELECT sum(n) FROM public.v => 3

@@ -1,7 +1,9 @@
 package dev.varve.sql.plan.deparse;
 
 import dev.varve.sql.catalog.ExtensionKind;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.StoredQuery;
+import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.deparse.Term.Form;
@@ -163,7 +165,13 @@ record CallWriter(ExprWriter exprs) {
 
   /// Converts arguments to their parameters, except for those that take any value as it is.
   List<Term> arguments(List<Term> arguments, BoundFunction function) {
-    List<SqlType> declared = function.overload().parameters();
+    List<SqlType> declared =
+        function.routine() != 0
+                && types().schema().entry(function.routine()).definition()
+                    instanceof Routine routine
+            ? routine.inputs().stream().map(Routine.Parameter::type).toList()
+            : function.overload().parameters();
+    boolean aggregate = function.overload().body() instanceof AggregateFunction;
     List<Term> converted = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
       Term argument = arguments.get(i);
@@ -172,7 +180,7 @@ record CallWriter(ExprWriter exprs) {
       boolean any = parameter.kind() == SqlType.Kind.NULL;
       boolean shared = function.overload().result().kind() == SqlType.Kind.NULL;
       converted.add(
-          any && !shared
+          (any && !shared) || (aggregate && argument.type().isFloat())
               ? argument
               : any || parameter.definition() instanceof PseudoType
                   ? types().adopt(argument, like(arguments, resolved))
