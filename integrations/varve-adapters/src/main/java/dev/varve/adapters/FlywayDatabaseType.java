@@ -15,7 +15,7 @@ import org.flywaydb.core.internal.parser.ParsingContext;
 /// Lets Flyway treat the embedded driver as PostgreSQL.
 ///
 /// Flyway loads every plugin whatever database it migrates, so this class must load without
-/// `flyway-database-postgresql`. Only [FlywayDatabase] refers to that module.
+/// `flyway-database-postgresql`. Only `FlywayDatabase` refers to that module.
 public final class FlywayDatabaseType extends BaseDatabaseType {
   /// Creates the service.
   public FlywayDatabaseType() {}

@@ -417,7 +417,9 @@ final class Backend {
     List<@Nullable PgType> given = PreparedQuery.readTypes(in);
     holdText();
     Command command =
-        Splitter.isSingle(text) || new Splitter(text).hasNext() ? client.prepare(text) : null;
+        Splitter.isSingle(text) || new Splitter(text).hasNext()
+            ? client.prepare(PreparedQuery.withoutOutputs(text, given))
+            : null;
     requireUsable(command);
     PreparedQuery query = PreparedQuery.describe(client, text, command, given);
     releaseText();

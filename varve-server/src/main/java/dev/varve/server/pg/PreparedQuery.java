@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Description;
+import dev.varve.sql.syntax.VoidArguments;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -31,6 +32,9 @@ record PreparedQuery(
     Instant time) {
   private static final int UNKNOWN_OID = 705;
 
+  /// The type of a parameter that stands for an output. Its value is null.
+  private static final PgType VOID = new PgType(2278, "void", 4, SqlType.NULL);
+
   /// A parameter of a user-defined type gets the type of its context.
   private static final int FIRST_USER_OID = 16_384;
 
@@ -39,7 +43,7 @@ record PreparedQuery(
     List<@Nullable PgType> given = new ArrayList<>();
     for (int left = in.unsignedShort(); left > 0; left--) {
       int oid = in.integer();
-      PgType type = PgType.find(oid);
+      PgType type = oid == VOID.oid() ? VOID : PgType.find(oid);
       if (type == null && oid != 0 && oid != UNKNOWN_OID && oid < FIRST_USER_OID) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -50,6 +54,14 @@ record PreparedQuery(
     in.finish();
     in.release();
     return given;
+  }
+
+  /// Returns the text without the arguments that stand for outputs.
+  static String withoutOutputs(String sql, List<@Nullable PgType> given) {
+    return given.contains(VOID)
+        ? VoidArguments.remove(
+            sql, n -> n > 0 && n <= given.size() && VOID.equals(given.get(n - 1)))
+        : sql;
   }
 
   /// Infers the types that the client did not give.
