@@ -123,6 +123,11 @@ final class SqlClusterTest {
         """
         DROP SCHEMA IF EXISTS shop CASCADE;
         CREATE SCHEMA shop;
+        DROP DATABASE IF EXISTS other;
+        DROP ROLE IF EXISTS app;
+        CREATE USER app PASSWORD 'secret';
+        CREATE DATABASE other OWNER app;
+        SELECT lo_from_bytea(5, 'large') WHERE NOT EXISTS (TABLE pg_largeobject_metadata);
         CREATE TYPE shop.size AS ENUM ('small', 'large');
         CREATE DOMAIN shop.amount AS INT CHECK (VALUE > 0);
         CREATE SEQUENCE shop.tickets;
@@ -146,6 +151,19 @@ final class SqlClusterTest {
     }
     long later = Long.parseLong(nodes.onLeader("SELECT nextval('tickets')"));
     assertTrue(later > ticket);
+    assertEquals("large", nodes.onLeader("SELECT encode(lo_get(5), 'escape')"));
+    for (String type : List.of("primary", "secondary")) {
+      Nodes.await(
+          () -> "the role cannot log in to a " + type,
+          () -> {
+            try (Connection app = nodes.connect(ALL, type, "other?user=app&password=secret")) {
+              return type.equals("secondary")
+                  || SqlNodes.run(app, "SELECT current_database()").equals("other");
+            } catch (SQLException e) {
+              return false;
+            }
+          });
+    }
     nodes.onLeader(
         """
         MERGE INTO stock s USING (VALUES ('large'::size, 2), ('small', 3)) v(size, n)

@@ -80,6 +80,10 @@ final class SqlNodes {
   }
 
   Connection connect(List<Integer> nodes, String type) throws SQLException {
+    return connect(nodes, type, "varve?user=default");
+  }
+
+  Connection connect(List<Integer> nodes, String type, String login) throws SQLException {
     return DriverManager.getConnection(
         nodes.stream()
             .map(node -> Nodes.HOST + ":" + ports.get(node))
@@ -87,7 +91,9 @@ final class SqlNodes {
                 Collectors.joining(
                     ",",
                     "jdbc:postgresql://",
-                    "/varve?user=default&sslmode=disable&hostRecheckSeconds=0&targetServerType="
+                    "/"
+                        + login
+                        + "&sslmode=disable&hostRecheckSeconds=0&targetServerType="
                         + type)));
   }
 

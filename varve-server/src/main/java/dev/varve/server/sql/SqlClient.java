@@ -93,7 +93,14 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
   public void open(String name) {
     database = name;
     if (isLeader() && principal.role() != Principal.Role.NONE) {
-      var _ = session();
+      try {
+        var _ = session();
+      } catch (SqlException e) {
+        // A node that has just lost its leadership accepts the login as a follower.
+        if (e.state() != SqlState.READ_ONLY_SQL_TRANSACTION) {
+          throw e;
+        }
+      }
     }
   }
 

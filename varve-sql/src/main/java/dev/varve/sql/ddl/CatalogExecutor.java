@@ -47,6 +47,13 @@ record CatalogExecutor(DdlContext ddl) {
       case CatalogCommand.Ignored ignored ->
           ddl.statement().notice(Notice.of(ignored.reason() + "; skipping"));
       case CatalogCommand.SetLogged set -> setLogged(set);
+      case CatalogCommand.SetOwner set
+          when (set.kind() == Ddl.ObjectKind.INDEX || set.kind() == Ddl.ObjectKind.TABLE)
+              && ddl.schema().findIndexOwner(set.name()) != null ->
+          ddl.statement()
+              .notice(
+                  Notice.warning(
+                      SqlState.WRONG_OBJECT_TYPE, "an index keeps the owner of its table"));
       case CatalogCommand.SetOwner set -> {
         Entry entry = new Targets(ddl).altered(set.kind(), set.name(), set.ifExists());
         if (entry != null) {

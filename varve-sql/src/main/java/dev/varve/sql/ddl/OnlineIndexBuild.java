@@ -53,7 +53,14 @@ public record OnlineIndexBuild(SqlStore store, FunctionRegistry functions, Inter
     try (IndexBackfill backfill = new IndexBackfill(store, table, index)) {
       boolean more = true;
       while (more) {
-        more = transact(backfill::step);
+        more =
+            transact(
+                context ->
+                    context
+                        .identity()
+                        .asOwner(
+                            context.schema().entry(table.id()).grants().owner(),
+                            () -> backfill.step(context)));
       }
     }
   }

@@ -21,7 +21,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE`, `ALTER` and `DROP ROLE`.
@@ -134,6 +136,14 @@ record RoleDefinitions(DdlContext ddl) {
             && options.connections() == null;
     if (!(onlyPassword && role.name().equals(caller().user()))) {
       requireAdministers(role, "alter");
+    }
+    // A dump of all roles repeats the attributes of the server's administrators.
+    if (role.is(Attribute.EXTERNAL)
+        && rights().isSuperuser(role.name())
+        && !options.attributes().containsValue(false)
+        && Stream.of(options.password(), options.validUntil(), options.connections())
+            .allMatch(Objects::isNull)) {
+      return;
     }
     if (options.password() != null
         || options.validUntil() != null

@@ -63,7 +63,7 @@ public final class ActivityFunctions {
           STABLE);
     }
     table.add(
-        "pg_notify(text, text) text",
+        "pg_notify(text, text) void",
         ActivityFunctions::send,
         VOLATILE,
         ScalarFunction.Trait.TRANSACTIONAL,
@@ -76,16 +76,16 @@ public final class ActivityFunctions {
         "pg_notification_queue_usage() double",
         a -> a.context().session().channels().usage(),
         VOLATILE);
-    table.add("pg_sleep(double) text", a -> sleep(a, a.number(0)), VOLATILE);
+    table.add("pg_sleep(double) void", a -> sleep(a, a.number(0)), VOLATILE);
     table.add(
-        "pg_sleep_for(interval) text",
+        "pg_sleep_for(interval) void",
         a -> {
           Interval time = (Interval) a.get(0);
           return sleep(a, (time.months() * 30.0 + time.days()) * 86_400 + time.micros() / 1e6);
         },
         VOLATILE);
     table.add(
-        "pg_sleep_until(timestamptz) text",
+        "pg_sleep_until(timestamptz) void",
         a -> sleep(a, Duration.between(Instant.now(), (Instant) a.get(0)).toMillis() / 1e3),
         VOLATILE);
   }

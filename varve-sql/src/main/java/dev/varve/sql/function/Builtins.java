@@ -5,6 +5,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
 import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -100,6 +101,9 @@ final class Builtins {
   }
 
   static SqlType type(String name) {
+    if (name.equals("void")) {
+      return RoutineType.VOID;
+    }
     if (name.endsWith("[]")) {
       return type(name.substring(0, name.length() - 2)).array();
     }

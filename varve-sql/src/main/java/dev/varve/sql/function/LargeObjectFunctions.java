@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.function.LargeObjects.Descriptor;
 import dev.varve.sql.function.LargeObjects.Header;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -46,7 +47,7 @@ final class LargeObjectFunctions {
         });
     addWriting(
         table,
-        "lo_put(oid, bigint, bytea) text",
+        "lo_put(oid, bigint, bytea) void",
         a -> {
           write(a, locked(a, a.integer(0), Privilege.UPDATE), a.integer(1), (byte[]) a.get(2));
           return SessionFunctions.VOID;
@@ -147,6 +148,10 @@ final class LargeObjectFunctions {
     }
     var _ = found(a, a.integer(0), Privilege.SELECT);
     if (writes) {
+      if (a.context().settings().get(SettingTable.TRANSACTION_READ_ONLY)) {
+        throw new SqlException(
+            SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
+      }
       var _ = found(a, a.integer(0), Privilege.UPDATE);
     }
     List<@Nullable Descriptor> all = objects(a).descriptors();

@@ -29,7 +29,7 @@ final class SessionFunctions {
       addAdvisoryLocks(table, "_shared" + key, true);
     }
     table.add(
-        "pg_advisory_unlock_all() text",
+        "pg_advisory_unlock_all() void",
         a -> {
           a.context().advisoryLocks().unlockAll();
           return VOID;
@@ -41,7 +41,7 @@ final class SessionFunctions {
     for (String name : List.of("advisory_lock", "advisory_xact_lock")) {
       boolean forTransaction = name.contains("xact");
       table.add(
-          "pg_" + name + suffix + " text",
+          "pg_" + name + suffix + " void",
           a -> {
             var _ = a.context().advisoryLocks().lock(request(a, shared), forTransaction, true);
             return VOID;

@@ -337,7 +337,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
 
   @Override
   public String getCatalog() {
-    return Parser.DATABASE;
+    return session.isClosed() ? Parser.DATABASE : session.schema().database().name();
   }
 
   @Override

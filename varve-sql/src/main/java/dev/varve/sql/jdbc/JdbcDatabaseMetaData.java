@@ -15,7 +15,6 @@ import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.syntax.Identifiers;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -171,11 +170,11 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
         Index index = parent.index(key.parentIndexId());
         for (int i = 0; i < key.columns().size() && children.contains(child); i++) {
           rows.add(
-              Parser.DATABASE,
+              connection.getCatalog(),
               schemaOf(parent),
               parent.name(),
               parent.columnNames(key.asDeclared(index.columns())).get(i),
-              Parser.DATABASE,
+              connection.getCatalog(),
               schemaOf(child),
               child.name(),
               child.columnNames(key.asDeclared(key.columns())).get(i),
@@ -235,12 +234,12 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
 
   @Override
   public ResultSet getCatalogs() {
-    return new MetaRows("TABLE_CAT").add(Parser.DATABASE).result(connection);
+    return new MetaRows("TABLE_CAT").add(connection.getCatalog()).result(connection);
   }
 
   @Override
   public ResultSet getSchemas() throws SQLException {
-    return getSchemas(Parser.DATABASE, "%");
+    return getSchemas(connection.getCatalog(), "%");
   }
 
   @Override
@@ -250,7 +249,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
     connection.open().schema().all(Namespace.class).forEach(each -> names.add(each.name()));
     for (String name : names) {
       if ("".equals(schema) || like(schema, name)) {
-        rows.add(name, Parser.DATABASE);
+        rows.add(name, connection.getCatalog());
       }
     }
     return rows.result(connection, "TABLE_SCHEM");
@@ -277,7 +276,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
       // Programs that ask for every type expect tables and views, not the sequences of serial
       // columns.
       if (types == null ? !r.type().equals("SEQUENCE") : Arrays.asList(types).contains(r.type())) {
-        rows.add(Parser.DATABASE, r.schema(), r.name(), r.type(), r.comment(null));
+        rows.add(connection.getCatalog(), r.schema(), r.name(), r.type(), r.comment(null));
       }
     }
     return rows.result(connection, "TABLE_TYPE", "TABLE_SCHEM", "TABLE_NAME");
@@ -299,7 +298,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
         Column c = columns.get(i);
         if (like(column, c.name())) {
           rows.add(
-              Parser.DATABASE,
+              connection.getCatalog(),
               r.schema(),
               r.name(),
               c.name(),
@@ -334,7 +333,12 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
     MetaRows rows = new MetaRows(TABLE + "COLUMN_NAME #KEY_SEQ PK_NAME");
     for (Part p : indexParts(schema, table, index -> index.origin() == Index.Origin.PRIMARY_KEY)) {
       rows.add(
-          Parser.DATABASE, p.schema(), p.table(), p.column().name(), p.number(), p.index().name());
+          connection.getCatalog(),
+          p.schema(),
+          p.table(),
+          p.column().name(),
+          p.number(),
+          p.index().name());
     }
     return rows.result(connection, "COLUMN_NAME");
   }
@@ -372,7 +376,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
       Index index = p.index();
       String direction = index.descending().get(p.number() - 1) ? "D" : "A";
       rows.add(
-          Parser.DATABASE,
+          connection.getCatalog(),
           p.schema(),
           p.table(),
           !index.unique(),
@@ -476,7 +480,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
           && like(typeNamePattern, entry.name())
           && (types == null || Arrays.stream(types).anyMatch(each -> each == code))) {
         rows.add(
-            Parser.DATABASE,
+            connection.getCatalog(),
             schema.namespace(entry).name(),
             entry.name(),
             null,

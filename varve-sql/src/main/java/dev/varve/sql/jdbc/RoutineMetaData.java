@@ -1,7 +1,6 @@
 package dev.varve.sql.jdbc;
 
 import static dev.varve.sql.jdbc.MetaRows.like;
-import static dev.varve.sql.syntax.Parser.DATABASE;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.PgType;
@@ -116,7 +115,7 @@ abstract class RoutineMetaData extends DialectMetaData {
             "FUNCTION_CAT FUNCTION_SCHEM FUNCTION_NAME REMARKS #FUNCTION_TYPE SPECIFIC_NAME");
     for (List<@Nullable Object> row : connection.query(LIST, "f", schema, pattern)) {
       int type = Boolean.TRUE.equals(row.get(3)) ? functionReturnsTable : functionNoTable;
-      rows.add(DATABASE, row.get(0), row.get(1), row.get(2), type, row.get(4));
+      rows.add(connection.getCatalog(), row.get(0), row.get(1), row.get(2), type, row.get(4));
     }
     return rows.result(connection);
   }
@@ -130,7 +129,7 @@ abstract class RoutineMetaData extends DialectMetaData {
                 + " #PROCEDURE_TYPE SPECIFIC_NAME");
     for (List<@Nullable Object> row : connection.query(LIST, "p", schema, pattern)) {
       rows.add(
-          DATABASE,
+          connection.getCatalog(),
           row.get(0),
           row.get(1),
           null,
@@ -190,8 +189,15 @@ abstract class RoutineMetaData extends DialectMetaData {
     return rows.result(connection);
   }
 
-  private static void add(MetaRows rows, Parameter p, int mode) {
-    rows.add(DATABASE, p.schema(), p.routine(), p.name(), mode, p.code(), p.typeName())
+  private void add(MetaRows rows, Parameter p, int mode) {
+    rows.add(
+            connection.getCatalog(),
+            p.schema(),
+            p.routine(),
+            p.name(),
+            mode,
+            p.code(),
+            p.typeName())
         .set("NULLABLE", procedureNullableUnknown)
         .set("ORDINAL_POSITION", p.position())
         .set("IS_NULLABLE", "")

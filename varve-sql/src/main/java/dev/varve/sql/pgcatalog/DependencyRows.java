@@ -76,7 +76,9 @@ final class DependencyRows {
   }
 
   private void comments() {
-    if (entry.id() == Namespace.PUBLIC.id() && entry.comments().isEmpty()) {
+    if (entry.kind() == EntryKind.SCHEMA
+        && entry.name().equals(Namespace.PUBLIC.name())
+        && entry.comments().isEmpty()) {
       // A dump clears this comment unless it finds it.
       rows.add(
           "objoid classoid objsubid description",

@@ -204,16 +204,16 @@ public final class RoutineRunner implements Routines {
       StatementContext caller, Entry entry, Function<Activation, @Nullable Object> body) {
     Routine.Options options = ((Routine) entry.definition()).options();
     boolean fresh = options.volatility() == Routine.Volatility.VOLATILE;
-    if (!options.securityDefiner() && options.settings().isEmpty()) {
+    // Work that belongs to no session, such as indexing, must not lend its privileges.
+    boolean asOwner = options.securityDefiner() || !caller.identity().isLoggedIn();
+    if (!asOwner && options.settings().isEmpty()) {
       return activate(caller, fresh, false, body);
     }
     Settings settings = caller.settings();
     Settings.Mark before = settings.mark();
     try {
       return caller.<@Nullable Object>runAs(
-          options.securityDefiner()
-              ? caller.identity().as(entry.grants().ownerName())
-              : caller.caller(),
+          asOwner ? caller.identity().as(entry.grants().ownerName()) : caller.caller(),
           () -> {
             options.settings().forEach((name, value) -> settings.set(name, value, true));
             return activate(caller, fresh, false, body);

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
@@ -58,6 +59,12 @@ record Controls(Session session) {
       case Statement.SetTransaction set when set.session() -> settings().execute(set);
       case Statement.SetTransaction set -> set(set, "SET TRANSACTION");
       case Statement.SetSnapshot set -> transactions.require().importSnapshot(set.id());
+      case Statement.SetOption set when namesAbsentOwner(set) -> {
+        warn(
+            SqlState.UNDEFINED_OBJECT,
+            "the role does not exist, so the session returns to its own user");
+        set(new Statement.Reset(set.name()), null);
+      }
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
       case Statement.SetConstraints set -> setConstraints(set);
       case Statement.Reset reset -> set(reset, null);
@@ -141,6 +148,15 @@ record Controls(Session session) {
     session.settings().disinherit();
     admission.configure(session.settings(), database, user, session.settings().home());
     session.interrupts.enterDatabase(database.id());
+  }
+
+  /// A dump can choose the owner of each object with `SET SESSION AUTHORIZATION`.
+  private boolean namesAbsentOwner(Statement.SetOption set) {
+    return set.name().text().equals(SettingTable.SESSION_AUTHORIZATION.name())
+        && set.values() != null
+        && !session.settings().show("check_function_bodies").equals("on")
+        && session.interrupts.identity(session.store).rights().find(set.values().getFirst())
+            == null;
   }
 
   private void signal(Consumer<Signals> action) {

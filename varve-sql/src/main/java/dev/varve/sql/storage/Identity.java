@@ -27,6 +27,7 @@ public final class Identity implements Caller {
   private final Settings settings;
   private final Supplier<Catalog> catalog;
   private Caller login = Caller.EMBEDDED;
+  private boolean loggedIn;
 
   /// @param catalog returns the latest catalog with the session's own changes
   Identity(Interrupts session, Supplier<Catalog> catalog) {
@@ -38,9 +39,15 @@ public final class Identity implements Caller {
   /// Sets the user that logged in, and guards the settings that change the other two.
   void logIn(Caller user) {
     login = user;
+    loggedIn = true;
     settings.checkIdentityWith(this::check);
     settings.derive(SettingTable.SESSION_AUTHORIZATION, this::sessionUser);
     settings.derive(SettingTable.IS_SUPERUSER, this::isAdministrator);
+  }
+
+  /// Returns false for work that belongs to no session.
+  public boolean isLoggedIn() {
+    return loggedIn;
   }
 
   /// Returns the user that logged in.
@@ -78,6 +85,23 @@ public final class Identity implements Caller {
   @Override
   public void checkReturned(@Nullable Object[] row) {
     login.checkReturned(row);
+  }
+
+  /// Runs an action as the owner of an object that the caller maintains, and undoes its changes of
+  /// settings. For an object of the administrators, the caller stays.
+  public <T> T asOwner(@Nullable String owner, Supplier<T> action) {
+    Caller caller = session.caller();
+    if (owner == null || owner.equals(caller.user())) {
+      return action.get();
+    }
+    Settings.Mark before = settings.mark();
+    try {
+      session.caller(as(owner));
+      return action.get();
+    } finally {
+      session.caller(caller);
+      settings.rollbackTo(before);
+    }
   }
 
   /// Returns the privileges that apply now.

@@ -1,7 +1,6 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
-import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.ForeignKey;
@@ -70,15 +69,15 @@ public final class SchemaEditor {
 
   /// Runs an action with a user's privileges and name, or with the caller's if `user` is null.
   public void runAs(@Nullable String user, Runnable action) {
-    Interrupts session = transaction.interrupts;
-    Caller caller = session.caller();
-    try {
-      session.caller(
-          user == null || user.equals(caller.user()) ? caller : context.identity().as(user));
-      action.run();
-    } finally {
-      session.caller(caller);
-    }
+    var _ =
+        context
+            .identity()
+            .asOwner(
+                user,
+                () -> {
+                  action.run();
+                  return true;
+                });
   }
 
   /// Returns the exception to throw if an entry has changed since the snapshot.
@@ -170,11 +169,13 @@ public final class SchemaEditor {
         });
   }
 
-  /// Fills a new index within this transaction.
+  /// Fills a new index within this transaction. Its expressions run as the table's owner.
   public void fill(Table table, Index index) {
     TableRows rows = transaction.rows(table, schema());
     IndexKeys keys = rows.rules.keys(index);
-    forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true));
+    runAs(
+        schema().entry(table.id()).grants().owner(),
+        () -> forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true)));
   }
 
   /// Checks that no row has a null in a column.

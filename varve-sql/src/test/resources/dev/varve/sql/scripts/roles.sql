@@ -249,3 +249,49 @@ GRANT ALL ON t TO i1 => @varve ok
 CREATE ROLE i1 => ok
 SET ROLE i1 => ok
 TABLE t => error 42501
+RESET ROLE => ok
+SET SESSION AUTHORIZATION 'i2' => @varve ok
+TABLE t => (no rows)
+
+## work on another's objects runs as their owner
+CREATE ROLE j1 => ok
+GRANT CREATE ON SCHEMA public TO j1 => ok
+SET ROLE j1 => ok
+CREATE FUNCTION checked(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN ASSERT current_user = 'j1'; RETURN n; END $$ => ok
+CREATE TABLE t AS SELECT 1 n => ok 1
+CREATE MATERIALIZED VIEW m AS SELECT set_config('application_name', 'changed', false) WITH NO DATA => ok
+CREATE FUNCTION climb() RETURNS text SECURITY DEFINER LANGUAGE sql AS $$ SELECT set_config('role', 'none', false) $$ => ok
+RESET ROLE => ok
+CREATE INDEX i ON t (checked(n)) => ok
+BEGIN => ok
+CREATE INDEX ON t (checked(n + 1)) => ok
+COMMIT => ok
+REFRESH MATERIALIZED VIEW m => ok
+SELECT current_setting('application_name') = 'changed' => f
+SELECT climb() => error 42501
+
+## every kind of object has an owner
+CREATE ROLE o1 => ok
+CREATE TABLE t (id serial PRIMARY KEY) => ok
+CREATE VIEW v AS SELECT 1 => ok
+CREATE MATERIALIZED VIEW m AS SELECT 1 => ok 1
+CREATE SEQUENCE s => ok
+CREATE DOMAIN d AS int => ok
+CREATE COLLATION c FROM "C" => ok
+CREATE PROCEDURE p() LANGUAGE sql AS '' => ok
+CREATE AGGREGATE a(text) (sfunc = btrim, stype = text) => ok
+ALTER TABLE IF EXISTS ONLY t OWNER TO o1 => ok
+ALTER INDEX t_pkey OWNER TO o1 => ok
+ALTER TABLE t_pkey OWNER TO o1 => ok
+ALTER TABLE v OWNER TO o1 => ok
+ALTER MATERIALIZED VIEW m OWNER TO o1 => ok
+ALTER SEQUENCE s OWNER TO o1 => ok
+ALTER DOMAIN d OWNER TO o1 => ok
+ALTER COLLATION c OWNER TO o1 => ok
+ALTER PROCEDURE p OWNER TO o1 => ok
+ALTER AGGREGATE a(text) OWNER TO o1 => ok
+ALTER SCHEMA public OWNER TO o1 => ok
+SELECT relname FROM pg_class WHERE relowner = 'o1'::regrole AND relname !~ '^pg_' ORDER BY 1 => m; s; t; t_id_seq; t_pkey; v
+SELECT proname FROM pg_proc WHERE proowner = 'o1'::regrole ORDER BY 1 => a; p
+DROP OWNED BY o1 => ok
+DROP ROLE o1 => ok

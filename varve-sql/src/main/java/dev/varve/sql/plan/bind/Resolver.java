@@ -209,7 +209,8 @@ final class Resolver {
   private Schema schema() {
     return pinned == null
         ? binder.schema()
-        : new Schema(binder.schema().catalog(), SearchPath.SYSTEM);
+        : new Schema(
+            binder.schema().catalog(), SearchPath.SYSTEM.in(binder.schema().path().database()));
   }
 
   void startRecording() {
