@@ -124,6 +124,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     returnedRowCheck.accept(row);
   }
 
+  @Override
+  public void routineDefined(Ddl statement, String sql, boolean succeeded) {
+    audit(statement, sql, succeeded ? "ok" : "error");
+  }
+
   /// Sets what [#checkReturned] does.
   void checkReturnedRows(Consumer<@Nullable Object[]> check) {
     returnedRowCheck = check;
@@ -229,14 +234,14 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
               ? control(control, command)
               : run(command, values);
       if (ddl != null) {
-        audit(ddl, command, "ok");
+        audit(ddl, command.sql(), "ok");
       }
       return result;
     } catch (SqlException e) {
       if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
         principal.audit("denied", e.reason(), "table");
       } else if (ddl != null) {
-        audit(ddl, command, "error");
+        audit(ddl, command.sql(), "error");
       }
       throw e;
     }
@@ -331,7 +336,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
 
   /// Defaults and queries may hold data, so only statements about roles and privileges are logged
   /// in full, up to a password.
-  private void audit(Ddl ddl, Command command, String outcome) {
+  private void audit(Ddl ddl, String sql, String outcome) {
     List<Name> names =
         switch (ddl) {
           case Ddl.CreateTable create -> List.of(create.name());
@@ -351,7 +356,7 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
       principal.audit(
           "admin",
           names.isEmpty()
-              ? Parser.redact(command.sql())
+              ? Parser.redact(sql)
               : Tags.of(ddl)
                   + " "
                   + names.stream().map(Name::qualified).collect(Collectors.joining(", ")),

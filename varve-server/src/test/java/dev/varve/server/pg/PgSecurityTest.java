@@ -89,6 +89,7 @@ final class PgSecurityTest {
       TestClient redis = server.connect();
       redis.expect("acl setuser ann on >hidden1 +@read +@write ~*", "OK");
       run(admin, "CREATE TABLE t AS SELECT 'hidden2' s");
+      run(admin, "DO 'BEGIN CREATE TABLE inside (n int); END'");
       assertEquals("42704", state(admin, "GRANT SELECT ON t TO nobody"));
       try (Connection ann =
           connect(server, "user=ann", "password=hidden1", "assumeMinServerVersion=15")) {
@@ -110,7 +111,12 @@ final class PgSecurityTest {
     }
     String log = Files.readString(audit);
     for (String expected :
-        List.of("\"postgresql\"", "CREATE TABLE t\"", "GRANT SELECT ON t TO ann", "lacks SELECT")) {
+        List.of(
+            "\"postgresql\"",
+            "CREATE TABLE t\"",
+            "CREATE TABLE inside",
+            "GRANT SELECT ON t TO ann",
+            "lacks SELECT")) {
       assertTrue(log.contains(expected), log);
     }
     assertFalse(log.contains("hidden"), log);

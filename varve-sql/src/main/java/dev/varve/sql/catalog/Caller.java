@@ -1,5 +1,6 @@
 package dev.varve.sql.catalog;
 
+import dev.varve.sql.syntax.Ddl;
 import org.jspecify.annotations.Nullable;
 
 /// The user on whose behalf a session runs statements.
@@ -32,4 +33,7 @@ public interface Caller {
   /// Throws if the caller could not deliver a row of `RETURNING`. The statement then fails before
   /// its changes commit.
   default void checkReturned(@Nullable Object[] row) {}
+
+  /// Reports a schema change that a routine has attempted, for an audit log.
+  default void routineDefined(Ddl statement, String sql, boolean succeeded) {}
 }

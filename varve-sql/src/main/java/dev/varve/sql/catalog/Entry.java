@@ -34,7 +34,9 @@ public record Entry(
     DELETE_ROWS_ON_COMMIT,
     DROP_ON_COMMIT,
     /// Changes of the table neither check foreign keys nor run their actions.
-    FOREIGN_KEYS_DISABLED
+    FOREIGN_KEYS_DISABLED,
+    /// Only the owner reaches the rows, as no policy can grant them to others.
+    ROW_SECURITY
   }
 
   /// Creates an entry without privileges or comments.

@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.DomainType;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
@@ -69,6 +70,8 @@ public record PgType(int oid, String typeName, int length, SqlType type) {
                 3500L,
                 "anyenum"));
     names.keySet().removeIf(oid -> Types.find(oid.intValue()) != null);
+    PseudoType.IN_SIGNATURES.forEach(
+        type -> names.put((long) type.definition().identity().oid(), type.name()));
     return Collections.unmodifiableMap(names);
   }
 

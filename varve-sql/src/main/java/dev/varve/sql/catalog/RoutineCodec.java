@@ -14,7 +14,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The stored form of routines and triggers, described in `docs/format/sql-routines.md`.
+/// The stored form of routines and triggers, described in `docs/format/sql.md`.
 final class RoutineCodec {
   private RoutineCodec() {}
 

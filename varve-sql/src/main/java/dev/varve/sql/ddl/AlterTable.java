@@ -4,6 +4,7 @@ import static dev.varve.sql.ddl.DdlContext.error;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
@@ -160,6 +161,8 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
+      case Ddl.SwitchRowSecurity set ->
+          ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.ROW_SECURITY, set.on()));
       case Ddl.SwitchTriggers set -> new TriggerDefinitions(ddl).enable(tableId, set);
       case Ddl.IndexStatistics _ -> throw draft().invalid("is not an index");
       case Ddl.Hint hint -> {

@@ -275,7 +275,9 @@ record DdlContext(
 
   /// Compiles stored text.
   RowExpression compile(String sql, List<Column> columns) {
-    return RowExpression.compile(schema(), sql, columns, functions);
+    RowExpression compiled = RowExpression.compile(schema(), sql, columns, functions);
+    Privileges.checkRoutines(statement, compiled.routines());
+    return compiled;
   }
 
   Prepared prepare(String query) {

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
@@ -107,7 +108,15 @@ public final class Privileges {
     }
   }
 
-  /// Checks that the caller may use the types on which an entry newly depends.
+  /// Checks that the caller may name some routines. A call checks `EXECUTE` itself.
+  public static void checkRoutines(StatementContext context, List<Integer> ids) {
+    if (!ids.isEmpty() && !context.caller().isAdministrator()) {
+      Privileges privileges = new Privileges(context);
+      ids.forEach(id -> privileges.requireUsage(context.schema().entry(id)));
+    }
+  }
+
+  /// Checks that the caller may use the types and routines on which an entry newly depends.
   static void checkTypes(StatementContext context, @Nullable Entry old, Entry entry) {
     if (context.caller().isAdministrator()) {
       return;
@@ -119,6 +128,8 @@ public final class Privileges {
       Entry type = context.schema().catalog().find(dependency.on());
       if (type != null && type.kind().isDeclaredType() && known.add(type.id())) {
         privileges.require(privileges.user, Privilege.USAGE, type);
+      } else if (type != null && type.kind() == EntryKind.ROUTINE && known.add(type.id())) {
+        privileges.requireUsage(type);
       }
     }
   }
@@ -136,6 +147,7 @@ public final class Privileges {
   }
 
   private void reads(Prepared plan, Privilege privilege) {
+    plan.routines().forEach(id -> requireUsage(schema.entry(id)));
     plan.uses().forEach(use -> require(plan, new Write(use.relation(), privilege, use.through())));
   }
 
@@ -153,6 +165,14 @@ public final class Privileges {
         view == null || (view.definition() instanceof View v && v.securityInvoker())
             ? user
             : view.grants().owner();
+    if (holder != null
+        && current(entry).flags().contains(Entry.Flag.ROW_SECURITY)
+        && !rights.has(holder, Role.Attribute.BYPASSRLS)
+        && !rights.allows(holder, current(entry), Privilege.OWNER)) {
+      throw denied(
+          Names.quote(entry.name())
+              + " has row-level security and no policy, so only its owner can use it");
+    }
     if (!allowsColumns(holder, entry, need.privilege(), plan.columnUses().of(need))) {
       require(holder, need.privilege(), entry);
     }

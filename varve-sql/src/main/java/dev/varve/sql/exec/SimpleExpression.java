@@ -29,11 +29,13 @@ public final class SimpleExpression {
 
   private final Scalar value;
   private final long bytes;
+  private final List<Integer> routines;
   private @Nullable Instance idle;
 
-  private SimpleExpression(Scalar value, long bytes) {
+  private SimpleExpression(Scalar value, Binder binder) {
     this.value = value;
-    this.bytes = bytes;
+    bytes = binder.bytes();
+    routines = binder.namedRoutines();
   }
 
   /// Returns null unless the statement is the `SELECT` of one such expression.
@@ -62,7 +64,7 @@ public final class SimpleExpression {
       Scalar value = binder.bind(expr, List.of());
       return Scalars.any(value, part -> needsStatement(part, fresh))
           ? null
-          : new SimpleExpression(value, binder.bytes());
+          : new SimpleExpression(value, binder);
     } catch (SqlException _) {
       return null; // It has a subquery, an aggregate or a set, or else its plan reports the error.
     }
@@ -83,6 +85,11 @@ public final class SimpleExpression {
   /// Returns the type of the result.
   public SqlType type() {
     return value.type();
+  }
+
+  /// Returns the ids of the routines that the expression names.
+  public List<Integer> routines() {
+    return routines;
   }
 
   /// Returns the estimated size.

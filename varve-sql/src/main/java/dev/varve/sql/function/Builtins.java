@@ -44,6 +44,7 @@ final class Builtins {
     PrivilegeFunctions.addTo(this);
     LargeObjectFunctions.addTo(this);
     Aggregates.addTo(this);
+    OperatorFunctions.addTo(this);
     VectorFunctions.addTo(this);
     GeometryFunctions.addTo(this);
     ArrayFunctions.addTo(this);

@@ -91,7 +91,9 @@ public record RoutineText(Schema schema, SqlText text) {
   /// Returns what the entry with an object identifier defines, or null.
   static @Nullable Definition find(Schema schema, long oid) {
     Entry entry = schema.catalog().find(Oids.id(oid));
-    return entry != null && Oids.of(entry) == oid ? entry.definition() : null;
+    return entry != null && Oids.of(entry) == oid && schema.isVisible(entry)
+        ? entry.definition()
+        : null;
   }
 
   private static @Nullable String argumentDefault(Arguments a) {

@@ -139,6 +139,7 @@ final class Embedded {
   @Nullable Object value(Activation on, Scope scope) {
     SimpleExpression simple = simple(on, scope);
     if (simple != null) {
+      Privileges.checkRoutines(on.context, simple.routines());
       Object value = simple.evaluate(on.context, scope.values());
       valueType = simple.type();
       return value;
@@ -172,7 +173,7 @@ final class Embedded {
         on.runner.anonymous(on, block);
         yield Rows.of(null, List.of(), 0);
       }
-      case Ddl ddl -> Rows.of(null, List.of(), on.run(context -> define(on, context, ddl, scope)));
+      case Ddl ddl -> Rows.of(null, List.of(), define(on, ddl, scope));
       case Statement.Begin _,
           Statement.Commit _,
           Statement.Rollback _,
@@ -190,6 +191,16 @@ final class Embedded {
   private static SqlException notVolatile() {
     return new SqlException(
         SqlState.FEATURE_NOT_SUPPORTED, "this statement is not allowed in a non-volatile function");
+  }
+
+  private long define(Activation on, Ddl ddl, Scope scope) {
+    long count = -1;
+    try {
+      count = on.run(context -> define(on, context, ddl, scope));
+      return count;
+    } finally {
+      on.context.identity().login().routineDefined(ddl, text, count >= 0);
+    }
   }
 
   private static long define(Activation on, StatementContext context, Ddl ddl, Scope scope) {

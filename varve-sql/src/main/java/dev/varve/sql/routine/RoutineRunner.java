@@ -87,7 +87,8 @@ public final class RoutineRunner implements Routines {
   private int newPlans;
   private long cursors;
 
-  /// Creates a runner. Without a host it fires no triggers, and its routines cannot use cursors.
+  /// Creates a runner. Without a host it fires no triggers, and routines run as their owners and
+  /// cannot write.
   public RoutineRunner(FunctionRegistry functions, @Nullable Host host) {
     this.functions = functions;
     this.host = host;
@@ -203,9 +204,10 @@ public final class RoutineRunner implements Routines {
   private @Nullable Object run(
       StatementContext caller, Entry entry, Function<Activation, @Nullable Object> body) {
     Routine.Options options = ((Routine) entry.definition()).options();
-    boolean fresh = options.volatility() == Routine.Volatility.VOLATILE;
-    // Work that belongs to no session, such as indexing, must not lend its privileges.
-    boolean asOwner = options.securityDefiner() || !caller.identity().isLoggedIn();
+    boolean fresh = options.volatility() == Routine.Volatility.VOLATILE && host != null;
+    // Work that belongs to no session, such as indexing, must not lend its privileges. Nor may the
+    // owners of the functions that the first one calls.
+    boolean asOwner = options.securityDefiner() || (depth == 0 && !caller.identity().isLoggedIn());
     if (!asOwner && options.settings().isEmpty()) {
       return activate(caller, fresh, false, body);
     }

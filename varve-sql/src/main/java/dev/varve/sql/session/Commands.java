@@ -6,6 +6,7 @@ import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.Values;
 import java.util.Comparator;
@@ -158,7 +159,11 @@ final class Commands {
   boolean hasOutputs(Name procedure, int arguments) {
     return !closed
         && monitor.schema().routines(procedure).stream()
-            .filter(each -> each.parameters().size() >= arguments)
+            .filter(
+                each ->
+                    each.parameters().size() >= arguments
+                        || each.parameters().stream()
+                            .anyMatch(p -> p.mode() == RoutineCommand.Mode.VARIADIC))
             .min(Comparator.comparingInt(each -> each.parameters().size()))
             .filter(each -> !each.outputs().isEmpty())
             .isPresent();

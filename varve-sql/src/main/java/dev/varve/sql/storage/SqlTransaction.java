@@ -415,8 +415,13 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Runs the deferred checks and triggers, as a commit would.
   public void runDeferred() {
-    if (!ended) {
-      deferred.checkBeforeCommit(this);
+    if (!ended && deferred.count() > 0) {
+      boolean working = interrupts.setWorking(true);
+      try {
+        deferred.checkBeforeCommit(this);
+      } finally {
+        interrupts.setWorking(working);
+      }
     }
   }
 

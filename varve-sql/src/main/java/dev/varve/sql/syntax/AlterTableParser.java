@@ -104,8 +104,13 @@ final class AlterTableParser {
     if (in.at("of") || in.accept("not", "of")) {
       throw in.unsupported("a typed table");
     }
+    if ((in.at("enable") || in.at("disable")) && in.peek(1).is("row")) {
+      boolean on = in.next().is("enable");
+      in.expect("row", "level", "security");
+      return new Ddl.SwitchRowSecurity(on);
+    }
     if (in.at("enable") || in.at("disable") || in.at("force")) {
-      throw in.unsupported("switching triggers, rules or row security");
+      throw in.unsupported("switching rules or forcing row security");
     }
     boolean set = in.accept("set");
     if (set

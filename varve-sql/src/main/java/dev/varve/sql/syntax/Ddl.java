@@ -196,6 +196,9 @@ public sealed interface Ddl extends Statement {
   /// One action of `ALTER`.
   sealed interface Change {}
 
+  /// `ENABLE ROW LEVEL SECURITY` or `DISABLE ROW LEVEL SECURITY`.
+  record SwitchRowSecurity(boolean on) implements Change {}
+
   /// `ENABLE TRIGGER` or `DISABLE TRIGGER`.
   ///
   /// @param name null for `ALL` or `USER`

@@ -50,7 +50,8 @@ record RoutineParser(Tokens in, QueryParser queries) {
     if (!in.at("create") && !in.at("alter") && !in.at("drop") && !in.at("comment")) {
       return null;
     }
-    int distance = in.peek(1).is("or") ? 3 : in.at("comment") ? 2 : 1;
+    boolean replaces = in.at("create") && in.peek(1).is("or") && in.peek(2).is("replace");
+    int distance = replaces ? 3 : in.at("comment") ? 2 : 1;
     Token kind = in.peek(distance);
     boolean trigger =
         kind.is("trigger")

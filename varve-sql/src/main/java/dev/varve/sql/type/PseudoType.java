@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.storage.Identity;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A placeholder in a function's signature. It has no values.
@@ -31,6 +32,23 @@ public final class PseudoType extends DataType {
   /// The result of a trigger function.
   public static final SqlType TRIGGER = new PseudoType("trigger", 2279).type();
 
+  /// A range of [#ANY_ELEMENT].
+  public static final SqlType ANY_RANGE = new PseudoType("anyrange", 3831).type();
+
+  /// A range of [#ANY_COMPATIBLE].
+  public static final SqlType ANY_COMPATIBLE_RANGE =
+      new PseudoType("anycompatiblerange", 5080).type();
+
+  /// The placeholders that only users' routines have.
+  public static final List<SqlType> IN_SIGNATURES =
+      List.of(
+          ANY_COMPATIBLE,
+          ANY_COMPATIBLE_ARRAY,
+          ANY_COMPATIBLE_NON_ARRAY,
+          ANY_COMPATIBLE_RANGE,
+          ANY_RANGE,
+          TRIGGER);
+
   /// Stands for a quoted literal among the argument types of a call.
   public static final SqlType LITERAL = new PseudoType("unknown", 0).type();
 
@@ -51,14 +69,12 @@ public final class PseudoType extends DataType {
 
   /// Returns the type with this name that only a routine's signature can have, or null.
   public static @Nullable SqlType ofSignature(String name) {
-    return switch (name) {
-      case "anycompatible" -> ANY_COMPATIBLE;
-      case "anycompatiblearray" -> ANY_COMPATIBLE_ARRAY;
-      case "anycompatiblenonarray" -> ANY_COMPATIBLE_NON_ARRAY;
-      case "trigger" -> TRIGGER;
-      case "void" -> RoutineType.VOID;
-      default -> named(name);
-    };
+    return name.equals("void")
+        ? RoutineType.VOID
+        : IN_SIGNATURES.stream()
+            .filter(type -> type.name().equals(name))
+            .findAny()
+            .orElse(named(name));
   }
 
   @Override

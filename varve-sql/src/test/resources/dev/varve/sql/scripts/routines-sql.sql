@@ -51,6 +51,8 @@ SELECT twice(1), twice('a'::text), twice(date '2024-01-01') => {1,1}|{a,a}|{2024
 SELECT twice('a') => error 42804
 CREATE FUNCTION larger(anycompatible, anycompatible) RETURNS anycompatible LANGUAGE sql AS 'SELECT greatest($1, $2)' => ok
 SELECT larger(1, 2.5), larger('a', 'b') => 2.5|b
+CREATE FUNCTION ends(r anyrange) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[lower(r), upper(r)]' => ok
+SELECT ends(int4range(1, 4)) => {1,4}
 CREATE FUNCTION lower(int) RETURNS int LANGUAGE sql RETURN $1 - 1 => ok
 CREATE FUNCTION upper(text) RETURNS text LANGUAGE sql RETURN 'mine' => ok
 SELECT lower(5), lower('AB'), upper('ab'), public.upper('ab') => 4|ab|AB|mine
@@ -107,6 +109,8 @@ CREATE FUNCTION keep(anyelement, anyelement) RETURNS anyelement LANGUAGE sql STR
 CREATE AGGREGATE earliest(anyelement) (SFUNC = keep, STYPE = anyelement) => ok
 CREATE AGGREGATE tally(int) (SFUNC = array_append, STYPE = int[], INITCOND = '{}', FINALFUNC = cardinality) => ok
 SELECT group_concat(t ORDER BY n DESC), earliest(n ORDER BY n NULLS FIRST), tally(n) FROM (VALUES (1, 'a'), (NULL, 'b'), (3, 'c')) v(n, t) => b,c,a|1|3
+CREATE AGGREGATE product(numeric) (SFUNC = numeric_mul, STYPE = numeric) => ok
+SELECT product(n) FROM generate_series(2, 5) n => 120
 SELECT tally(1), earliest(1) WHERE false => 0|NULL
 SELECT n, tally(n) OVER (ORDER BY n) FROM generate_series(1, 3) n => 1|1; 2|2; 3|3
 DROP FUNCTION glue => error 2BP01
@@ -131,5 +135,20 @@ RESET ROLE => ok
 REVOKE EXECUTE ON FUNCTION lend() FROM PUBLIC => ok
 SET ROLE routines_clerk => ok
 SELECT lend() => error 42501
+RESET ROLE => ok
+CREATE SCHEMA private => ok
+CREATE FUNCTION private.key() RETURNS int SECURITY DEFINER RETURN 7 => ok
+CREATE VIEW door AS SELECT private.key() => ok
+GRANT SELECT ON door TO PUBLIC => ok
+GRANT CREATE ON SCHEMA public TO PUBLIC => ok
+SET ROLE routines_clerk => ok
+SELECT * FROM door => 7
+SELECT private.key() => error 42501
+DO $$ DECLARE k int := private.key(); BEGIN END $$ => error 42501
+CREATE VIEW mine AS SELECT private.key() => error 42501
+CREATE TABLE mine (n int DEFAULT private.key()) => error 42501
+CREATE TABLE mine (n int) => ok
+ALTER TABLE mine ALTER n TYPE bigint USING private.key() => error 42501
+DROP TABLE mine => ok
 RESET ROLE => ok
 DROP ROLE routines_clerk => ok

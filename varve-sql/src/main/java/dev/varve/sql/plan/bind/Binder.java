@@ -12,6 +12,7 @@ import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.ColumnUses;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.CurrentRow;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.ProcedureCall;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.ResultColumn;
@@ -87,6 +88,9 @@ public final class Binder {
   @Nullable ProcedureCall procedure;
   boolean callsRoutines;
 
+  /// The ids of the routines that the statement itself names.
+  final Set<Integer> namedRoutines = new LinkedHashSet<>();
+
   private final Schema schema;
   private final List<SqlType> parameterTypes;
   private final QueryBinder queries = new QueryBinder(this);
@@ -148,11 +152,21 @@ public final class Binder {
     return callsRoutines;
   }
 
+  /// Returns the ids of the routines that the statement itself names, and not a view that it reads.
+  public List<Integer> namedRoutines() {
+    return List.copyOf(namedRoutines);
+  }
+
   /// Binds the default of a routine's parameter.
   Scalar initial(StoredQuery text) {
     Binder own = forExpressions(schema, functions);
     own.resolver.pin(text);
-    return own.bind(Parser.parseExpression(text.sql()), List.of());
+    Expr expr = Parser.parseExpression(text.sql());
+    Scalar value = own.bind(expr, List.of());
+    // Only a bare literal leaves its type to the call.
+    return expr instanceof Expr.Literal || !Coercion.isUntyped(value)
+        ? value
+        : new Scalar.Apply(Op.CAST, List.of(value), value.type());
   }
 
   Command bindChange(Statement.Dml dml, Scope enclosing) {

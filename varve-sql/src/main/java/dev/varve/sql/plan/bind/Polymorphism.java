@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.PseudoType;
+import dev.varve.sql.type.RangeType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -29,6 +30,11 @@ public final class Polymorphism {
         || placeholder.equals(PseudoType.ANY_COMPATIBLE_ARRAY);
   }
 
+  private static boolean isRange(SqlType placeholder) {
+    return placeholder.equals(PseudoType.ANY_RANGE)
+        || placeholder.equals(PseudoType.ANY_COMPATIBLE_RANGE);
+  }
+
   static boolean isUnknown(SqlType type) {
     return type.kind() == SqlType.Kind.NULL || type.equals(PseudoType.LITERAL);
   }
@@ -37,10 +43,14 @@ public final class Polymorphism {
   boolean add(SqlType placeholder, SqlType given) {
     seen.add(placeholder);
     if (!isUnknown(given)) {
-      if (isArray(placeholder) && !given.isArray()) {
+      if ((isArray(placeholder) && !given.isArray())
+          || (isRange(placeholder) && !(given.definition() instanceof RangeType))) {
         return false;
       }
-      SqlType part = isArray(placeholder) ? given.element() : given;
+      SqlType part =
+          isArray(placeholder)
+              ? given.element()
+              : isRange(placeholder) ? ((RangeType) given.definition()).element() : given;
       part = part.domain() == null ? part.unconstrained() : part;
       SqlType known = isCompatible(placeholder) ? compatible : element;
       SqlType merged =
@@ -74,6 +84,16 @@ public final class Polymorphism {
       throw new SqlException(
           SqlState.DATATYPE_MISMATCH,
           "could not determine polymorphic type because input has type unknown");
+    }
+    if (isRange(type)) {
+      return RangeType.ALL.stream()
+          .filter(range -> range.element().isSame(part))
+          .map(RangeType::type)
+          .findAny()
+          .orElseThrow(
+              () ->
+                  new SqlException(
+                      SqlState.DATATYPE_MISMATCH, "there is no range type for " + part));
     }
     if (isArray(type) && part.isArray()) {
       throw new SqlException(SqlState.UNDEFINED_OBJECT, "there is no array type for " + part);

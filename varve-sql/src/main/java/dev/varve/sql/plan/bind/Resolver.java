@@ -112,6 +112,9 @@ final class Resolver {
   }
 
   void noteRoutine(Name name, Routine routine) {
+    if (pinned == null) {
+      binder.namedRoutines.add(routine.id());
+    }
     note(name, Form.ROUTINE, binder.schema().entry(routine.id()), List.of());
   }
 

@@ -16,6 +16,7 @@ import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.RoutineCommand.Kind;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -228,7 +229,8 @@ record RoutineBinder(Binder binder, Scope scope) {
       int lead = 0;
       for (int i = 0; i < types.size(); i++) {
         SqlType wanted = declared.get(Math.min(i, declared.size() - 1));
-        lead += (types.get(i).isSame(wanted) ? 1 : 0) - (overloads.isExact(match, i) ? 1 : 0);
+        SqlType given = types.get(i).equals(PseudoType.LITERAL) ? SqlType.TEXT : types.get(i);
+        lead += (given.isSame(wanted) ? 1 : 0) - (given.isSame(match.wanted().get(i)) ? 1 : 0);
       }
       return lead >= 0;
     } catch (SqlException _) {

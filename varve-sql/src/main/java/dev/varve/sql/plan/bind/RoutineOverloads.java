@@ -83,8 +83,7 @@ record RoutineOverloads(List<SqlType> types, List<String> names, boolean packed)
         : best(matches, match -> match.packs ? 0 : 1);
   }
 
-  /// Returns whether an argument needs no conversion.
-  boolean isExact(Match match, int argument) {
+  private boolean isExact(Match match, int argument) {
     return !isUnknown(argument) && types.get(argument).isSame(match.wanted.get(argument));
   }
 
