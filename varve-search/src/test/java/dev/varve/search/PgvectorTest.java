@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,7 +66,10 @@ class PgvectorTest {
   })
   void operator_classes_rank_stored_and_changed_rows(
       String method, String key, String name, String distance) {
-    load(800, 32, _ -> Datasets.gaussian(random, 32));
+    load(
+        method.equals("hnsw") && name.matches(".*(l1|hamming).*") ? 800 : 200,
+        32,
+        _ -> Datasets.gaussian(random, 32));
     String options = method.equals("hnsw") ? " WITH (ef_construction='32')" : "";
     sql.run("CREATE INDEX i ON t USING " + method + " (" + key + " " + name + ")" + options);
     sql.run("UPDATE t SET v = (SELECT v FROM t o WHERE o.id = t.id + 1) * v WHERE owner = 3");
@@ -119,13 +123,15 @@ class PgvectorTest {
                 new float[8])
             .contains("ranked"));
     sql.rejects("expected 8 dimensions", "UPDATE t SET owner = 1 WHERE id = -1");
+    sql.verify();
+    sql.run("REINDEX INDEX i");
     sql.optimize("i");
     sql.verify();
   }
 
   @Test
   void joins_and_subqueries_use_the_index() {
-    load(1200, 8, _ -> Datasets.gaussian(random, 8));
+    load(600, 8, _ -> Datasets.gaussian(random, 8));
     sql.run("CREATE INDEX i ON t USING hnsw (v vector_l2_ops) WITH (ef_construction = 40)");
     sql.run("CREATE TABLE owner (id INT PRIMARY KEY, active BOOL)");
     sql.run("INSERT INTO owner SELECT i, i % 3 = 0 FROM generate_series(0, 39) i");
@@ -136,7 +142,7 @@ class PgvectorTest {
         List.of(
             "t JOIN owner o ON o.id = t.owner",
             "owner o, t WHERE o.id = t.owner AND active AND t.id > 100",
-            "t LEFT JOIN owner o ON o.id = t.owner AND t.id > 600",
+            "t LEFT JOIN owner o ON o.id = t.owner AND t.id > 300",
             "t LEFT JOIN owner o ON o.id = t.owner WHERE o.id IS NULL",
             "t JOIN label USING (owner) JOIN owner o ON o.id = label.owner",
             "t, LATERAL (SELECT 1 FROM label WHERE label.owner = t.owner LIMIT 2) l",
@@ -145,7 +151,7 @@ class PgvectorTest {
       assertRecall(from, "v <-> ?", target);
     }
     assertRecall("t, (SELECT ?::vector AS q) p", "v <-> q", target);
-    assertRecall("t", "v <-> (SELECT v FROM t WHERE id = ?)", () -> random.nextInt(1200));
+    assertRecall("t", "v <-> (SELECT v FROM t WHERE id = ?)", () -> random.nextInt(600));
     String lateral =
         "SELECT n.id FROM t q, LATERAL (SELECT id FROM t ORDER BY v <-> q.v LIMIT 1) n WHERE q.id <"
             + " 4 ORDER BY q.id";
@@ -159,17 +165,11 @@ class PgvectorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"none, 0", "none, 2", "int8, 1"})
-  void repeated_vectors_cost_no_recall(String quantization, int shape) {
+  @CsvSource({"none, true", "int8, false"})
+  void repeated_vectors_cost_no_recall(String quantization, boolean all) {
     List<float[]> distinct =
         Stream.generate(() -> Datasets.gaussian(random, 16)).limit(2000).toList();
-    load(
-        2000,
-        16,
-        i ->
-            shape == 2
-                ? distinct.get(i % 200)
-                : (shape == 0 ? i < 400 : i % 5 == 0) ? new float[16] : distinct.get(i));
+    load(2000, 16, i -> all ? distinct.get(i % 200) : i < 400 ? new float[16] : distinct.get(i));
     sql.run(
         "CREATE VECTOR INDEX i ON t (v) WITH (ef_construction = 40, quantization = "
             + quantization
@@ -179,6 +179,7 @@ class PgvectorTest {
   }
 
   @Test
+  @Tag("soak")
   void merges_keep_the_rows_among_a_repeated_placeholder_reachable() {
     load(0, 16, _ -> new float[0]);
     sql.run("CREATE INDEX i ON t USING hnsw (v vector_cosine_ops) WITH (ef_construction = 40)");

@@ -114,6 +114,14 @@ public sealed interface CatalogCommand {
   /// A statement about roles or privileges.
   record Access(String tag, Name name, AccessCommand command) implements CatalogCommand {}
 
+  /// `REINDEX INDEX` or `REINDEX TABLE`.
+  record Reindex(Name name, boolean wholeTable) implements CatalogCommand {
+    @Override
+    public String tag() {
+      return "REINDEX";
+    }
+  }
+
   /// `REFRESH MATERIALIZED VIEW`.
   record Refresh(Name name, boolean concurrently, boolean withData) implements CatalogCommand {
     @Override

@@ -52,6 +52,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     if (in.accept("comment", "on")) {
       return new Ddl.OfCatalog(comment());
     }
+    if (in.accept("reindex")) {
+      return new Ddl.OfCatalog(new IndexParser(in, queries).reindex());
+    }
     if (in.accept("refresh")) {
       return new Ddl.OfCatalog(new QueryTableParser(in, queries).refresh());
     }
@@ -306,6 +309,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
   }
 
   private void rejectAbsentKind() {
+    if (in.at("text") && in.peek(1).is("search")) {
+      throw in.unsupported("defining a TEXT SEARCH object");
+    }
     if (in.peek().kind() == Token.Kind.WORD
         && ABSENT.contains(in.peek().text())
         && !in.peek(1).is("index")) {

@@ -52,6 +52,19 @@ final class IndexParser {
         in.accept("where") ? in.source(exprs::expression) : null);
   }
 
+  /// Parses what follows `REINDEX`.
+  CatalogCommand reindex() {
+    if (in.at("schema") || in.at("database") || in.at("system")) {
+      throw in.unsupported("REINDEX of more than one table");
+    }
+    boolean wholeTable = !in.accept("index");
+    if (wholeTable) {
+      in.expect("table");
+    }
+    in.accept("concurrently");
+    return new CatalogCommand.Reindex(in.tableName(), wholeTable);
+  }
+
   /// Reads a column, a function call or an expression in parentheses, and its options.
   Ddl.IndexColumn part() {
     Ddl.Source expression = null;

@@ -244,7 +244,9 @@ record Composites(Binder binder, Scope scope) {
     if (Coercion.isUntyped(array) || array.type().kind() == SqlType.Kind.TEXT) {
       array =
           binder.types.cast(
-              array, (identifier ? SqlType.TEXT : value.type().unconstrained()).array());
+              array,
+              (identifier ? SqlType.TEXT : SearchOperators.rightType(operator, value.type()))
+                  .array());
     }
     if (!array.type().isArray()) {
       throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "ANY and ALL need an array or a subquery");

@@ -4,10 +4,12 @@ import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.textsearch.TsQueryType;
+import dev.varve.sql.type.textsearch.TsVectorType;
 import java.util.List;
 
-/// The operators of pgvector and `pg_trgm` whose symbols release 0.1 gave another meaning for the
-/// same operands.
+/// The rules for search operators that overloads cannot express. Release 0.1 gave some of their
+/// symbols another meaning for the same operands.
 final class SearchOperators {
   private SearchOperators() {}
 
@@ -20,6 +22,13 @@ final class SearchOperators {
     return symbol.equals("<->") && areTexts(operands) && ExtensionKind.PG_TRGM.find(schema) != null
         ? "similarity_dist"
         : symbol;
+  }
+
+  /// Returns the type of an untyped right operand, which is usually that of the left one.
+  static SqlType rightType(String symbol, SqlType left) {
+    return symbol.equals("@@") && left.isSame(TsVectorType.TSVECTOR)
+        ? TsQueryType.TSQUERY
+        : left.unconstrained();
   }
 
   /// Returns whether one operand is text and the other can be.

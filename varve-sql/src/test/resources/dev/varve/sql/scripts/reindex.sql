@@ -1,0 +1,16 @@
+## Rebuilding indexes
+CREATE TABLE t (id int PRIMARY KEY, code text UNIQUE, tags int[]) => ok
+CREATE TABLE child (code text REFERENCES t (code)) => ok
+CREATE INDEX tagged ON t USING gin (tags) => ok
+INSERT INTO t VALUES (1, 'a', '{1,2}'), (2, 'b', '{2}') => ok 2
+REINDEX INDEX public.tagged => ok
+REINDEX TABLE CONCURRENTLY t => ok
+BEGIN => ok
+INSERT INTO t VALUES (3, 'c', '{1}') => ok 1
+REINDEX TABLE t => ok
+COMMIT => ok
+SELECT id FROM t WHERE tags @> '{1}' ORDER BY id => 1; 3
+INSERT INTO t VALUES (4, 'c') => error 23505
+INSERT INTO child VALUES ('b') => ok 1
+REINDEX INDEX t => error 42809
+REINDEX TABLE missing => error 42P01
