@@ -1,5 +1,5 @@
 # Shared by bin/varve and the source checkout's ./varve: finds a JDK and defines `launch`.
-# The caller sets $runtime to the place of a bundled runtime, or to nothing.
+# The caller may set $runtime to the place of a bundled runtime.
 
 say() { printf 'varve: %s\n' "$*" >&2; }
 
@@ -23,7 +23,7 @@ path_home() {
 }
 
 find_jdk() {
-  for home in "${VARVE_JAVA:-}" "$runtime" "${JAVA_HOME:-}" "$(path_home)"; do
+  for home in "${VARVE_JAVA:-}" "${runtime:-}" "${JAVA_HOME:-}" "$(path_home)"; do
     if [ -n "$home" ] && is_recent "$home"; then
       printf '%s\n' "$home"
       return 0
