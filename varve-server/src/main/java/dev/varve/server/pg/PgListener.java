@@ -5,6 +5,7 @@ import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.Service;
+import dev.varve.server.sql.SqlService;
 import dev.varve.sql.type.SqlState;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
@@ -36,7 +37,8 @@ public final class PgListener implements AutoCloseable {
   private final Thread acceptor;
   private final Map<Socket, PgConnection> connections = new ConcurrentHashMap<>();
   private final ExecutorService threads =
-      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("varve-pg-", 0).factory());
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().name("varve-pg-", 0).stackSize(SqlService.STACK_BYTES).factory());
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-pg-timer").factory());

@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class SqlService implements AutoCloseable {
+  /// The stack of a thread that runs SQL, enough for the deepest recursion of routines. Only the
+  /// pages in use take memory.
+  public static final long STACK_BYTES = 8 << 20;
+
   private static final System.Logger LOG = System.getLogger(SqlService.class.getName());
   private static final int CHECK_MILLIS = 200;
 
@@ -54,7 +58,8 @@ public final class SqlService implements AutoCloseable {
   private final long rowBytesMax;
   private final AtomicInteger clients = new AtomicInteger();
   private final ExecutorService workers =
-      Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-sql-", 0).factory());
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().name("varve-sql-", 0).stackSize(STACK_BYTES).factory());
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-sql-leader").factory());

@@ -79,6 +79,11 @@ public final class ArrayAccess {
     if (array.size() > 0 && subscripts.length != array.dimensions()) {
       throw subscriptError("wrong number of array subscripts");
     }
+    long position = array.dimensions() == 1 ? (long) subscripts[0] - array.lower(0) : -1;
+    if (position >= 0 && position <= array.size()) {
+      context.chargeScratch(8L * array.size());
+      return array.withAt((int) position, value);
+    }
     return overwrite(
         array, subscripts, ones(subscripts.length), Collections.singletonList(value), context);
   }

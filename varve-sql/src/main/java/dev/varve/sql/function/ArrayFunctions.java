@@ -157,6 +157,9 @@ final class ArrayFunctions {
             : array.lower(0) == Integer.MIN_VALUE)) {
       throw Casts.outOfRange(SqlType.INTEGER);
     }
+    if (arrayAt == 0 && array.size() > 0) {
+      return array.withAt(array.size(), a.values()[1]);
+    }
     List<@Nullable Object> elements = new ArrayList<>(array.elements());
     elements.add(arrayAt == 0 ? elements.size() : 0, a.values()[1 - arrayAt]);
     return list(array, elements);

@@ -149,6 +149,18 @@ public final class ArrayValue implements Datum {
     return text.toString();
   }
 
+  /// Returns a copy of a one-dimensional array with the element at a position replaced, or at its
+  /// size appended. A loop does this often, so the copy's size is derived and not measured.
+  public ArrayValue withAt(int position, @Nullable Object value) {
+    @Nullable Object[] copy =
+        Arrays.copyOf(elements, checkCount(Math.max(elements.length, position + 1L)));
+    long removed = position < elements.length ? 4 + Values.memoryBytes(elements[position]) : 0;
+    copy[position] = value;
+    ArrayValue result = new ArrayValue(type, new int[] {copy.length}, lowerBounds, copy);
+    result.memoryBytes = memoryBytes() - removed + 4 + Values.memoryBytes(value);
+    return result;
+  }
+
   long memoryBytes() {
     if (memoryBytes == 0) {
       memoryBytes = Members.memoryBytes(elements);
