@@ -33,6 +33,18 @@ final class PgToolsTest {
   }
 
   @Test
+  void every_describe_command_of_psql_runs() throws Exception {
+    StringBuilder script = new StringBuilder("CREATE TABLE t (id serial PRIMARY KEY);\n");
+    String commands =
+        "d da dA dAc dAf dAo dAp db dc dconfig dC dd dD ddp dE des det deu dew df dF dFd dFp dFt"
+            + " dg di dl dL dm dn do dO dp dP drds dRp dRs ds dt dT du dv dx dX dy";
+    for (String command : commands.split(" ", -1)) {
+      script.append("\\%1$s\n\\%1$sS+\n".formatted(command));
+    }
+    contains(psql(script + "\\l+\n\\d+ pg_class\n\\d+ t\n"), "relname|name", "pg_catalog|md5|text");
+  }
+
+  @Test
   void psql_describes_and_copies() throws Exception {
     contains(
         psql(
