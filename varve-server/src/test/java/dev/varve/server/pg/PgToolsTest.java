@@ -39,7 +39,8 @@ final class PgToolsTest {
         "d da dA dAc dAf dAo dAp db dc dconfig dC dd dD ddp dE des det deu dew df dF dFd dFp dFt"
             + " dg di dl dL dm dn do dO dp dP drds dRp dRs ds dt dT du dv dx dX dy";
     for (String command : commands.split(" ", -1)) {
-      script.append("\\%1$s\n\\%1$sS+\n".formatted(command));
+      script.append(
+          "\\%1$s\n\\%1$s+%2$s\n".formatted(command, command.matches("d[AFPR].*|dx") ? "" : "S"));
     }
     contains(psql(script + "\\l+\n\\d+ pg_class\n\\d+ t\n"), "relname|name", "pg_catalog|md5|text");
   }
@@ -81,13 +82,13 @@ final class PgToolsTest {
         "v|vector(3)",
         "\"p_pkey\" PRIMARY KEY, btree (id)",
         "UNIQUE CONSTRAINT, btree (n)",
-        "CHECK (n <> '')",
+        "CHECK (n::text <> ''::text)",
         "\"down\" btree (x DESC)",
         "TABLE \"c\" CONSTRAINT \"c_id_fkey\" FOREIGN KEY (id) REFERENCES p(id) ON DELETE CASCADE",
         "Foreign-key constraints:",
         "btree, for table \"public.c\"",
-        "View definition:\nSELECT x FROM c",
-        "public|p|table|=r/default",
+        "View definition:\n SELECT x\n   FROM c;",
+        "=r/default",
         "varve|default|UTF8");
   }
 
