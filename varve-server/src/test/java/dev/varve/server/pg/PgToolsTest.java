@@ -37,12 +37,15 @@ final class PgToolsTest {
     StringBuilder script = new StringBuilder("CREATE TABLE t (id serial PRIMARY KEY);\n");
     String commands =
         "d da dA dAc dAf dAo dAp db dc dconfig dC dd dD ddp dE des det deu dew df dF dFd dFp dFt"
-            + " dg di dl dL dm dn do dO dp dP drds dRp dRs ds dt dT du dv dx dX dy";
+            + " dg di dl dL dm dn do dO dp dP drds dRs ds dt dT du dv dx dX dy";
     for (String command : commands.split(" ", -1)) {
       script.append(
           "\\%1$s\n\\%1$s+%2$s\n".formatted(command, command.matches("d[AFPR].*|dx") ? "" : "S"));
     }
-    contains(psql(script + "\\l+\n\\d+ pg_class\n\\d+ t\n"), "relname|name", "pg_catalog|md5|text");
+    contains(
+        psql(script + "\\dRp\n\\l+\n\\d+ pg_class\n\\d+ t\n"),
+        "relname|name",
+        "pg_catalog|md5|text");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.storage.StatementContext;
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads one system table. The rows of entries are computed one entry at a time and never kept, so
 /// a change of the catalog invalidates nothing.
 final class Sources {
-  /// The entries by the values in one column of their rows, for one version of the catalog.
-  private record EntryIndex(Catalog catalog, int temporary, Map<Object, List<Entry>> entries) {}
+  /// The entries by the values in one column of their rows, for one version of the catalog as one
+  /// database and session see it.
+  private record EntryIndex(Catalog catalog, SearchPath path, Map<Object, List<Entry>> entries) {}
 
   final List<Consumer<Rows>> fixed = new ArrayList<>();
   final List<BiConsumer<Rows, Entry>> perEntry = new ArrayList<>();
@@ -133,9 +135,7 @@ final class Sources {
     Schema schema = context.schema();
     SoftReference<EntryIndex> reference = entryIndexes.get(column);
     EntryIndex known = reference == null ? null : reference.get();
-    if (known != null
-        && known.catalog == schema.catalog()
-        && known.temporary == schema.path().temporary()) {
+    if (known != null && known.catalog == schema.catalog() && known.path.equals(schema.path())) {
       return known.entries;
     }
     Map<Object, List<Entry>> index = new HashMap<>();
@@ -150,8 +150,7 @@ final class Sources {
           .forEach(value -> index.computeIfAbsent(value, _ -> new ArrayList<>(1)).add(entry));
     }
     entryIndexes.put(
-        column,
-        new SoftReference<>(new EntryIndex(schema.catalog(), schema.path().temporary(), index)));
+        column, new SoftReference<>(new EntryIndex(schema.catalog(), schema.path(), index)));
     return index;
   }
 

@@ -34,6 +34,14 @@ class SystemTablesTest {
       CREATE INDEX ON s.p ((p + 1))
       CREATE VIEW v AS SELECT id, e FROM p
       CREATE TABLE k (a int, b int, UNIQUE (a, b), CONSTRAINT swapped FOREIGN KEY (b, a) REFERENCES k (b, a))
+      CREATE EXTENSION citext
+      CREATE COLLATION plain (locale = 'C')
+      CREATE FUNCTION f(s.e) RETURNS int LANGUAGE sql IMMUTABLE RETURN 1
+      CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'
+      CREATE TABLE u (a bigint AUTO_INCREMENT PRIMARY KEY, c citext, t text COLLATE plain, e s.e CHECK (f(e) > 0))
+      CREATE TRIGGER g BEFORE INSERT ON u FOR EACH ROW EXECUTE FUNCTION g()
+      COMMENT ON TRIGGER g ON u IS 'text'
+      COMMENT ON FUNCTION f IS 'text'
       COMMENT ON COLUMN p.e IS 'text'
       """;
 
@@ -158,6 +166,18 @@ class SystemTablesTest {
             plan.replace("Table Scan on pg_catalog.pg_namespace", "").contains("Table Scan"), plan);
       }
     }
+  }
+
+  @Test
+  void each_database_finds_only_its_own_constraints() {
+    check(
+        """
+        CREATE DATABASE other
+        CREATE TABLE t (a int CONSTRAINT k CHECK (a > 0))
+        SELECT count(*) FROM pg_constraint WHERE conname = 'k' => 1
+        b: USE other
+        b: SELECT count(*) FROM pg_constraint WHERE conname = 'k' => 0
+        """);
   }
 
   @Test
