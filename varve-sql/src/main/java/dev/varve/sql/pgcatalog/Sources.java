@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Parser;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,12 +157,20 @@ final class Sources {
 
   /// Returns the schemas, relations and types with a name, and the types with such an array type.
   private static List<Entry> named(Schema schema, String name) {
+    // The name of a counter's sequence starts with its table's, unless it has been cut.
+    boolean sequence = name.contains("_seq");
+    if (sequence && name.length() > Parser.MAX_NAME_LENGTH / 2) {
+      return schema.entries();
+    }
     Catalog catalog = schema.catalog();
     List<Catalog.Key> keys = new ArrayList<>();
     keys.add(Namespace.key(schema.path().database(), name));
     for (Namespace namespace : catalog.namespaces()) {
       keys.add(new Catalog.Key(namespace.id(), false, name));
       keys.add(new Catalog.Key(namespace.id(), true, name));
+      for (int end = name.indexOf('_'); sequence && end >= 0; end = name.indexOf('_', end + 1)) {
+        keys.add(new Catalog.Key(namespace.id(), false, name.substring(0, end)));
+      }
       if (name.startsWith("_")) {
         keys.add(new Catalog.Key(namespace.id(), true, name.substring(1)));
       }
