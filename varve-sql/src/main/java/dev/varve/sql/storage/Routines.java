@@ -25,7 +25,7 @@ public interface Routines {
       List<@Nullable Object[]> newRows) {}
 
   /// Calls a function with a value for each input. The result of one that returns a set is an
-  /// [Iterator].
+  /// [java.util.Iterator].
   @Nullable Object call(StatementContext caller, int id, Arguments arguments);
 
   /// Runs a query for a built-in function. It may only read, and must have these columns.
