@@ -111,8 +111,9 @@ final class WorkbenchTest {
       assertFalse(post(200, "upload/load", chosen).get("error").isNull());
 
       upload("numbers.parquet", Files.readAllBytes(parquet));
-      post(200, "upload/load", Map.of("id", "u"));
-      assertEquals("[[\"7\"]]", rows("TABLE numbers"));
+      rows("CREATE DATABASE other");
+      post(200, "upload/load", Map.of("id", "u", "database", "other"));
+      assertEquals("[[\"7\"]]", rows("USE other; TABLE numbers"));
       post(200, "upload/close", Map.of("id", "u"));
       post(410, "upload/load", Map.of("id", "u"));
     }

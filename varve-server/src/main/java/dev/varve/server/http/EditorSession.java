@@ -49,7 +49,8 @@ final class EditorSession implements Leases.Resource {
   private String statement = "";
 
   /// @param recorded whether statements count in the statistics and the slow log
-  EditorSession(Service service, Identity user, InetSocketAddress remote, boolean recorded) {
+  EditorSession(
+      Service service, Identity user, InetSocketAddress remote, String database, boolean recorded) {
     this.recorded = recorded;
     try {
       client =
@@ -61,6 +62,12 @@ final class EditorSession implements Leases.Resource {
     connection = client.connection();
     sql = client.get();
     sql.settings().start("application_name", "Varve workbench");
+    try {
+      sql.open(database);
+    } catch (SqlException refusal) {
+      client.close();
+      throw new Rejection(refusal.state().code().equals("3D000") ? 404 : 403, refusal.reason());
+    }
   }
 
   /// Runs statements until one fails, and returns the first rows of the last result set.
@@ -256,6 +263,7 @@ final class EditorSession implements Leases.Resource {
           notices,
           error,
           inTransaction,
+          sql.database(),
           millisSince(began));
     }
   }

@@ -2,6 +2,7 @@ package dev.varve.server.http;
 
 import dev.varve.server.session.Identity;
 import dev.varve.server.session.Service;
+import dev.varve.sql.syntax.Parser;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
@@ -17,8 +18,8 @@ final class SqlApi {
     this.service = service;
   }
 
-  /// Runs the statements in `sql`. A missing session is opened, unless `resume` is set because the
-  /// statements rely on a transaction or setting of it.
+  /// Runs the statements in `sql`. A missing session is opened in `database`, unless `resume` is
+  /// set because the statements rely on a transaction or setting of it.
   Response run(Peer peer, Request request) {
     Identity user = peer.identify(request);
     JsonNode body = request.json();
@@ -29,7 +30,10 @@ final class SqlApi {
       sessions.close(user, id);
       if (!body.path("resume").asBoolean(false)) {
         sessions.open(
-            user, id, () -> new EditorSession(service, user, peer.remote(), !isOwnQuery(body)));
+            user,
+            id,
+            () ->
+                new EditorSession(service, user, peer.remote(), database(body), !isOwnQuery(body)));
       }
     }
     return reply(peer, user, body, session -> session.run(script));
@@ -38,6 +42,11 @@ final class SqlApi {
   /// Returns the next rows of the last result.
   Response next(Peer peer, Request request) {
     return reply(peer, peer.identify(request), request.json(), EditorSession::next);
+  }
+
+  /// Returns the database that a request names, or the main one.
+  static String database(JsonNode body) {
+    return body.path("database").asString(Parser.DATABASE);
   }
 
   /// The page sets `once` on its own queries, such as those of the catalog. Their session closes

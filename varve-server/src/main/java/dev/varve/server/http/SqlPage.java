@@ -22,6 +22,7 @@ record SqlPage(
     List<String> notices,
     @Nullable Failure error,
     boolean transaction,
+    String database,
     double millis) {
 
   /// A statement that succeeded, and the number of rows that it changed.

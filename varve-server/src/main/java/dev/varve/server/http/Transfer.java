@@ -60,6 +60,10 @@ final class Transfer implements Leases.Resource {
     return client.get();
   }
 
+  void useDatabase(String name) {
+    client.get().useDatabase(name);
+  }
+
   List<FileLoader.Preview> preview(List<String> options) {
     return whole().preview(options);
   }

@@ -83,7 +83,10 @@ final class UploadApi {
     return transfers.use(
         user,
         body.required("id").asString(),
-        transfer -> peer.onSqlWorker(transfer::cancel, () -> job.apply(transfer, options)));
+        transfer -> {
+          transfer.useDatabase(SqlApi.database(body));
+          return peer.onSqlWorker(transfer::cancel, () -> job.apply(transfer, options));
+        });
   }
 
   void closeIdle() {

@@ -104,6 +104,11 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
     }
   }
 
+  /// Returns the name of the session's database, which `USE` may have changed.
+  public String database() {
+    return session == null || isBroken() ? database : session.schema().database().name();
+  }
+
   @Override
   public Accounts accounts() {
     return principal.accounts();

@@ -7,6 +7,7 @@ import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.server.sql.FileLoader.Preview;
 import dev.varve.server.sql.FileLoader.Request;
 import dev.varve.sql.session.Failures;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -37,6 +38,7 @@ public final class Upload implements AutoCloseable {
   private final Principal principal;
   private final String name;
   private final Path file;
+  private String database = Parser.DATABASE;
   private long size;
   private boolean incomplete;
   private volatile boolean cancelled;
@@ -60,6 +62,11 @@ public final class Upload implements AutoCloseable {
     } catch (IOException e) {
       throw cannotStore(e);
     }
+  }
+
+  /// Selects the database of [#preview] and [#load], instead of the main one.
+  public void useDatabase(String selected) {
+    database = selected;
   }
 
   /// Returns whether a [FileLoader] is installed.
@@ -126,6 +133,7 @@ public final class Upload implements AutoCloseable {
   /// Returns the tables, types and first rows that [#load] would produce, and changes nothing.
   public List<Preview> preview(List<String> options) {
     try (SqlClient client = service.connect(principal)) {
+      client.open(database);
       return run(client, options, new Listener() {}, loader()::preview);
     }
   }
@@ -133,6 +141,7 @@ public final class Upload implements AutoCloseable {
   /// Loads the file with the user's privileges, and returns when the rows are durable.
   public List<Loaded> load(List<String> options, Listener listener) {
     try (SqlClient client = service.connect(principal)) {
+      client.open(database);
       return load(client, options, listener);
     }
   }

@@ -56,13 +56,13 @@ export async function signOut() {
 
 /** Sends JSON or a blob, or makes a GET request without a body. Fires "signedout" if the login has ended. */
 export async function request(path, body, headers) {
+  const before = login?.token;
   const once = () => send(path, body, { ...bearer(), ...headers });
   try {
     return await once();
   } catch (error) {
     if (error.status !== 401) throw error;
-    const before = login?.token;
-    await resume().catch(() => dispatchEvent(new Event("signedout")));
+    await resume().catch(({ status }) => status === 401 && dispatchEvent(new Event("signedout")));
     if (login?.token === before) throw error;
     return once();
   }

@@ -13,6 +13,7 @@ const KINDS = "c.relkind IN ('r', 'v', 'm')";
 export async function loadRelations() {
   const rows = await query(`
     SELECT c.oid, n.nspname, c.relname, c.relkind, c.oid::regclass::text AS name, c.reltuples,
+      pg_catalog.quote_ident(n.nspname) || '.' || pg_catalog.quote_ident(c.relname) AS qualified,
       CASE WHEN c.relkind <> 'v' THEN pg_catalog.pg_total_relation_size(c.oid) END AS bytes
     FROM ${RELATIONS} WHERE ${KINDS} AND ${USER_SCHEMAS} ORDER BY 2, 3`);
   return rows.map((row) => ({
@@ -20,11 +21,15 @@ export async function loadRelations() {
     schema: row.nspname,
     label: row.relname,
     name: row.name,
+    qualified: row.qualified,
     isTable: row.relkind !== "v",
     rows: Number(row.reltuples ?? -1),
     bytes: Number(row.bytes ?? -1),
   }));
 }
+
+export const loadDatabases = async () =>
+  (await query("SELECT datname FROM pg_catalog.pg_database WHERE NOT datistemplate ORDER BY 1")).map((row) => row.datname);
 
 export const loadSchemas = async () =>
   (await query(`SELECT n.nspname FROM pg_catalog.pg_namespace n WHERE ${USER_SCHEMAS} ORDER BY 1`)).map((row) => row.nspname);

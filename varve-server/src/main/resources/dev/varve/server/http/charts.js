@@ -2,7 +2,8 @@
 import { element } from "./view.js";
 
 export const SERIES_COLOURS = 8;
-export const FONT = "11px system-ui, sans-serif";
+const TICKS_MAX = 100;
+const FONT = "11px system-ui, sans-serif";
 
 /** Resolves a style variable, which a canvas cannot use. */
 export function colour(name) {
@@ -15,7 +16,16 @@ export function colour(name) {
 
 export const seriesColour = (i) => colour(`series${i % SERIES_COLOURS}`);
 
-export function axis(options) {
+/** uPlot adds the step until it reaches the end, which never happens if a double cannot hold the sum. */
+function splits(_, __, least, greatest, step) {
+  const first = Math.ceil(least / step);
+  const length = Math.min(TICKS_MAX, Math.floor(greatest / step) - first + 1);
+  return Array.from({ length }, (___, i) => (first + i) * step);
+}
+
+export const axis = (options) => styledAxis({ splits, ...options });
+
+function styledAxis(options) {
   const line = { stroke: colour("line"), width: 1 };
   return { stroke: colour("muted"), font: FONT, grid: line, ticks: { ...line, size: 4 }, ...options };
 }
@@ -29,7 +39,7 @@ const TIME_LABELS = [
   [0.001, ":{ss}.{fff}", "\n{YYYY}-{MM}-{DD} {HH}:{mm}", null, null, null, "\n{HH}:{mm}", null, 1],
 ];
 
-export const timeAxis = () => axis({ values: TIME_LABELS, space: 80, size: 42 });
+export const timeAxis = () => styledAxis({ values: TIME_LABELS, space: 80, size: 42 });
 
 /** Formats an axis value or a coordinate without the noise of binary fractions. */
 export const figure = (value) => (Math.abs(value) >= 1e9 ? value.toExponential(3) : String(Number(value.toPrecision(9))));

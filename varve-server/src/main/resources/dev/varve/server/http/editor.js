@@ -10,6 +10,7 @@ const KEYWORDS = `SELECT FROM WHERE ORDER GROUP BY LIMIT OFFSET HAVING JOIN LEFT
   INDEX VIEW SCHEMA SEQUENCE FUNCTION TRIGGER COLUMN PRIMARY FOREIGN REFERENCES UNIQUE DEFAULT CONSTRAINT TRUNCATE
   GRANT REVOKE BEGIN COMMIT ROLLBACK EXPLAIN ANALYZE SHOW TABLES INTEGER BIGINT BOOLEAN NUMERIC TIMESTAMP TIMESTAMPTZ
   VECTOR SPATIAL`.split(/\s+/);
+const SHORT_KEYWORDS = "ADD ALL AND ANY AS ASC DO END FOR FULL IF IN IS KEY NOT ON OR SET TO USE".split(" ");
 const NAME = /(?:[\p{L}_][\p{L}\d_$]*|"[^"]+")/u.source;
 const SOURCE = new RegExp(`(?:\\b(?:from|join|update|into|table|using)\\s+|,\\s*)((?:${NAME}\\.)?${NAME})(?=(?:\\s+(?:as\\s+)?(${NAME}))?)`, "giu");
 const [IN_WORD, IN_QUOTES] = ["[\\p{L}\\d_$]*", '"[^"]*'].map((start) => new RegExp(`(?:(${NAME})\\.)?(${start})$`, "u"));
@@ -59,7 +60,8 @@ function complete(editor) {
     if (label.toLowerCase().startsWith(prefix) && !found.has(name)) found.set(name, [label, detail]);
   }
   // Enter after a whole word must start a new line.
-  if ([...found.values()].some(([label]) => label.toLowerCase() === prefix) && !editor.state.askedToComplete) return undefined;
+  const isWhole = SHORT_KEYWORDS.includes(prefix.toUpperCase()) || [...found.values()].some(([label]) => label.toLowerCase() === prefix);
+  if (isWhole && !editor.state.askedToComplete) return undefined;
   return {
     from: CodeMirror.Pos(cursor.line, cursor.ch - typed.length),
     to: cursor,
@@ -75,7 +77,8 @@ export function createEditor(host, value, keys) {
   };
   const editor = CodeMirror(host, {
     value,
-    mode: "text/x-pgsql",
+    // The mode's own list includes names such as "a" and "name".
+    mode: { ...CodeMirror.resolveMode("text/x-pgsql"), keywords: Object.fromEntries([...KEYWORDS, ...SHORT_KEYWORDS].map((word) => [word.toLowerCase(), true])) },
     theme: "varve",
     lineNumbers: true,
     lineWrapping: true,

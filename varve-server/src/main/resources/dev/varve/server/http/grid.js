@@ -4,6 +4,7 @@ import { isNumeric, parseTime } from "./columns.js";
 import { button, count, element, empty, fill, handler } from "./view.js";
 
 const PAGE_ROWS = 100;
+const PAGE_ROWS_MIN = 10;
 const PAGE_CELLS = 10_000;
 
 function sorted(rows, column, { index, descending }) {
@@ -19,7 +20,9 @@ function sorted(rows, column, { index, descending }) {
 export function gridView(context) {
   const { result, settings } = context;
   const { columns } = result;
-  const size = Math.max(5, Math.min(PAGE_ROWS, Math.floor(PAGE_CELLS / columns.length)));
+  // Large rows, such as images, arrive a few at a time and get shorter pages.
+  const size = settings.pageRows ??=
+    Math.max(PAGE_ROWS_MIN, Math.min(PAGE_ROWS, Math.floor(PAGE_CELLS / columns.length), result.more ? result.rows.length : Infinity));
   const scroller = element("div.grid");
   const position = element("span.note");
   const previous = button("Previous", () => turn(-1));
@@ -115,5 +118,6 @@ export function gridView(context) {
   }
 
   update();
+  if (canRead() && rows.length < size) handler(() => context.load(size + 1).then(update))();
   return { element: element("div.column", scroller, pager), update };
 }

@@ -61,13 +61,24 @@ function keyspace(name, prefix) {
   };
 }
 
+/** Returns the longest start of all keys that ends with a separator. */
+function commonPath([first, ...others]) {
+  let length = first.length;
+  for (const key of others) {
+    let same = 0;
+    while (same < length && key[same] === first[same]) same++;
+    length = same;
+  }
+  return first.slice(0, 1 + Math.max(first.lastIndexOf(":", length - 1), first.lastIndexOf("/", length - 1)));
+}
+
 /** Groups keys that continue `prefix` by their next part. A part that only one key has gets no folder. */
 async function nodes(from, keys, prefix) {
   const groups = Map.groupBy(keys, (key) => {
     SEPARATOR.lastIndex = prefix.length;
     return SEPARATOR.test(key) ? key.slice(0, SEPARATOR.lastIndex) : `${key}\u0100`;
   });
-  const folders = [...groups].filter(([, members]) => members.length > 1);
+  const folders = [...groups.values()].filter((members) => members.length > 1).map((members) => [commonPath(members), members]);
   const leaves = [...groups.values()].filter((members) => members.length === 1).flat();
   await from.readTypes(leaves.filter((key) => !from.types.has(key)));
   const name = (path) => element("span.name", { title: text(path) }, text(path.slice(prefix.length)) || "(empty name)");

@@ -1,5 +1,6 @@
 // Sends a dropped file to the server, shows the tables that it would make, and loads it.
 import { randomId, request } from "./api.js";
+import { database, MAIN_DATABASE } from "./session.js";
 import { badge, button, byId, bytes, card, count, element, failure, fill, handler, link, loading, note, plural, select, shorten, table } from "./view.js";
 
 const PIECE_BYTES = 1 << 20;
@@ -83,10 +84,12 @@ function describeOutcome({ tables, notes: lines, error }) {
 
 function offer(upload, file) {
   const { id } = upload;
+  const target = { id, database };
   const outcome = element("div.stack");
   const more = element("details", element("summary", "More options"), element("div.options", ...MORE_OPTIONS.map(optionField)));
   const start = element("button.primary", "Load");
-  const controls = element("fieldset.stack", element("div.options", ...OPTIONS.map(optionField)), more, element("div.bar", start));
+  const controls = element("fieldset.stack", element("div.options", ...OPTIONS.map(optionField)), more,
+    element("div.bar", start, database !== MAIN_DATABASE && element("span.note", `into the database ${database}`)));
   const form = element("form", controls);
   let previewing = Promise.resolve();
 
@@ -94,7 +97,7 @@ function offer(upload, file) {
   async function preview() {
     fill(outcome, element("div.card", loading("Reading the file…")));
     try {
-      fill(outcome, ...(await request("upload/preview", { id, options: optionsOf(form) })).map(describePreview));
+      fill(outcome, ...(await request("upload/preview", { ...target, options: optionsOf(form) })).map(describePreview));
       return true;
     } catch (error) {
       fill(outcome, element("div.card", failure(error)));
@@ -119,7 +122,7 @@ function offer(upload, file) {
     try {
       if (!(await previewing)) return;
       fill(outcome, card("Loading", [button("Cancel", () => request("upload/cancel", { id }), "danger")], state));
-      const reply = await request("upload/load", { id, options });
+      const reply = await request("upload/load", { ...target, options });
       if (upload !== current) return;
       // Loading the same file again would add its rows twice.
       if (!reply.error) discard();
@@ -171,5 +174,6 @@ addEventListener("drop", (event) => {
   location.hash = "load";
   handler(() => accept([...event.dataTransfer.files]))(event);
 }, true);
+addEventListener("beforeunload", (event) => host.querySelector("fieldset:disabled") && event.preventDefault());
 addEventListener("pagehide", discard);
 byId("file").onchange = handler(({ target }) => target.files.length > 0 && accept([...target.files]));

@@ -2,16 +2,17 @@
 import { request } from "./api.js";
 import { loadRelations, tableLink } from "./catalog.js";
 import { axis, mount, seriesColour, timeAxis } from "./charts.js";
+import { database, MAIN_DATABASE } from "./session.js";
 import { refreshStatus, requireStatus } from "./status.js";
 import { keyspaceTable } from "./storage.js";
-import { byId, bytes, compact, count, duration, element, empty, failure, fill, link, loading, note, table } from "./view.js";
+import { byId, bytes, compact, count, duration, element, empty, fill, link, loading, note, table } from "./view.js";
 
 const HISTORY_SECONDS = 3600;
 const GAP_SECONDS = 8;
 const TABLES_SHOWN = 50;
 const CHARTS = [
   { title: "Throughput per second", format: compact, series: ["commands", "syncs"] },
-  { title: "Latency", format: duration, series: ["p50", "p99"] },
+  { title: "Latency", format: duration, series: ["p50", "p99"], hasGaps: true },
   { title: "Memory", format: bytes, series: ["store", "heap"], steps: Array.from({ length: 45 }, (_, i) => 2 ** i) },
 ];
 let samples = [];
@@ -20,7 +21,7 @@ let charts;
 const data = ({ series }) => ["time", ...series].map((name) => samples.map((sample) => sample[name]));
 
 function createChart(definition) {
-  const { title, format, series, steps } = definition;
+  const { title, format, series, steps, hasGaps } = definition;
   const host = element("div.chart", { role: "img", ariaLabel: title });
   const legend = element("div.legend");
   byId("charts").append(element("div.card", element("div.bar.heading", element("h2", title), legend), host));
@@ -39,7 +40,9 @@ function createChart(definition) {
       y: { range: (_, __, peak) => [0, peak * 1.1 || 1] },
     },
     axes: [timeAxis(), axis({ size: 60, values: (_, ticks) => ticks.map(format), ...(steps && { incrs: steps }) })],
-    series: [{ class: "x" }, ...series.map((label, i) => ({ label, stroke: seriesColour(i), width: 1.5, value }))],
+    series: [{ class: "x" }, ...series.map((label, i) => ({
+      label, stroke: seriesColour(i), width: 1.5, value, points: { ...(hasGaps && { show: true }), size: 3, width: 0, fill: seriesColour(i) },
+    }))],
   }, data(definition), host));
 }
 
@@ -79,7 +82,9 @@ async function showTables() {
 
 export async function showOverview() {
   if (!byId("tables").firstChild) fill(byId("tables"), loading());
-  showTables().catch((error) => [failure(error)]).then((children) => fill(byId("tables"), ...children));
+  byId("tables-title").textContent = database === MAIN_DATABASE ? "Tables" : `Tables in ${database}`;
+  // A follower, or a user of Redis alone, cannot run SQL.
+  showTables().catch((error) => [note(error.message)]).then((children) => fill(byId("tables"), ...children));
   try {
     await refreshStatus();
     await drawOverview();

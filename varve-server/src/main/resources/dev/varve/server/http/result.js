@@ -11,6 +11,10 @@ import { button, count, duration, element, failure, fill, loading, plural } from
 /** The view that the user chose last. A later result opens in it if it can. */
 let preferred = "Table";
 
+export function preferTable() {
+  preferred = "Table";
+}
+
 /**
  * Fills `host`, and returns a function that releases the charts.
  *
@@ -47,7 +51,7 @@ export function showResult(host, { result, statements }, { messages, findSimilar
     load: (rows) => result.load(rows, describe).finally(describe),
     showRow: (row) => showRow(result.columns, row, findSimilar),
   };
-  const isPlan = statements.findLast(({ tag }) => /^(EXPLAIN|SELECT)/.test(tag))?.tag === "EXPLAIN" && result.columns.length === 1;
+  const isPlan = statements.findLast(({ tag }) => /^(EXPLAIN|SELECT|SHOW|FETCH)/.test(tag))?.tag === "EXPLAIN" && result.columns.length === 1;
   const views = Object.entries({
     Plan: isPlan && planView,
     Table: gridView,

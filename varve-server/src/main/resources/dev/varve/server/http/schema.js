@@ -1,5 +1,6 @@
 // The tree of schemas, tables, columns and indexes beside the editor.
-import { loadColumns, loadFunctions, loadIndexes, loadRelations, loadSchemas } from "./catalog.js";
+import { loadColumns, loadDatabases, loadFunctions, loadIndexes, loadRelations, loadSchemas } from "./catalog.js";
+import { database } from "./session.js";
 import { createTree } from "./tree.js";
 import { byId, bytes, compact, element, empty, failure, handler, link, loading, note } from "./view.js";
 
@@ -68,13 +69,15 @@ function draw() {
 export async function refreshCatalog() {
   const own = ++generation;
   try {
-    const [schemas, relations, columns] = await Promise.all([loadSchemas(), loadRelations(), loadColumns()]);
+    const [databases, schemas, relations, columns] = await Promise.all([loadDatabases(), loadSchemas(), loadRelations(), loadColumns()]);
     if (own !== generation) return;
+    byId("sql-database").replaceChildren(...databases.map((each) => new Option(`Database ${each}`, each, false, each === database)));
+    byId("sql-database").parentNode.hidden = databases.length < 2;
     Object.assign(catalog, { schemas, relations, columns });
     await draw();
     if (catalog.functions.length === 0) catalog.functions = await loadFunctions();
   } catch (error) {
-    tree.message(failure(error));
+    if (own === generation) tree.message(failure(error));
   }
 }
 

@@ -1,16 +1,36 @@
 // SQL sessions on the server, and the rows that are read from them.
 import { randomId, request } from "./api.js";
+import { tabStore } from "./view.js";
 
 /** The most that a result holds in the browser. A download may read further. */
 export const ROWS_MAX = 200_000;
 const CHARACTERS_MAX = 128 << 20;
+
+export const MAIN_DATABASE = "varve";
+
+/** The database that all pages work in. */
+export let database = tabStore.get("database") ?? MAIN_DATABASE;
+
+export function useDatabase(name) {
+  tabStore.set("database", database = name);
+}
+
+/** Returns to the main database if the chosen one is gone or forbidden. Nothing is run there instead. */
+async function send(path, body) {
+  try {
+    return await request(path, { database, ...body });
+  } catch (error) {
+    if (error.status === 403 || error.status === 404) useDatabase(MAIN_DATABASE);
+    throw error;
+  }
+}
 
 export const quoteText = (value) => `'${value.replaceAll("'", "''")}'`;
 
 /** Runs one query in a session of its own, and returns its rows as objects. */
 export async function query(sql) {
   const body = { session: randomId(), once: true };
-  let page = await request("sql", { ...body, sql });
+  let page = await send("sql", { ...body, sql });
   const names = page.columns?.map((column) => column.name);
   const rows = [];
   for (;;) {
@@ -27,14 +47,14 @@ export class Session {
   inTransaction = false;
 
   /** Whether the session may have state, so that running in a new one could surprise the user. */
-  #hasState = false;
+  hasState = false;
   #queue = Promise.resolve();
 
   /** The result that can read further rows. */
   result;
 
   #send(path, body) {
-    const sent = this.#queue.then(() => request(path, { session: this.id, ...body }));
+    const sent = this.#queue.then(() => send(path, { session: this.id, ...body }));
     this.#queue = sent.catch(() => {});
     return sent;
   }
@@ -44,15 +64,16 @@ export class Session {
     this.result?.abandon();
     let page;
     try {
-      page = await this.#send("sql", { sql, resume: this.inTransaction || this.#hasState });
+      page = await this.#send("sql", { sql, resume: this.inTransaction || this.hasState });
     } catch (error) {
       if (error.status !== 410) throw error;
       const lost = this.inTransaction ? "Its transaction was rolled back" : "Its settings and temporary tables are gone";
-      this.inTransaction = this.#hasState = false;
+      this.inTransaction = this.hasState = false;
       throw new Error(`The session has ended, as it does after ten idle minutes. ${lost}, and nothing was run now.`);
     }
     this.inTransaction = page.transaction;
-    this.#hasState ||= page.statements.some(({ tag, start, end }) =>
+    useDatabase(page.database);
+    this.hasState ||= page.statements.some(({ tag, start, end }) =>
       /^(SET|PREPARE|DECLARE)/.test(tag) || /\bcreate\s+temp(orary)?\b/i.test(sql.slice(start, end)));
     this.result = page.columns ? new Result(page, () => this.#send("sql/next")) : undefined;
     return { ...page, result: this.result };

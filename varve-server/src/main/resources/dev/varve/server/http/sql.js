@@ -1,12 +1,12 @@
 // The SQL page: runs what is in the editor, and shows the outcome.
+import { login } from "./api.js";
 import { loadIndexes } from "./catalog.js";
 import { createEditor } from "./editor.js";
 import { mayStore, remember, showHistory } from "./history.js";
-import { showResult } from "./result.js";
+import { preferTable, showResult } from "./result.js";
 import { catalog, refreshCatalog, startSchema } from "./schema.js";
-import { quoteText, Session } from "./session.js";
+import { database, quoteText, Session } from "./session.js";
 import { splitStatements } from "./statements.js";
-import { login } from "./api.js";
 import { ask, button, byId, count, dialog, duration, element, empty, failure, fill, handler, loading, note, plural, shorten, table, tabStore } from "./view.js";
 
 const SIMILAR_ROWS = 20;
@@ -78,6 +78,7 @@ async function execute(text, range, prefix = "") {
     if (reply.statements.some(({ tag }) => !KEEPS_CATALOG.test(tag))) refreshCatalog();
   } catch (error) {
     show(failure(error));
+    if (error.status === 403 || error.status === 404) refreshCatalog();
   } finally {
     clearInterval(timer);
     setRunning(false);
@@ -87,7 +88,15 @@ async function execute(text, range, prefix = "") {
 const runRange = (range, prefix) => range && execute(editor.text().slice(range.start, range.end), range, prefix);
 const runCurrent = () => runRange(editor.current());
 const runAll = () => runRange({ start: 0, end: editor.text().length });
-const runNew = (sql) => running || runRange(editor.append(sql));
+
+/** A setting or a temporary table can change what a name without its schema means. */
+const nameOf = (relation) => (session.hasState ? relation.qualified : relation.name);
+
+async function runNew(sql) {
+  if (running) return;
+  preferTable();
+  await runRange(editor.append(sql));
+}
 
 async function explain(analyze) {
   const range = editor.current();
@@ -109,8 +118,8 @@ async function findSimilar(column, vector) {
   if (!relation || !source) throw new Error("To find similar rows, select the vector column of a table under its own name.");
   const index = (await loadIndexes(relation.oid)).find((each) => each.columns === source.attnum && /hnsw|ivfflat|vector/i.test(each.definition));
   const method = index?.definition.replace(/^.*?\(/, "") ?? "cosine";
-  const operator = /cosine/.test(method) ? "<=>" : /'dot'|_ip_ops/.test(method) ? "<#>" : "<->";
-  await runNew(`SELECT ${source.name} ${operator} ${quoteText(vector)} AS distance, *\nFROM ${relation.name} ORDER BY 1 LIMIT ${SIMILAR_ROWS};`);
+  const operator = /cosine/.test(method) ? "<=>" : /'dot'|_ip_ops/.test(method) ? "<#>" : /_l1_ops/.test(method) ? "<+>" : "<->";
+  await runNew(`SELECT ${source.name} ${operator} ${quoteText(vector)} AS distance, *\nFROM ${nameOf(relation)} ORDER BY 1 LIMIT ${SIMILAR_ROWS};`);
 }
 
 function showSchema(shown) {
@@ -118,9 +127,9 @@ function showSchema(shown) {
   byId("schema-toggle").ariaExpanded = shown;
 }
 
-function openRelation({ name }) {
+function openRelation(relation) {
   showSchema(false);
-  return runNew(`SELECT * FROM ${name};`);
+  return runNew(`SELECT * FROM ${nameOf(relation)};`);
 }
 
 function start() {
@@ -143,6 +152,10 @@ function start() {
     history: () => showHistory((sql) => (editor.append(sql), editor.focus())),
     "schema-toggle": () => showSchema(byId("schema-toggle").ariaExpanded !== "true"),
   }).forEach(([id, action]) => (byId(id).onclick = handler(action)));
+  byId("sql-database").onchange = handler(async ({ target }) => {
+    await execute(`USE "${target.value.replaceAll('"', '""')}"`);
+    target.value = database;
+  });
   byId("page-sql").addEventListener("keydown", (event) => event.key === "Escape" && running && handler(cancel)(event));
   addEventListener("beforeunload", (event) => session.inTransaction && event.preventDefault());
   addEventListener("pagehide", session.close);

@@ -3,7 +3,7 @@ import { report, run, text } from "./api.js";
 import { replicaTable, sites } from "./cluster.js";
 import { reportPage } from "./page.js";
 import { requireStatus } from "./status.js";
-import { badge, card, count, element, empty, plural, table } from "./view.js";
+import { badge, card, count, element, empty, note, plural, table } from "./view.js";
 
 function consumers(list, newest) {
   const rows = list.map(({ name, position }) => [
@@ -11,7 +11,7 @@ function consumers(list, newest) {
     count(position),
     position >= newest ? badge("up to date", "good") : badge(`${plural(newest - position, "commit")} behind`, "warn"),
   ]);
-  return card("Change feed consumers", [], rows.length
+  return card("Change feed consumers", [], rows.length > 0 && note("The lag counts all commits of the store, also those to keyspaces that a consumer does not read."), rows.length
     ? table(["Consumer", ">Last acknowledged commit", "State"], rows)
     : empty("No consumers", "A program or device that reads the change feed under a consumer name appears here with its position."));
 }

@@ -64,6 +64,17 @@ class SqlApiTest {
   }
 
   @Test
+  void a_session_opens_in_the_named_database_and_reports_use() {
+    api.sql("use", "CREATE DATABASE second");
+    assertEquals("second", api.sql("use", "USE second").get("database").asString());
+    Map<String, Object> query =
+        Map.of("session", "q", "once", true, "database", "second", "sql", "SELECT current_catalog");
+    assertEquals("second", api.post("/api/sql", query).at("/rows/0/0").asString());
+    api.sql("drop", "DROP DATABASE second WITH (FORCE)");
+    assertEquals(404, api.status("/api/sql", query));
+  }
+
+  @Test
   void sessions_belong_to_their_user_and_privileges_apply() {
     VARVE.connect().call("acl setuser reader on >r +sql", "acl setuser cache on >c +get");
     api.sql("shared", "CREATE TABLE secret (a INT); SELECT * FROM generate_series(1, 9000)");

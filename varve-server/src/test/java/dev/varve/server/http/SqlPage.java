@@ -99,6 +99,19 @@ abstract class SqlPage {
   }
 
   @Test
+  void another_database_has_its_own_tree() {
+    workbench.sql("CREATE DATABASE \"<b>other\"");
+    browser.click("Refresh the tables");
+    browser.click("Database <b>other");
+    browser.awaitText("#schema-tree", "No tables yet");
+    run("CREATE TABLE elsewhere (a INT)", "CREATE TABLE: done");
+    browser.awaitText("#schema-tree", "elsewhere");
+    browser.click("Database varve");
+    browser.awaitText(OUTPUT, "USE: done");
+    browser.awaitGone("#schema-tree", "elsewhere");
+  }
+
+  @Test
   void the_grid_pages_sorts_and_downloads_every_row() {
     run("SELECT n FROM generate_series(1, 12000) n", "5,000 rows so far");
     browser.click("Table");
@@ -172,6 +185,16 @@ abstract class SqlPage {
     browser.awaitText(".grid", "1 2026-05-01 00:15:00 15 (5,1)");
     browser.find(".chip").click();
     browser.awaitGone(".chips", "area");
+  }
+
+  @Test
+  void an_axis_copes_with_huge_numbers_that_do_not_vary() {
+    run("SELECT 976052857337284000 AS a, 976052857337284000 AS b FROM generate_series(1, 3)", "3 rows");
+    for (String view : List.of("Chart", "Plot")) {
+      browser.click(view);
+      browser.find(".view canvas");
+    }
+    browser.click("Table");
   }
 
   @Test
