@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(Workbench.Shared.class)
 class WorkbenchTest {
   @Nested
-  class Sql extends SqlPage {}
+  class Sql extends EditorPage {}
 
   @Nested
   class Load extends LoadPage {}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /// Uses the workbench's SQL page in a browser.
-abstract class SqlPage {
+abstract class EditorPage {
   private static final String EDITOR = "document.querySelector('.CodeMirror').CodeMirror";
   private static final String OUTPUT = "#sql-output";
 
@@ -189,7 +189,9 @@ abstract class SqlPage {
 
   @Test
   void an_axis_copes_with_huge_numbers_that_do_not_vary() {
-    run("SELECT 976052857337284000 AS a, 976052857337284000 AS b FROM generate_series(1, 3)", "3 rows");
+    run(
+        "SELECT 976052857337284000 AS a, 976052857337284000 AS b FROM generate_series(1, 3)",
+        "3 rows");
     for (String view : List.of("Chart", "Plot")) {
       browser.click(view);
       browser.find(".view canvas");
