@@ -112,7 +112,7 @@ final class Embedded {
   }
 
   Statement tree() {
-    tree = tree != null ? tree : Parser.parse(text).statement();
+    tree = tree != null ? tree : Parser.parseInRoutine(text, _ -> {});
     return tree;
   }
 

@@ -80,7 +80,7 @@ final class PlStatements {
     List<Embedded> statements = new ArrayList<>();
     try {
       for (String each : Parser.split(sql)) {
-        statements.add(new Embedded(each, Parser.parse(each, on.context::charge).statement()));
+        statements.add(new Embedded(each, Parser.parseInRoutine(each, on.context::charge)));
       }
     } catch (SqlException e) {
       throw within(e, sql);

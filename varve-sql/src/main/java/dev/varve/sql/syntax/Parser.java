@@ -63,7 +63,17 @@ public final class Parser {
 
   /// Parses one statement, and reports the changes in the estimated size of its tree as it goes.
   public static Parsed parse(String sql, LongConsumer memory) {
+    return parse(new Parser(sql, memory), sql);
+  }
+
+  /// Parses a routine's statement, in which the query of `CREATE TABLE AS` can have parameters.
+  public static Statement parseInRoutine(String sql, LongConsumer memory) {
     Parser parser = new Parser(sql, memory);
+    parser.in.inRoutine = true;
+    return parse(parser, sql).statement();
+  }
+
+  private static Parsed parse(Parser parser, String sql) {
     Statement statement = QueryTableParser.lifted(parser.finish(parser.statement()));
     parser.in.report();
     return new Parsed(statement, sql, parser.in.parameterCount(), parser.in.database);

@@ -143,7 +143,7 @@ final class PlReader {
   Pl.Sql sql(String sql, int start) {
     Statement tree = null;
     try {
-      tree = Parser.parse(sql, memory).statement();
+      tree = Parser.parseInRoutine(sql, memory);
     } catch (SqlException e) {
       if (e.state() != SqlState.FEATURE_NOT_SUPPORTED) {
         throw e.movedBy(start);

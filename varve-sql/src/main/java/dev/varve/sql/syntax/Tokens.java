@@ -54,6 +54,9 @@ final class Tokens {
   private int parameterCount;
   private int lastParameter = -1;
 
+  /// Whether the binder decides where parameters are allowed.
+  boolean inRoutine;
+
   /// Counts the columns, parameters and queries so far.
   private int references;
 
@@ -323,7 +326,7 @@ final class Tokens {
 
   /// Returns the text that was consumed from an offset on.
   Ddl.Source sourceFrom(int start) {
-    if (lastParameter >= start) {
+    if (lastParameter >= start && !inRoutine) {
       throw new SqlException(SqlState.SYNTAX_ERROR, "a schema definition cannot have parameters")
           .at(start);
     }

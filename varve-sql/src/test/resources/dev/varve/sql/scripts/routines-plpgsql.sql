@@ -36,6 +36,11 @@ CREATE FUNCTION counts(OUT changed int, OUT any_row bool, INOUT k int) LANGUAGE 
 SELECT * FROM counts(5) => 2|f|-5
 CREATE FUNCTION scratch(k int) RETURNS text LANGUAGE plpgsql AS $$ DECLARE v text; BEGIN CREATE TEMP TABLE s AS SELECT name FROM item WHERE id = k; EXECUTE format('SELECT %I FROM s', 'name') INTO v; DROP TABLE s; RETURN v; END $$ => ok
 SELECT scratch(1), scratch(2) => bolt|nut
+DO $$ BEGIN EXECUTE 'CREATE TABLE copy AS SELECT name, $2 AS note FROM item WHERE id = $1' USING 2, 'n'; END $$ => ok
+SELECT * FROM copy => nut|n
+DO $$ BEGIN EXECUTE 'CREATE VIEW late AS SELECT $1' USING 2; END $$ => error 42P02
+CREATE FUNCTION fill(n int) RETURNS text LANGUAGE plpgsql AS $$ DECLARE a int[] := '[0:0]={9}'; b int[]; BEGIN FOR i IN 1..n LOOP b := a; a[i] := i; a[0] := NULL; b := b || -i; END LOOP; RETURN a::text || b::text; END $$ => ok
+SELECT fill(2) => [0:2]={NULL,1,2}[0:2]={NULL,1,-2}
 CREATE FUNCTION same(v anyelement) RETURNS anyelement LANGUAGE plpgsql AS $$ DECLARE copy v%TYPE := v; BEGIN RETURN copy; END $$ => ok
 SELECT same(1), same('a'::text), same(item) FROM item WHERE id = 2 => 1|a|(2,nut,)
 DO $$ DECLARE r record; BEGIN PERFORM r.id; END $$ => error 55000
