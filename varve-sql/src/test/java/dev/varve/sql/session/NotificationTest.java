@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.Storage;
 import dev.varve.sql.txn.Notification;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -13,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class NotificationTest {
@@ -73,6 +78,49 @@ class NotificationTest {
       run(listener, "DISCARD ALL");
       run(sender, "NOTIFY c");
       assertEquals(List.of(), payloads(listener));
+    }
+  }
+
+  @Test
+  void a_message_waits_for_its_commit_to_be_durable() {
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    AtomicBoolean holds = new AtomicBoolean();
+    try (Store store = Varve.inMemory();
+        Database database =
+            Database.through(
+                new Storage() {
+                  @Override
+                  public Store store() {
+                    return store;
+                  }
+
+                  @Override
+                  public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+                    CompletableFuture<Void> written = Storage.super.commit(batch, alone);
+                    if (!holds.get()) {
+                      return written;
+                    }
+                    applied.complete(null);
+                    return synced;
+                  }
+                })) {
+      Session listener = database.session();
+      run(listener, "CREATE TABLE t (n int)");
+      run(listener, "LISTEN c");
+      holds.set(true);
+      CompletableFuture<String> sender =
+          CompletableFuture.supplyAsync(
+              () ->
+                  run(
+                      database.session(),
+                      "INSERT INTO t VALUES (1) RETURNING pg_notify('c', 'row')"));
+      applied.join();
+      List<Notification> early = listener.takeNotifications(Duration.ofMillis(20));
+      synced.complete(null);
+      sender.join();
+      assertEquals(List.of(), early);
+      assertEquals(List.of("row"), payloads(listener));
     }
   }
 
