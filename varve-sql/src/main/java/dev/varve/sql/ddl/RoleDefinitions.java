@@ -64,7 +64,10 @@ record RoleDefinitions(DdlContext ddl) {
   /// Checks that a name is free, and takes away what a deleted account of that name has left.
   private String newName(Name name) {
     String text = name.text();
-    if (text.isEmpty() || text.startsWith("\0") || text.equals("none") || text.startsWith("pg_")) {
+    if (text.isEmpty()
+        || text.startsWith("\0")
+        || text.matches("none|public")
+        || text.startsWith("pg_")) {
       throw new SqlException(
               SqlState.RESERVED_NAME,
               "a role cannot be named public, none or a keyword, or start with pg_")

@@ -64,9 +64,9 @@ record RoleNames(DdlContext ddl) {
     return true;
   }
 
-  /// Returns the names of grantees, of which [Grants#PUBLIC] can be one. Without a server any name
-  /// is accepted, because the store may have an account of that name. `REVOKE` also accepts a
-  /// deleted account.
+  /// Returns the names of grantees, of which `PUBLIC` can be one. Without a server any name is
+  /// accepted, because the store may have an account of that name. `REVOKE` also accepts a deleted
+  /// account.
   List<String> grantees(List<Name> names, boolean revoke) {
     List<String> grantees = new ArrayList<>();
     for (Name name : names) {

@@ -21,7 +21,7 @@ final class CatalogFunctions {
         "version() text",
         a -> "PostgreSQL " + a.context().settings().show(SettingTable.SERVER_VERSION) + " (Varve)",
         STABLE);
-    table.add("current_user current_role() text", a -> a.context().caller().user(), STABLE);
+    table.add("current_user() text", a -> a.context().caller().user(), STABLE);
     table.add("session_user() text", a -> a.context().sessionUser(), STABLE);
 
     table.add("[](name, bigint) \"char\"", CatalogFunctions::letter);

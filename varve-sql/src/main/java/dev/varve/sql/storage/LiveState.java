@@ -17,7 +17,7 @@ import java.util.Optional;
 public record LiveState(StatementContext context) implements SessionAccess {
   /// A lock that a session holds or waits for.
   ///
-  /// @param target a [Table] or an [AdvisoryLocks.Request]
+  /// @param target a table, or the request of an advisory lock
   public record Lock(Object target, ModeLock.Claim claim) {}
 
   private SqlStore store() {

@@ -179,11 +179,14 @@ record AccessParser(Tokens in) {
     if (in.accept("session_user")) {
       return new Name(AccessCommand.SESSION_USER, at);
     }
+    if (in.accept("public")) {
+      return new Name(AccessCommand.PUBLIC, at);
+    }
     Name name = in.label();
     if (name.text().contains("\0")) {
       throw in.error(SqlState.INVALID_NAME, "a role's name cannot contain a zero character");
     }
-    return name.text().equals("public") ? new Name(AccessCommand.PUBLIC, at) : name;
+    return name;
   }
 
   private Name grantee() {

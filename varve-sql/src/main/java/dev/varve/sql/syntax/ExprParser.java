@@ -381,8 +381,7 @@ final class ExprParser {
     if (following.is("(") && (in.atName() || in.at("cast") || in.at("left") || in.at("right"))) {
       return calls.call();
     }
-    if (in.acceptAny(
-        "current_user", "current_role", "session_user", "current_catalog", "current_schema")) {
+    if (in.acceptAny("current_user", "session_user", "current_catalog", "current_schema")) {
       return new Expr.Call(word, List.of(), at);
     }
     if (in.acceptAny("current_date", "current_timestamp", "localtimestamp")) {

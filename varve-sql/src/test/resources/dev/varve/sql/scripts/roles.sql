@@ -35,6 +35,8 @@ CREATE TABLE t (n int) => ok
 SET ROLE b1 => ok
 SELECT current_user, current_role, current_user = session_user, current_setting('is_superuser') => b1|b1|f|off
 SELECT * FROM t => error 42501
+SELECT user => b1
+SELECT current_role, user FROM (SELECT 1 AS current_role) r(current_role) => @varve 1|b1
 RESET ALL => ok
 SHOW role => b1
 RESET ROLE => ok

@@ -152,6 +152,13 @@ final class ExprBinder {
               && scope.chain().stream()
                   .flatMap(each -> each.fields.stream())
                   .anyMatch(field -> field.table().equals(name.name()));
+      // These words can also name a column or a table, which comes first.
+      if (!isTable
+          && name.table() == null
+          && e.state() == SqlState.UNDEFINED_COLUMN
+          && name.name().matches("user|current_role")) {
+        return function("current_user", new ArrayList<>());
+      }
       if (!isTable) {
         throw e;
       }
