@@ -88,6 +88,17 @@ final class ServerOptionTest {
   }
 
   @Test
+  void commands_on_local_files_say_that_they_ignore_the_server() {
+    store.backup(files.resolve("backups"));
+    for (String line : List.of("backups @backups", "prune @backups --last 1", "keygen @key")) {
+      Ran ran = remote(line);
+      assertEquals(0, ran.code(), ran::toString);
+      assertTrue(ran.err().contains("--server is ignored"), ran::toString);
+    }
+    assertTrue(Files.exists(files.resolve("key")));
+  }
+
+  @Test
   void a_refused_command_leaves_nothing() throws IOException {
     Path csv = Files.writeString(files.resolve("in.csv"), "a\n1\n");
     long commits = store.lastSequence();
@@ -101,9 +112,6 @@ final class ServerOptionTest {
             "export @out",
             "export @out.mcap",
             "export @out.parquet --table none",
-            "backups @",
-            "prune @ --last 1",
-            "keygen @key",
             "import @in.csv",
             "checkpoint @out",
             "backup nightly",
