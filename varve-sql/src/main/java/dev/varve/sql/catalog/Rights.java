@@ -63,7 +63,7 @@ public record Rights(Catalog catalog, Caller caller) {
       return stored;
     }
     Role role = new Role(0, name, Set.of(Role.Attribute.EXTERNAL, Role.Attribute.INHERIT));
-    return name.equals("pg_monitor")
+    return name.equals("pg_monitor") && !isAccount(name)
         ? role.withMemberships(
             Stream.of("pg_read_all_settings", "pg_read_all_stats")
                 .map(group -> new Role.Membership(group, Role.DEFAULT, false, true, true))
@@ -153,6 +153,12 @@ public record Rights(Catalog catalog, Caller caller) {
     return isSuperuser(name) || inherited(name).contains(other);
   }
 
+  /// Returns whether a role has the powers of a built-in group. An account that merely has the
+  /// group's name does not.
+  public boolean isInBuiltIn(String name, String group) {
+    return actsFor(name, group) && (!name.equals(group) || isSuperuser(name) || !isAccount(name));
+  }
+
   /// Returns whether a role may `SET ROLE` to another.
   public boolean maySet(String name, String other) {
     return isSuperuser(name) || groups(name, Role.Membership::set).contains(other);
@@ -193,7 +199,7 @@ public record Rights(Catalog catalog, Caller caller) {
     return (grants.acl() == null
             ? owns || kind.isPublic(privilege)
             : holds(roles, owns, grants.acl(), privilege))
-        || isPredefined(roles, kind, privilege);
+        || isPredefined(name, kind, privilege);
   }
 
   /// Returns whether a role holds a privilege on a column or on its whole relation.
@@ -237,9 +243,9 @@ public record Rights(Catalog catalog, Caller caller) {
     return false;
   }
 
-  private static boolean isPredefined(Set<String> roles, Securable kind, Privilege privilege) {
-    boolean reads = roles.contains("pg_read_all_data");
-    boolean writes = roles.contains("pg_write_all_data");
+  private boolean isPredefined(String name, Securable kind, Privilege privilege) {
+    boolean reads = isInBuiltIn(name, "pg_read_all_data");
+    boolean writes = isInBuiltIn(name, "pg_write_all_data");
     return switch (privilege) {
       case USAGE -> kind == Securable.SCHEMA && (reads || writes);
       case SELECT -> reads;

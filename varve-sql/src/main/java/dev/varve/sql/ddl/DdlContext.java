@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Name resolution and compilation for one DDL statement.
@@ -44,6 +45,12 @@ record DdlContext(
     FunctionRegistry functions,
     Persistence persistence,
     @Nullable Namespace enclosing) {
+  /// The system tables of release 0.1.1, which no relation can hide.
+  private static final Pattern RESERVED_NAME =
+      Pattern.compile(
+          "pg_(class|attribute|attrdef|index|constraint|type|namespace|am|database|settings|tables"
+              + "|views|indexes)");
+
   DdlContext(StatementContext statement, SchemaEditor editor, FunctionRegistry functions) {
     this(statement, editor, functions, Persistence.PERMANENT, null);
   }
@@ -212,10 +219,13 @@ record DdlContext(
     return occupant(namespace, name) != null;
   }
 
-  /// Checks that a name is free for a relation or an index.
+  /// Checks that a name is free for a relation or an index. One that would hide a system table from
+  /// other users is for administrators only.
   String newName(int namespace, Name name) {
     if (isTaken(namespace, name.text())
         || (name.text().startsWith("pg_")
+            && (!statement().caller().isAdministrator()
+                || RESERVED_NAME.matcher(name.text()).matches())
             && schema().findTable(new Name("pg_catalog", name.text(), 0)) != null)) {
       throw error(SqlState.DUPLICATE_TABLE, "a table, view or index named", name, "already exists");
     }

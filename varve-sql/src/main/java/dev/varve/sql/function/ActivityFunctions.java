@@ -132,7 +132,7 @@ public final class ActivityFunctions {
     if (!rights.isSuperuser(user)
         && (rights.isSuperuser(target.user())
             || !(rights.actsFor(user, target.user())
-                || rights.actsFor(user, "pg_signal_backend")))) {
+                || rights.isInBuiltIn(user, "pg_signal_backend")))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied: the session belongs to " + Names.quote(target.user()));

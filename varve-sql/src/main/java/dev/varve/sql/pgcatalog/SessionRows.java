@@ -46,7 +46,7 @@ final class SessionRows {
 
   private static boolean maySee(Rows rows, Activity session) {
     return RoleRows.isEnabled(rows, session.user())
-        || RoleRows.isEnabled(rows, "pg_read_all_stats");
+        || rows.context().rights().isInBuiltIn(rows.context().caller().user(), "pg_read_all_stats");
   }
 
   private static void activity(Rows rows, Activity session) {

@@ -6,6 +6,8 @@ import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.QueryText;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.ddl.TableText;
@@ -23,6 +25,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,7 @@ record Controls(Session session) {
   /// table.
   private static final String RELATIONS =
       """
-      (SELECT c.oid, nspname::text AS table_schema, relname::text AS table_name,
+      (SELECT nspname::text AS table_schema, relname::text AS table_name,
          CASE WHEN relkind = 'v' THEN 'VIEW' WHEN relpersistence = 't' THEN 'LOCAL TEMPORARY'
            ELSE 'BASE TABLE' END AS type, _pg_table_engine(c.oid) AS engine
        FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
@@ -260,17 +263,14 @@ record Controls(Session session) {
           session.execute(
               "SELECT %s AS name, type, engine FROM %s ORDER BY 1"
                   .formatted(SHOWN_NAME, RELATIONS));
-      case "views" ->
-          session.execute(
-              "SELECT %s AS name, pg_get_viewdef(oid) AS definition FROM %s WHERE type = 'VIEW' ORDER BY 1"
-                  .formatted(SHOWN_NAME, RELATIONS));
+      case "views" -> views();
       case "index", "indexes" ->
           session.execute(
               "SELECT "
                   + SHOWN_NAME
                   + " AS table_name, index_name, index_kind, column_names, is_unique, is_ready FROM"
-                  + " information_schema.indexes WHERE table_name = coalesce(?, table_name)"
-                  + " AND table_schema = coalesce(?, table_schema)",
+                  + " information_schema.indexes WHERE table_name = coalesce(?, table_name) AND"
+                  + " table_schema = coalesce(?, table_schema) ORDER BY 1, row_number() OVER ()",
               show.table() == null ? null : table(show).name(),
               show.table() == null
                   ? null
@@ -282,6 +282,19 @@ record Controls(Session session) {
         yield setting != null ? setting : single(subject, session.settings().show(subject));
       }
     };
+  }
+
+  private SqlResult views() {
+    Schema schema = session.schema();
+    List<Object[]> rows = new ArrayList<>();
+    for (Entry entry : schema.entries()) {
+      if (entry.definition() instanceof View view) {
+        String prefix = schema.isOnPath(entry) ? "" : schema.namespace(entry).name() + ".";
+        rows.add(new Object[] {prefix + view.name(), QueryText.of(schema, view.query())});
+      }
+    }
+    rows.sort(Comparator.comparing(row -> (String) row[0]));
+    return SqlResult.of(header("name", "definition"), rows);
   }
 
   private SqlResult describe(Statement.Show show) {

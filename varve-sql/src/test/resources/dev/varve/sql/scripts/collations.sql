@@ -17,6 +17,8 @@ SELECT string_agg(w, '|' ORDER BY w COLLATE upper_first) FROM words WHERE w ~* '
 SELECT 'a' < 'B', 'a' < 'B' COLLATE unicode, 'a' COLLATE unicode < 'B', 'a' COLLATE "default" < 'B' => f|t|t|f
 SELECT 'a' COLLATE "C" < 'B' COLLATE unicode => error 42P21
 SELECT 1 COLLATE "C" => error 42804
+  differs (is accepted on a value of any type) => 1
+SELECT 1 COLLATE "unicode" => error 42804
 SELECT 'a' COLLATE missing => error 42704
 
 ## Columns, indexes and user-defined collations

@@ -51,10 +51,12 @@ record Collating(Binder binder, Scope scope) {
 
   private Scalar apply(Scalar value, Collation collation) {
     Collation present = Collation.of(value.type());
-    if (present != null && present.isByCodePoint() && collation.isByCodePoint()) {
+    SqlType type = value.type();
+    // Release 0.1.1 accepted these collations on a value of any type.
+    if (collation.isByCodePoint()
+        && (present == null ? type.kind() != SqlType.Kind.NULL : present.isByCodePoint())) {
       return value;
     }
-    SqlType type = value.type();
     boolean text =
         type.kind() == SqlType.Kind.NULL
             || (type.isString() && !(type.definition() instanceof CollatedType));

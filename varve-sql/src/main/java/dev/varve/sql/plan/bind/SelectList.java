@@ -57,7 +57,7 @@ record SelectList(List<Scalar> values, List<String> names) {
     return switch (expr) {
       case Expr.ColumnName e -> e.name();
       case Expr.Call e -> e.name().toLowerCase(Locale.ROOT);
-      case Expr.Cast e -> nameOf(withoutCasts(e), e.type().name());
+      case Expr.Cast e -> nameOf(withoutCasts(e), e.type().name().replace("\"", ""));
       case Expr.Operation e when e.operator().startsWith("array") -> "array";
       case Expr.Operation e when e.operator().equals("row") -> "row";
       case Expr.Operation e when e.operator().equals("collate") ->
