@@ -63,6 +63,7 @@ final class Builtins {
     TrigramFunctions.addTo(this);
 
     RangeFunctions.addTo(this);
+    ListTextFunctions.addTo(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

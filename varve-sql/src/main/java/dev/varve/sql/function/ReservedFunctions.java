@@ -94,7 +94,7 @@ final class ReservedFunctions {
           |(bigint,bigint) ||(null,null) ||(bytes,bytes) ~(text,text,text) ~(bigint) ~*(text,text)
           """);
 
-  private static final Set<String> NAMES =
+  static final Set<String> NAMES =
       SIGNATURES.stream()
           .map(signature -> signature.substring(0, signature.indexOf('(')))
           .collect(Collectors.toUnmodifiableSet());
