@@ -1,11 +1,20 @@
 package dev.varve.sql.ddl;
 
+import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// `REINDEX`. Each index is built in a new space, so readers keep the old one until the commit. An
@@ -28,5 +37,37 @@ record Reindexing(DdlContext ddl) {
         index -> rebuilt.test(index) ? index.withSpace(draft.indexSpace(index.kind())) : index);
     Table saved = draft.save();
     saved.indexes().stream().filter(rebuilt).forEach(index -> ddl.editor().fill(saved, index));
+  }
+
+  /// Names the indexes that hold results of a routine whose body has changed, also through other
+  /// routines that are known to call it.
+  void warnAboutUsersOf(int routine) {
+    Set<Integer> callers = new HashSet<>(Set.of(routine));
+    Set<Integer> tables = new TreeSet<>();
+    for (Deque<Integer> pending = new ArrayDeque<>(callers); !pending.isEmpty(); ) {
+      for (int id : ddl.schema().catalog().dependents(pending.remove()).keySet()) {
+        Definition user = ddl.schema().entry(id).definition();
+        if (user instanceof Table) {
+          tables.add(id);
+        } else if (user instanceof Routine && callers.add(id)) {
+          pending.add(id);
+        }
+      }
+    }
+    for (int id : tables) {
+      Entry entry = ddl.schema().entry(id);
+      for (Index index : ((Table) entry.definition()).indexes()) {
+        if (index.shape().texts().stream()
+            .anyMatch(sql -> StoredExpressions.names(entry, sql, callers))) {
+          ddl.statement()
+              .notice(
+                  Notice.warning(
+                      SqlState.WARNING,
+                      "index "
+                          + Names.quote(index.name())
+                          + " uses this function; run REINDEX if its results have changed"));
+        }
+      }
+    }
   }
 }

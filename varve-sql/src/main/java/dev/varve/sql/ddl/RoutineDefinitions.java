@@ -256,6 +256,9 @@ record RoutineDefinitions(DdlContext ddl) {
             routine.options(),
             routine.body());
     ddl.put(old.with(replacement));
+    if (!routine.body().equals(((Routine) old.definition()).body())) {
+      new Reindexing(ddl).warnAboutUsersOf(old.id());
+    }
     return replacement;
   }
 

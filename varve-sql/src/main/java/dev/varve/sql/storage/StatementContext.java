@@ -442,7 +442,8 @@ public final class StatementContext extends CallingContext implements AutoClosea
           SqlState.DATA_CORRUPTED,
           "an index of "
               + Names.quote(table.name())
-              + " refers to a missing row; run 'varve verify --deep'");
+              + " refers to a missing row; run 'varve verify --deep', or REINDEX if a function of"
+              + " the index has changed");
     }
     return row;
   }
