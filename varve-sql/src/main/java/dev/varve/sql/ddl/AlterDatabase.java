@@ -31,7 +31,8 @@ record AlterDatabase(DdlContext ddl) {
         .set(
             ddl.schema()
                 .with(
-                    entry.with(old.with(changed(old.values(), command), old.keepsUtc() && !zone))));
+                    entry.with(
+                        old.with(changed(ddl, old.values(), command), old.keepsUtc() && !zone))));
   }
 
   /// Returns the entry of a database, and first creates that of the main one if it is missing.
@@ -48,7 +49,8 @@ record AlterDatabase(DdlContext ddl) {
   }
 
   /// Applies a change to stored settings, and checks the result as a new session would read it.
-  static Map<String, String> changed(Map<String, String> old, CatalogCommand.SetDatabase command) {
+  static Map<String, String> changed(
+      DdlContext ddl, Map<String, String> old, CatalogCommand.SetDatabase command) {
     if (command.setting() == null) {
       return Map.of();
     }
@@ -58,6 +60,9 @@ record AlterDatabase(DdlContext ddl) {
       throw new SqlException(
           SqlState.INVALID_PARAMETER_VALUE,
           name + " belongs to a transaction; set default_" + name);
+    }
+    if (setting != null && setting.is(Setting.Trait.PRIVILEGED)) {
+      Privileges.requireAdministrator(ddl.statement(), "set " + setting.name());
     }
     String key = setting == null ? name.toLowerCase(Locale.ROOT) : setting.name();
     Settings trial = Settings.ofServer();

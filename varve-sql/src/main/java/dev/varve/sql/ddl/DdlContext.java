@@ -205,6 +205,9 @@ record DdlContext(
               ? "is in the temporary schema, which has no unlogged objects"
               : "is in a permanent schema, which has no temporary objects");
     }
+    if (home.isTemporary()) {
+      statement.identity().requireUnrestricted("create a temporary object");
+    }
     Privileges.requireCreate(statement, home);
     return home.id();
   }

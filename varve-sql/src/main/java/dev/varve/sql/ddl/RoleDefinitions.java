@@ -181,7 +181,7 @@ record RoleDefinitions(DdlContext ddl) {
     roles()
         .save(
             role.withSettings(
-                database, AlterDatabase.changed(role.settingsIn(database), set.change())));
+                database, AlterDatabase.changed(ddl, role.settingsIn(database), set.change())));
   }
 
   void drop(AccessCommand.DropRoles drop) {

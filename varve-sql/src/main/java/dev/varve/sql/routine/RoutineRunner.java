@@ -215,7 +215,7 @@ public final class RoutineRunner implements Routines {
     Settings.Mark before = settings.mark();
     try {
       return caller.<@Nullable Object>runAs(
-          asOwner ? caller.identity().as(entry.grants().ownerName()) : caller.caller(),
+          asOwner ? caller.identity().as(entry.grants().owner()) : caller.caller(),
           () -> {
             options.settings().forEach((name, value) -> settings.set(name, value, true));
             return activate(caller, fresh, false, body);

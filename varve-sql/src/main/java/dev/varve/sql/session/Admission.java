@@ -7,17 +7,25 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.setting.Setting;
+import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Zone;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Lets sessions into databases.
 record Admission(SqlStore store) {
+  private static final List<Setting<?>> RESTRICTED =
+      SettingTable.all().stream()
+          .filter(each -> each.is(Setting.Trait.PRIVILEGED) || each.is(Setting.Trait.IDENTITY))
+          .toList();
+
   /// Returns the database that a name selects, or throws if the user may not connect to it.
   Entry select(String name, Caller user) {
     Catalog catalog = store.schema().catalog();
@@ -60,6 +68,32 @@ record Admission(SqlStore store) {
       values.putAll(role.settingsIn(Role.ALL_DATABASES));
       values.putAll(role.settingsIn(database.id()));
     }
+    values.entrySet().removeIf(each -> !mayBecome(user, each.getKey(), each.getValue()));
     settings.inherit(values, stored.keepsUtc(), home);
+  }
+
+  /// Throws if the client has chosen a value at login that its user could not `SET`.
+  void requireAllowed(Settings settings, Caller user) {
+    for (Setting<?> setting : RESTRICTED) {
+      if (settings.isChosen(setting)
+          && !isSuperuser(user)
+          && (setting.is(Setting.Trait.PRIVILEGED)
+              || !mayBecome(user, setting.name(), (String) settings.get(setting)))) {
+        throw new SqlException(
+            SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set " + setting.name());
+      }
+    }
+  }
+
+  /// Returns false if a setting would make the user act as a role that it may not choose.
+  private boolean mayBecome(Caller user, String setting, String value) {
+    if (setting.equals(SettingTable.ROLE.name())) {
+      return value.equals(SettingTable.ROLE.initial())
+          || new Rights(store.schema().catalog(), user).maySet(user.user(), value)
+          || isSuperuser(user);
+    }
+    return !setting.equals(SettingTable.SESSION_AUTHORIZATION.name())
+        || value.equals(user.user())
+        || isSuperuser(user);
   }
 }

@@ -166,6 +166,7 @@ public final class Database implements AutoCloseable {
     Admission admission = new Admission(shared.tables);
     Entry database = admission.select(name, user);
     admission.requireBelowLimit(user);
+    admission.requireAllowed(settings, user);
     admission.configure(settings, database, user, home);
     Session session =
         new Session(shared.tables, shared.functions, settings, activity, this::release);

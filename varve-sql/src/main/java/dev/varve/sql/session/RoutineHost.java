@@ -98,12 +98,15 @@ final class RoutineHost implements Host {
 
   @Override
   public Output control(StatementContext routine, String sql) {
+    Command command = session.commands.prepare(sql);
+    if (changesSession(command.statement())) {
+      routine.identity().requireUnrestricted("change the session");
+    }
     return session.transactions.within(
         routine.transaction(),
         () -> {
           try (SqlResult result =
-              session.dispatch(
-                  session.commands.prepare(sql), new Object[0], new Cancellation(0), null)) {
+              session.dispatch(command, new Object[0], new Cancellation(0), null)) {
             List<@Nullable Object[]> rows = new ArrayList<>();
             if (result instanceof StreamingResult streaming) {
               streaming.skipExport();
@@ -115,6 +118,20 @@ final class RoutineHost implements Host {
             return new Output(result.columns(), rows, result.updateCount());
           }
         });
+  }
+
+  private static boolean changesSession(Statement statement) {
+    return switch (statement) {
+      case Statement.Declare declare -> declare.hold();
+      case Statement.Prepare _,
+          Statement.Deallocate _,
+          Statement.CloseCursor _,
+          Statement.Discard _,
+          Statement.Listen _,
+          Statement.Unlisten _ ->
+          true;
+      default -> false;
+    };
   }
 
   @Override

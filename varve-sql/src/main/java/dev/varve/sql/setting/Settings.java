@@ -308,6 +308,12 @@ public final class Settings implements TypeContext {
     initial = state.current;
   }
 
+  /// Returns whether the client has set a value other than the built-in one.
+  public boolean isChosen(Setting<?> setting) {
+    return chosen.contains(setting.name().toLowerCase(Locale.ROOT))
+        && !get(setting).equals(setting.initial);
+  }
+
   /// Returns the source of the session's random numbers.
   public RandomGenerator random() {
     return seeded != null ? seeded : ThreadLocalRandom.current();

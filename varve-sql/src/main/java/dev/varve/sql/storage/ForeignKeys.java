@@ -202,7 +202,7 @@ final class ForeignKeys {
       return;
     }
     context.runAs(
-        context.identity().as(context.schema().entry(child.table.id()).grants().ownerName()),
+        context.identity().as(context.schema().entry(child.table.id()).grants().owner()),
         () -> {
           triggers.begin(
               columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -28,6 +29,9 @@ public final class Identity implements Caller {
   private final Supplier<Catalog> catalog;
   private Caller login = Caller.EMBEDDED;
   private boolean loggedIn;
+
+  /// Whether [#asOwner] has changed the caller.
+  private boolean restricted;
 
   /// @param catalog returns the latest catalog with the session's own changes
   Identity(Interrupts session, Supplier<Catalog> catalog) {
@@ -95,12 +99,25 @@ public final class Identity implements Caller {
       return action.get();
     }
     Settings.Mark before = settings.mark();
+    boolean outer = restricted;
     try {
+      restricted = true;
       session.caller(as(owner));
       return action.get();
     } finally {
+      restricted = outer;
       session.caller(caller);
       settings.rollbackTo(before);
+    }
+  }
+
+  /// Throws within [#asOwner]. The owner's code must leave nothing in the session that would later
+  /// run with the caller's privileges.
+  public void requireUnrestricted(String action) {
+    if (restricted) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "cannot " + action + " while another user's table or index is being filled");
     }
   }
 
@@ -110,16 +127,17 @@ public final class Identity implements Caller {
   }
 
   /// Returns a caller with another role's name and privileges, for code that runs as its owner.
-  public Caller as(String role) {
+  /// Null stands for the administrators, whatever the account `default` may do.
+  public Caller as(@Nullable String role) {
     return new Caller() {
       @Override
       public String user() {
-        return role;
+        return role == null ? Role.DEFAULT : role;
       }
 
       @Override
       public boolean isAdministrator() {
-        return isSuperuser(role);
+        return role == null || isSuperuser(role);
       }
 
       @Override
@@ -140,6 +158,7 @@ public final class Identity implements Caller {
 
   private void check(Setting<?> setting, Object value) {
     if (setting.is(Setting.Trait.PRIVILEGED)) {
+      verify();
       if (!session.caller().isAdministrator()) {
         throw new SqlException(
             SqlState.INSUFFICIENT_PRIVILEGE,

@@ -152,20 +152,30 @@ public final class SchemaEditor {
     return transaction.store.hasIndexKind(name);
   }
 
-  /// Converts all rows and copies them into a table with new spaces.
+  /// Converts all rows and copies them into a table with new spaces. Conversions and new defaults
+  /// run as the caller; checks, generated columns and indexes run as the table's owner.
   public void copy(Table from, Table to, UnaryOperator<@Nullable Object[]> convert) {
     TableRows rows = transaction.rows(to, schema());
+    String owner = schema().entry(from.id()).grants().owner();
+    boolean foreign = owner != null && !owner.equals(context.caller().user());
     forEach(
         from,
         (key, old) -> {
           @Nullable Object[] row = convert.apply(old);
-          rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          if (foreign) {
+            var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.REWRITE);
+          }
           // A time series keeps its row ids, which are its order of arrival.
           boolean series = from.series() != null && to.series() != null;
           if (series) {
             rows.writes.space.lastRowId.accumulateAndGet(SeriesKey.of(key).id(), Math::max);
           }
-          rows.add(context, rows.key(row, series ? key : null), row, true);
+          runAs(
+              owner,
+              () -> {
+                rows.rules.complete(context, rows.writes, row, RowRules.Purpose.REWRITE);
+                rows.add(context, rows.key(row, series ? key : null), row, true);
+              });
         });
   }
 

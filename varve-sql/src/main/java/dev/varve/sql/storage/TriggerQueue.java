@@ -170,14 +170,21 @@ final class TriggerQueue {
       run(context, change.caller, firing);
       return;
     }
+    context.identity().requireUnrestricted("defer a trigger");
     context.transaction.charge(change.bytes());
+    // The session may have another role by the time that the trigger runs.
+    String user = change.caller.user();
     deferred.add(
         context,
         table,
         table,
         trigger.name(),
         deferral,
-        later -> run(later, change.caller, firing));
+        later ->
+            run(
+                later,
+                user.equals(change.caller.user()) ? change.caller : later.identity().as(user),
+                firing));
   }
 
   /// A trigger runs as the user who caused it, unless it has been dropped since.
