@@ -422,7 +422,8 @@ final class PgJdbcTest {
               "TABLE_NAME",
               "TABLE_TYPE"));
       assertEquals(
-          "a,int4,10,NO,null,NO;b,serial,10,NO,nextval('p_b_seq'::regclass),YES;n,varchar,9,NO,'x'::character varying,NO",
+          "a,int4,10,NO,null,NO;b,serial,10,NO,nextval('p_b_seq'::regclass),YES;n,varchar,9,NO,'x'::character"
+              + " varying,NO",
           rows(
               meta.getColumns(null, null, "p", "%"),
               "COLUMN_NAME",

@@ -3,7 +3,8 @@ package dev.varve.sql.function.textsearch;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Supplies the languages other than English. [java.util.ServiceLoader] finds the one in `varve-search`.
+/// Supplies the languages other than English. [java.util.ServiceLoader] finds the one in
+/// `varve-search`.
 ///
 /// @threads safe
 public interface Stemmers {

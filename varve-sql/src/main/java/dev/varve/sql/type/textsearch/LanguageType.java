@@ -112,9 +112,7 @@ public final class LanguageType extends DataType {
 
   @Override
   public @Nullable Conversion from(SqlType source) {
-    return source.isInteger()
-        ? Conversion.explicit((value, _) -> of((Long) value))
-        : null;
+    return source.isInteger() ? Conversion.explicit((value, _) -> of((Long) value)) : null;
   }
 
   @Override
