@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -120,14 +121,14 @@ public final class ExternalSession implements AutoCloseable {
 
   /// Continues an earlier login. Returns false if its credentials no longer hold.
   public boolean resume(Identity identity, String library) {
-    return service
-        .shard
-        .call(
+    return CompletableFuture.supplyAsync(
             () -> {
               session.lastCommand = entry.name();
               session.libraryName = library;
               return identity.applyTo(session);
-            })
+            },
+            service.shard)
+        .orTimeout(30, TimeUnit.SECONDS)
         .join();
   }
 

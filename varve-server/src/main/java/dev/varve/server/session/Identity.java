@@ -21,10 +21,12 @@ public final class Identity {
 
   /// Looks up a user. This checks no password.
   public static CompletableFuture<Optional<Identity>> find(Service service, String name) {
-    return service.shard.call(
+    // Nothing is committed, so this also works while a cluster has no leader.
+    return CompletableFuture.supplyAsync(
         () ->
             Optional.ofNullable(service.users.find(Texts.wire(name)))
-                .map(user -> new Identity(service, user)));
+                .map(user -> new Identity(service, user)),
+        service.shard);
   }
 
   public String name() {

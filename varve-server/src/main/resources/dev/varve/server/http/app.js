@@ -99,6 +99,7 @@ async function start() {
   } catch (error) {
     if (error.status === 401) return showLogin(true);
     showState("Not responding");
+    setTimeout(handler(start), POLL_MILLIS);
     throw error;
   }
   showLogin(false);
