@@ -84,9 +84,14 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
           && isDefinedBy(beans, sources[0], "org.springframework.boot.jdbc.autoconfigure.")
           && beans.containsBeanDefinition("jdbcConnectionDetails");
     }
+    VarveProperties properties =
+        Binder.get(environment).bindOrCreate("varve", VarveProperties.class);
+    // An application of release 0.1.1 may run its own `schema.sql`, which must not run twice.
     return isDefinedBy(beans, "varveStore", VarveAutoConfiguration.class.getName())
         && isDefinedBy(beans, "varveDatabase", VarveAutoConfiguration.class.getName())
-        && Binder.get(environment).bindOrCreate("varve", VarveProperties.class).isInMemory();
+        && properties.isInMemory()
+        && (!properties.namesStore()
+            || properties.reportsPostgreSql(false, beans.getBeanClassLoader()));
   }
 
   /// Returns whether a bean comes from a configuration class whose name starts with the prefix.

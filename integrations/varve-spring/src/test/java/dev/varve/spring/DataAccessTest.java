@@ -73,6 +73,9 @@ class DataAccessTest {
 
   record Route(@Id Long id, List<String> stops) {}
 
+  @SuppressWarnings("ArrayRecordComponent")
+  record Sighting(@Id Long id, float[] embedding) {}
+
   record Sample(
       @Id UUID id,
       boolean flag,
@@ -146,6 +149,16 @@ class DataAccessTest {
 
   private static Robot robot(String name) {
     return new Robot(null, null, name, State.IDLE, List.of(new Part("arm", 2), new Part("eye", 1)));
+  }
+
+  @Test
+  void an_array_of_floats_is_a_vector() {
+    jdbc.execute("CREATE TABLE sighting (id BIGSERIAL PRIMARY KEY, embedding VECTOR(2))");
+    JdbcAggregateTemplate template = context.getBean(JdbcAggregateTemplate.class);
+    Sighting saved = template.save(new Sighting(null, new float[] {1, 2.5f}));
+    assertThat(template.findById(saved.id(), Sighting.class).embedding()).containsExactly(1, 2.5f);
+    Sighting empty = template.save(new Sighting(null, null));
+    assertThat(template.findById(empty.id(), Sighting.class).embedding()).isNull();
   }
 
   @Test

@@ -183,7 +183,7 @@ class StarterTest {
   }
 
   @Test
-  void an_application_of_the_release_keeps_its_product_name() {
+  void an_application_of_the_release_keeps_its_product_name_and_runs_no_scripts() {
     ApplicationContextRunner released =
         memory.withClassLoader(
             new FilteredClassLoader(
@@ -192,7 +192,11 @@ class StarterTest {
                 "org.flywaydb",
                 "org.quartz",
                 "org.springframework.batch"));
-    released.run(context -> assertThat(product(context)).isEqualTo("Varve"));
+    released.run(
+        context -> {
+          assertThat(product(context)).isEqualTo("Varve");
+          assertThat(context.getEnvironment().getProperty("spring.sql.init.mode")).isNull();
+        });
     released
         .withPropertyValues("varve.product=postgresql")
         .run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
