@@ -189,7 +189,6 @@ public final class Session implements AutoCloseable {
       return guarded(
           command.sql(), cancellation, () -> dispatch(command, values, cancellation, written));
     } finally {
-      interrupts.activity().endStatement();
       commands.releaseCurrent();
     }
   }

@@ -128,21 +128,15 @@ public final class Activity {
   /// Notes that the session waits for its client.
   public void endRequest() {
     inRequest = false;
-    endStatement();
+    changeMillis = System.currentTimeMillis();
   }
 
-  /// Notes a statement.
+  /// Notes a statement. Its end is not timed, since reading the clock is a noticeable part of an
+  /// embedded lookup.
   public void startStatement(String sql) {
     if (!inRequest) {
       query = sql.length() > QUERY_LENGTH_MAX ? sql.substring(0, QUERY_LENGTH_MAX) : sql;
       changeMillis = queryMillis = System.currentTimeMillis();
-    }
-  }
-
-  /// Notes that a statement has returned.
-  public void endStatement() {
-    if (!inRequest) {
-      changeMillis = System.currentTimeMillis();
     }
   }
 
