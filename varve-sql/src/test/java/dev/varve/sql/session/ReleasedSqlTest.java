@@ -1,122 +1,62 @@
 package dev.varve.sql.session;
 
-import static dev.varve.sql.session.Scripts.outcome;
-import static dev.varve.sql.session.Scripts.run;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static dev.varve.sql.session.Scripts.check;
 
-import dev.varve.sql.catalog.Accounts;
-import dev.varve.sql.catalog.Caller;
-import java.util.List;
+import dev.varve.kv.Store;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Statements of release 0.1.1 keep their meaning beside PostgreSQL's names.
+/// SQL that release 0.1.1 accepted, and that PostgreSQL rejects.
 class ReleasedSqlTest {
-  private record Account(String user) implements Caller, Accounts {
-    @Override
-    public boolean isAdministrator() {
-      return false;
-    }
-
-    @Override
-    public Accounts accounts() {
-      return this;
-    }
-
-    @Override
-    public Access access(String name) {
-      return name.equals(user) ? Access.USER : Access.ABSENT;
-    }
-
-    @Override
-    public List<String> names() {
-      return List.of(user);
-    }
-  }
-
-  private static Session logIn(Database database, String user) {
-    Session session = database.session();
-    session.caller(new Account(user));
-    return session;
-  }
-
-  private static void assertFails(String state, Session session, String sql) {
-    String outcome = outcome(session, sql);
-    assertTrue(outcome.startsWith("!" + state), outcome);
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"symmetric", "asymmetric", "variadic", "over", "collate", "merge", "tablesample"})
+  void a_new_keyword_is_still_a_name(String word) {
+    check(
+        """
+        CREATE TABLE @ (@ INT)
+        INSERT INTO @ VALUES (2)
+        SELECT abs(@ + 1), abs(@.@), abs(@::int), 2 BETWEEN @ AND @ * 2, '2' LIKE @::text FROM @ => 3,2,2,true,true
+        SELECT * FROM generate_series(1, 2) @ WHERE @ > 1 => 2
+        """
+            .replace("@", word));
   }
 
   @Test
-  void a_column_can_be_called_current_role() {
-    Scripts.check(
+  void a_rounded_integer_fits_where_an_integer_is_needed() {
+    check(
         """
-        CREATE TABLE staff (current_role text CHECK (current_role <> 'none'))
-        CREATE VIEW posts AS SELECT current_role FROM staff
-        CREATE VIEW me AS SELECT current_role
-        INSERT INTO staff VALUES ('cook')
-        INSERT INTO staff VALUES ('none') => !23514
-        SELECT current_role FROM staff WHERE current_role = 'cook' => cook
-        TABLE posts => cook
-        TABLE me => default
-        SELECT pg_get_viewdef('me') LIKE '%CURRENT_ROLE%' => true
+        CREATE TABLE t AS SELECT 3 AS n
+        SELECT substr('abcd', floor(n / 2) + 1), repeat('x', ceil(n)), round(n, 0) & 1 FROM t => bcd,xxx,1
+        SELECT date '2026-01-01' + sign(n) * 2, floor(n) / 2 FROM t => 2026-01-03,1.5
+        SELECT repeat('x', floor(n / 2.0::float)) FROM t => !42883
         """);
   }
 
+  /// Release 0.1.1 wrote the records for the view `v (a, j, c, f)` as `SELECT ARRAY[1, 2],
+  /// '[1]'::jsonb, 'q'::char(3), floor(3)`, and `w` as `SELECT substr('abcd', f) FROM v`.
   @Test
-  void an_administrator_can_name_a_table_like_a_newer_system_table() {
-    try (Database database = Database.inMemory()) {
-      Scripts.check(
-          database,
+  void a_released_view_keeps_its_column_types() throws IOException {
+    try (Store store = ReleasedRecords.store("released-views.hex");
+        Database database = Database.on(store)) {
+      String queries =
           """
-          CREATE TABLE pg_locks (n int)
-          INSERT INTO pg_locks VALUES (7)
-          TABLE pg_locks => 7
-          SELECT count(*) FROM pg_catalog.pg_locks WHERE pid < 0 => 0
-          CREATE TABLE pg_class (n int) => !42P07
-          GRANT CREATE ON SCHEMA public TO PUBLIC
-          """);
-      assertFails("42P07", logIn(database, "app"), "CREATE VIEW pg_roles AS SELECT 1");
+          SELECT a, c, pg_typeof(j), pg_typeof(f) FROM v => [1,2],q,json,integer
+          SELECT * FROM w => cd
+          """;
+      check(database, queries + "CREATE TABLE t (n INT)\n" + queries);
     }
   }
 
   @Test
-  void an_account_gains_nothing_from_the_name_of_a_built_in_group() {
-    try (Database database = Database.inMemory()) {
-      Session administrator = database.session();
-      run(administrator, "CREATE TABLE t (n int)");
-      assertFails("42501", logIn(database, "pg_read_all_data"), "TABLE t");
-      assertFails("42501", logIn(database, "pg_write_all_data"), "INSERT INTO t VALUES (1)");
-      Session other = logIn(database, "app");
-      String pid = run(other, "SELECT pg_backend_pid()");
-      assertFails(
-          "42501", logIn(database, "pg_signal_backend"), "SELECT pg_cancel_backend(" + pid + ")");
-      for (String name : List.of("pg_monitor", "pg_read_all_stats")) {
-        assertEquals(
-            "0",
-            run(
-                logIn(database, name),
-                "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%backend_pid%' AND pid = "
-                    + pid));
-      }
-      run(administrator, "SET ROLE pg_read_all_data");
-      assertEquals("0", run(administrator, "SELECT count(*) FROM t"));
-    }
-  }
-
-  @Test
-  void show_lists_by_name_and_keeps_the_text_of_a_view() {
-    Scripts.check(
+  void char_and_name_convert_as_text_does() {
+    check(
         """
-        CREATE TABLE b (n int PRIMARY KEY)
-        CREATE TABLE a (n int PRIMARY KEY)
-        CREATE INDEX a_first ON a (n)
-        CREATE VIEW v AS select n+1 AS m from a
-        SHOW VIEWS => v,select n+1 AS m from a
-        SHOW INDEXES => a,a_pkey,btree,n,YES,YES;a,a_first,btree,n,NO,YES;b,b_pkey,btree,n,YES,YES
+        CREATE TABLE t (c CHAR(4), n NAME)
+        INSERT INTO t VALUES ('12', '12')
+        SELECT c = n, coalesce(c, n), sha256(c) = sha256('12'), mod(n, 5) FROM t => true,12,true,2
         """);
-  }
-
-  @Test
-  void a_cast_to_char_names_its_column_without_quotes() {
-    Scripts.check("SELECT t.char FROM (SELECT 'a'::\"char\") t => a");
   }
 }
