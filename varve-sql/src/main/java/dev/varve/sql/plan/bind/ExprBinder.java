@@ -95,22 +95,15 @@ final class ExprBinder {
     return value;
   }
 
-  /// Returns whether a name calls a function unless a column has it. Release 0.1.1 did not reserve
-  /// these words.
-  private static boolean isSessionValue(Expr.ColumnName name) {
-    return switch (name.name()) {
-      case "current_time", "localtime", "current_role" -> name.table() == null;
-      default -> false;
-    };
-  }
-
   private Scalar valueOf(Expr expr) {
     try {
       binder.countExpression();
       return switch (expr) {
         case Expr.Literal e -> literal(e);
         case Expr.ColumnName e ->
-            isSessionValue(e) && !scope.has(e) ? function(e.name(), new ArrayList<>()) : column(e);
+            SessionTime.isClock(e) && !scope.has(e)
+                ? function(e.name(), new ArrayList<>())
+                : column(e);
         case Expr.Operation e when e.operator().equals("collate") ->
             new Collating(binder, scope).bind(e);
         case Expr.Operation e -> operation(e.operator(), e.operands());

@@ -5,6 +5,7 @@ import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import java.util.ArrayList;
@@ -14,6 +15,12 @@ import java.util.List;
 /// these are read when it runs.
 final class SessionTime {
   private SessionTime() {}
+
+  /// Returns whether a name reads the clock, unless a column has it: these words are not reserved.
+  static boolean isClock(Expr.ColumnName name) {
+    return name.table() == null
+        && (name.name().equals("current_time") || name.name().equals("localtime"));
+  }
 
   /// Rewrites `column::timestamptz op instant` as a comparison of the column with a local time, so
   /// that indexes and the bounds of segments apply. Other conditions are returned as they are.
