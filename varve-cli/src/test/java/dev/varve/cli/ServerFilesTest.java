@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -216,6 +217,22 @@ final class ServerFilesTest {
 
     @Override
     public void audit(String event, String detail, String outcome) {}
+  }
+
+  @Test
+  void a_new_server_deletes_only_the_uploads_of_ended_processes() throws IOException {
+    String own = "varve-upload-" + ProcessHandle.current().pid() + "-";
+    Path ended = Files.createTempFile("varve-upload-" + Integer.MAX_VALUE + "-", "");
+    Path beforeRestart = Files.createTempFile(own, "");
+    Files.setLastModifiedTime(beforeRestart, FileTime.fromMillis(0));
+    Path live = Files.createTempFile(own, "");
+    try (Store store = Varve.inMemory();
+        SqlService _ = new SqlService(store, CONFIG, null)) {
+      assertEquals(
+          List.of(live), Stream.of(ended, beforeRestart, live).filter(Files::exists).toList());
+    } finally {
+      Files.deleteIfExists(live);
+    }
   }
 
   @Test

@@ -71,6 +71,7 @@ public final class SqlService implements AutoCloseable {
   public SqlService(Store store, ServerConfig config, @Nullable Cluster cluster) {
     this.store = store;
     this.cluster = cluster;
+    UploadFiles.deleteAbandoned();
     uploadBytesMax = config.number(Setting.MAX_UPLOAD);
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;

@@ -58,7 +58,7 @@ public final class Upload implements AutoCloseable {
     this.principal = principal;
     this.name = name;
     try {
-      file = Files.createTempFile("varve-upload-", "");
+      file = UploadFiles.create();
     } catch (IOException e) {
       throw cannotStore(e);
     }
