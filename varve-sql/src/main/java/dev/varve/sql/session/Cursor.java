@@ -50,6 +50,9 @@ final class Cursor implements AutoCloseable {
   private boolean exhausted;
   private boolean failed;
 
+  /// Whether the query is producing rows, and so may be calling a routine.
+  private boolean active;
+
   /// The current row, counted from 1. It is 0 before the first row, and one too many after the
   /// last.
   private long position;
@@ -154,8 +157,13 @@ final class Cursor implements AutoCloseable {
       kept = newBuffer();
     }
     failed = true;
-    while (produced < number && !exhausted) {
-      produce(requireNonNull(running));
+    active = true;
+    try {
+      while (produced < number && !exhausted) {
+        produce(requireNonNull(running));
+      }
+    } finally {
+      active = false;
     }
     failed = false;
     return number > produced ? null : kept != null ? kept.get(number - 1) : latest;
@@ -200,7 +208,19 @@ final class Cursor implements AutoCloseable {
     end();
   }
 
+  boolean isActive() {
+    return active;
+  }
+
+  /// Throws if the caller is a routine that the cursor's own query has called.
+  void requireIdle() {
+    if (active) {
+      throw invalid("is running, so its own query cannot use or close it");
+    }
+  }
+
   private void requireUsable() {
+    requireIdle();
     if (failed) {
       throw new SqlException(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -135,10 +135,13 @@ final class Cursors {
     return all;
   }
 
-  /// Closes one cursor, or all if the name is null.
+  /// Closes one cursor, or if the name is null all that are not running.
   void close(@Nullable Name name) {
     Cursor named = name == null ? null : require(name.text());
-    closeIf(cursor -> named == null || cursor == named);
+    if (named != null) {
+      named.requireIdle();
+    }
+    closeIf(cursor -> named == null ? !cursor.isActive() : cursor == named);
   }
 
   private void closeIf(Predicate<Cursor> condition) {
@@ -159,13 +162,20 @@ final class Cursors {
     if (declared == committed) {
       return;
     }
-    closeIf(cursor -> !cursor.holds);
     boolean outside = !interrupts.isWorking();
     if (outside) {
       interrupts.enter(new Cancellation(0));
     }
     try {
-      open.values().forEach(Cursor::detach);
+      // The routines that a query calls may open and close other cursors.
+      long seen;
+      do {
+        seen = declared;
+        closeIf(cursor -> !cursor.holds);
+        for (Cursor cursor : List.copyOf(open.values())) {
+          cursor.detach();
+        }
+      } while (seen != declared);
     } finally {
       if (outside) {
         interrupts.exit();

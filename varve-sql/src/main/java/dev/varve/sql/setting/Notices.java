@@ -2,6 +2,8 @@ package dev.varve.sql.setting;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The notices of a session's current statement.
 ///
@@ -10,8 +12,12 @@ public final class Notices {
   /// Further notices of one statement are dropped.
   private static final int COUNT_MAX = 1000;
 
+  /// So are those that follow this many characters.
+  private static final int CHARACTERS_MAX = 1 << 20;
+
   private final Settings settings;
   private final List<Notice> pending = new ArrayList<>();
+  private long characters;
 
   /// Creates an empty list that follows `client_min_messages`.
   public Notices(Settings settings) {
@@ -21,10 +27,19 @@ public final class Notices {
   /// Adds a notice if the client wants it.
   public void add(Notice notice) {
     if (pending.size() < COUNT_MAX
+        && characters < CHARACTERS_MAX
         && (notice.level() == Notice.Level.INFO
             || notice.level().compareTo(settings.get(SettingTable.CLIENT_MIN_MESSAGES)) >= 0)) {
       pending.add(notice);
+      characters += length(notice);
     }
+  }
+
+  private static long length(Notice notice) {
+    return Stream.of(notice.message(), notice.detail(), notice.hint())
+        .filter(Objects::nonNull)
+        .mapToLong(String::length)
+        .sum();
   }
 
   /// Removes and returns all notices.
@@ -33,13 +48,14 @@ public final class Notices {
       return List.of();
     }
     List<Notice> taken = List.copyOf(pending);
-    pending.clear();
+    clear();
     return taken;
   }
 
   /// Drops all notices.
   public void clear() {
     pending.clear();
+    characters = 0;
   }
 
   /// Returns the number of notices so far.
@@ -49,6 +65,8 @@ public final class Notices {
 
   /// Drops all but the first notices.
   public void keep(int count) {
-    pending.subList(Math.min(count, pending.size()), pending.size()).clear();
+    while (pending.size() > count) {
+      characters -= length(pending.removeLast());
+    }
   }
 }
