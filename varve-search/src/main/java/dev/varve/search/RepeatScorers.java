@@ -16,7 +16,7 @@ import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
 ///
 /// @threads one at a time, also for its copies
 final class RepeatScorers implements RandomVectorScorerSupplier {
-  /// Lets a search that stands on a late copy find its way back to the first.
+  /// Lets a search that has reached a late copy return to the first.
   private static final float PENALTY_PER_COPY = 1e-6f;
 
   private final RandomVectorScorerSupplier trueScores;

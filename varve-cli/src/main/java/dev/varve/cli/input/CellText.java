@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a number in a workbook means. Only its cell's format tells a date from a quantity.
+/// The meaning of a number in a workbook. Only its cell's format marks it as a date.
 enum CellText {
   NUMBER,
   /// A number with leading zeros, such as a postal code.

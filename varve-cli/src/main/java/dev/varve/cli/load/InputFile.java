@@ -32,7 +32,7 @@ public final class InputFile implements AutoCloseable {
 
   private static final int LAYERS_MAX = 3;
 
-  /// What the user has specified. A null component is detected or takes its default.
+  /// The user's choices. A null component is detected or takes its default.
   ///
   /// @param entry the file in a zip archive
   /// @param expandedMax see [Expansion]

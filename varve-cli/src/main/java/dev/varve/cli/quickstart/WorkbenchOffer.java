@@ -84,7 +84,7 @@ public final class WorkbenchOffer {
               line.append((char) next);
             }
           } catch (IOException _) {
-            // A terminal that has gone gives no answer.
+            // A closed terminal gives no answer.
           }
           return Optional.empty();
         },

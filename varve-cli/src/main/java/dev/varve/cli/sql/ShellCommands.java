@@ -236,7 +236,7 @@ final class ShellCommands {
             .row("\\x [on|off|auto]", "show each column on its own line")
             .row("\\timing [on|off]", "show the time of each statement")
             .row("\\pset pager [on|off]", "page results that exceed the screen")
-            .row("\\i FILE, \\ir FILE", "run a script; \\ir looks beside the current one")
+            .row("\\i FILE, \\ir FILE", "run a script; \\ir is relative to the current one")
             .row("\\set ON_ERROR_STOP on|off", "end a script at its first error, or go on")
             .row("\\copy TABLE FROM FILE", "run COPY on a local file; also TO FILE, and (QUERY)")
             .row("\\echo TEXT", "print text")

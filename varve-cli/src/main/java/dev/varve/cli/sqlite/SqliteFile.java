@@ -56,7 +56,7 @@ public final class SqliteFile implements AutoCloseable {
     byte[] head = Inputs.peek(input.stream(), WRITE_VERSION + 1);
     boolean hasLog = head.length > WRITE_VERSION && head[WRITE_VERSION] == 2;
     Path path = isDatabase ? input.path() : input.newFile();
-    // Opening a database in WAL mode would otherwise create files beside it.
+    // Opening a database in WAL mode would otherwise create files in its directory.
     String mode = !isDatabase ? "" : hasLog && !hasPendingLog(path) ? "?immutable=1" : "?mode=ro";
     SqliteFile file = new SqliteFile(input, connect(path, mode, input.name()));
     try {

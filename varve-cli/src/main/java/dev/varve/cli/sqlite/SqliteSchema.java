@@ -192,7 +192,7 @@ final class SqliteSchema {
     return rows.stream().map(row -> row.get(index)).toList();
   }
 
-  /// Runs a statement, or reports the subject as left out if there is none or the data defeats it.
+  /// Runs a statement, or reports the subject as left out if there is none or the data violates it.
   private void attempt(String subject, @Nullable String sql) {
     try {
       if (sql == null) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the protocol's FunctionCall message, which drivers use for large objects. It runs as a
+/// Handles the protocol's FunctionCall message, which drivers use for large objects. It runs as a
 /// query that calls the function.
 final class FunctionCalls {
   private static final int CACHED_MAX = 64;

@@ -28,7 +28,7 @@ public interface FileLoader {
   /// A column and its SQL type.
   record Column(String name, String type) {}
 
-  /// What a load would put into one table.
+  /// The preview of one table of a load.
   ///
   /// @param exists whether the table exists already
   /// @param rows the first rows as text

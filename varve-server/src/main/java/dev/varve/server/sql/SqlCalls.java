@@ -10,7 +10,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What `COPY` needs of a session. [SqlClient] describes the methods.
+/// The session methods that `COPY` needs. [SqlClient] describes the methods.
 public interface SqlCalls {
   Command prepare(String sql);
 

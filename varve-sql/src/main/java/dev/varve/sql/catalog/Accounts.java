@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @threads safe
 public interface Accounts {
-  /// What an account may do in SQL.
+  /// An account's level of access to SQL.
   enum Access {
     /// There is no such account.
     ABSENT,

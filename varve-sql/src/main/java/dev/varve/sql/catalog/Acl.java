@@ -20,7 +20,7 @@ public record Acl(List<Item> items) {
   /// The list that grants nothing.
   public static final Acl EMPTY = new Acl(List.of());
 
-  /// What one role has granted to another.
+  /// The privileges that one role has granted to another.
   ///
   /// @param grantable those of the privileges that have the grant option
   public record Item(

@@ -53,7 +53,7 @@ public record Role(
           "pg_read_all_data", 6181L,
           "pg_write_all_data", 6182L);
 
-  /// What a role may do. Names are stored.
+  /// An ability of a role. Names are stored.
   public enum Attribute {
     SUPERUSER,
     INHERIT,

@@ -31,7 +31,7 @@ public record Routine(
   /// @param initial the default
   public record Parameter(Mode mode, String name, SqlType type, @Nullable StoredQuery initial) {}
 
-  /// What a function promises about its results. Names are stored.
+  /// The stability of a function's results. Names are stored.
   public enum Volatility {
     VOLATILE,
     STABLE,
@@ -52,7 +52,7 @@ public record Routine(
       double rows,
       Map<String, String> settings) {}
 
-  /// What a routine does.
+  /// The implementation of a routine.
   public sealed interface Body {}
 
   /// Text in the language `sql` or `plpgsql`, whose names are resolved when it runs.

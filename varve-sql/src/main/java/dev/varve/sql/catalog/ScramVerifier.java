@@ -13,7 +13,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// What a server stores to check a password with SCRAM-SHA-256 (RFC 5802 and RFC 7677).
+/// The stored values that check a password with SCRAM-SHA-256 (RFC 5802 and RFC 7677).
 public record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
   /// Matches the form in which the server's accounts store a verifier.
   public static final String PATTERN =

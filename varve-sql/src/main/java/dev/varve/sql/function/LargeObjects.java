@@ -13,7 +13,7 @@ public interface LargeObjects {
   /// The size of the pieces in which the data is stored.
   int PAGE_BYTES = 2048;
 
-  /// What is known of an object besides its data.
+  /// An object's metadata.
   ///
   /// @param version counts the changes
   record Header(long oid, long size, Grants grants, @Nullable String comment, long version) {

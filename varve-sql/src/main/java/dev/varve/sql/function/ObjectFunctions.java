@@ -26,7 +26,7 @@ final class ObjectFunctions {
   ///
   /// @param word its part of the name `pg_*_is_visible`
   /// @param prefix the start of its columns' names
-  /// @param signature the columns that tell objects of one name apart
+  /// @param signature the columns that distinguish objects of one name
   private record Listing(
       String word, String table, String prefix, String noun, List<String> signature) {
     Listing(String word, String table, String prefix, String noun, String... signature) {
@@ -103,7 +103,7 @@ final class ObjectFunctions {
             .map(schema -> Oids.of(schema.id()))
             .toList();
     int place = path.indexOf(own.get(home));
-    // Searching by name reads the whole table, so it is left out behind pg_catalog alone.
+    // Searching by name reads the whole table, so skip it if only pg_catalog comes first.
     if (place <= 0 || (place == 1 && path.getFirst() == Oids.of(Namespace.PG_CATALOG.id()))) {
       return place >= 0;
     }

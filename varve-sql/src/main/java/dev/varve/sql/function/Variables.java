@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The parameters and variables of a routine, as one of its statements sees them. The statement
 /// receives their values as its parameters.
 public interface Variables {
-  /// What a name means if it is that of a column too.
+  /// The rule for a name that is both a variable and a column.
   enum Conflict {
     ERROR,
     USE_VARIABLE,

@@ -66,7 +66,7 @@ public final class RoutineRunner implements Routines {
   /// @param id that of a routine, or of a trigger
   private record Key(int id, List<SqlType> types, SqlType result) {}
 
-  /// What was compiled from some definitions.
+  /// A compiled body, and the definitions that it was compiled from.
   private record Compiled(
       Definition source,
       @Nullable Definition relation,

@@ -110,7 +110,7 @@ public sealed interface Pl {
   /// Any loop.
   record Loop(String label, Control control, List<Step> body) implements Pl {}
 
-  /// What drives a loop.
+  /// The condition or iteration of a loop.
   sealed interface Control {}
 
   /// `WHILE`, or `LOOP` without a condition.

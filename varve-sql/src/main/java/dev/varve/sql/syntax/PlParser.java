@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 
 /// Parses the body of a PL/pgSQL routine: its blocks, declarations and control structures.
 public final class PlParser {
-  /// What `RETURN` must look like.
+  /// The form that `RETURN` must have.
   public enum Returns {
     VALUE,
     NOTHING,

@@ -41,7 +41,7 @@ public sealed interface RoutineCommand {
     INSTEAD_OF
   }
 
-  /// What fires a trigger. Names are stored.
+  /// The kind of change that fires a trigger. Names are stored.
   enum Event {
     INSERT,
     DELETE,

@@ -46,7 +46,7 @@ public final class CollatedType extends DataType {
     }
   }
 
-  /// The identifier only tells collations apart. It is negative, so no other type has it.
+  /// The identifier only distinguishes collations. It is negative, so no other type has it.
   CollatedType(Collation collation) {
     super(
         new Identity(

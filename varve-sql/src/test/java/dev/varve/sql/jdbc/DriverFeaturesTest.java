@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.util.PGInterval;
 import org.postgresql.util.PGobject;
 
-/// What the JDBC scripts cannot express about escapes, scrolling, LOBs and pgJDBC's objects.
+/// Tests of escapes, scrolling, LOBs and pgJDBC's objects that the JDBC scripts cannot express.
 class DriverFeaturesTest {
   @Test
   void scrollable_result_exceeds_memory_and_ends_with_its_connection(@TempDir Path directory)

@@ -25,7 +25,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the scripts `routines-*` cannot show: reopening, limits, notices and parameters.
+/// Cases that the scripts `routines-*` cannot show: reopening, limits, notices and parameters.
 class RoutinesTest {
   private static String run(Session session, String script) {
     String last = "";

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `system-tables.sql` cannot show: every relation, identifiers over time, and plans.
+/// Cases beyond `system-tables.sql`: every relation, identifiers over time, and plans.
 class SystemTablesTest {
   private static final String OBJECTS =
       """

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the binder found for the nodes of one syntax tree, for writing the tree as text again.
+/// The binder's results for the nodes of one syntax tree, for writing the tree as text again.
 public final class Meanings {
   /// A column under the alias of its `FROM` entry, which is empty for a column of `USING`.
   public record Source(String table, String name, Var column) {}

@@ -168,7 +168,7 @@ record RoutineBinder(Binder binder, Scope scope) {
     return new Written(values, names, packed);
   }
 
-  /// Returns null if a built-in function is the better choice or the only hope.
+  /// Returns null if a built-in function is the better choice or the only candidate.
   private @Nullable Match choose(
       Expr.Call call, List<Routine> candidates, Written written, List<Scalar> args) {
     RoutineOverloads overloads =

@@ -37,7 +37,7 @@ final class SearchOperators {
         && operands.stream().allMatch(each -> each.type().isString() || Coercion.isUntyped(each));
   }
 
-  /// Beside a literal that is not a vector, `||` concatenates text.
+  /// With a literal operand that is not a vector, `||` concatenates text.
   private static boolean joinsVectors(List<Scalar> operands) {
     return operands.stream().anyMatch(each -> each.type().kind() == SqlType.Kind.VECTOR)
         && operands.stream()

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether statements can change a relation.
+/// Decides whether statements can change a relation.
 public final class Updatability {
   private Updatability() {}
 

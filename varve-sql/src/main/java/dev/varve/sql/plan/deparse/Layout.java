@@ -8,7 +8,7 @@ final class Layout {
   /// The indentation of a nested query.
   static final int STEP = 8;
 
-  /// Stands for a line break until [#finish], which tells it from one inside a literal.
+  /// Stands for a line break until [#finish], which distinguishes it from one inside a literal.
   static final char BREAK = '\0';
 
   private static final int INDENT_MAX = 40;
