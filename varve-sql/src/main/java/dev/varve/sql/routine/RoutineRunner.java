@@ -203,11 +203,22 @@ public final class RoutineRunner implements Routines {
   /// Runs a routine's body in an activation of its own, with its settings and its user.
   private @Nullable Object run(
       StatementContext caller, Entry entry, Function<Activation, @Nullable Object> body) {
-    Routine.Options options = ((Routine) entry.definition()).options();
-    boolean fresh = options.volatility() == Routine.Volatility.VOLATILE && host != null;
     // Work that belongs to no session, such as indexing, must not lend its privileges. Nor may the
     // owners of the functions that the first one calls.
-    boolean asOwner = options.securityDefiner() || (depth == 0 && !caller.identity().isLoggedIn());
+    if (depth == 0 && !caller.identity().isLoggedIn()) {
+      return caller.<@Nullable Object>runIn(
+          caller.schema().namespace(entry), () -> run(caller, entry, true, body));
+    }
+    return run(caller, entry, ((Routine) entry.definition()).options().securityDefiner(), body);
+  }
+
+  private @Nullable Object run(
+      StatementContext caller,
+      Entry entry,
+      boolean asOwner,
+      Function<Activation, @Nullable Object> body) {
+    Routine.Options options = ((Routine) entry.definition()).options();
+    boolean fresh = options.volatility() == Routine.Volatility.VOLATILE && host != null;
     if (!asOwner && options.settings().isEmpty()) {
       return activate(caller, fresh, false, body);
     }

@@ -1,8 +1,12 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.Variables;
+import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.type.Names;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +80,26 @@ public abstract sealed class CallingContext implements FunctionContext permits S
       return action.get();
     } finally {
       transaction.interrupts.caller(before);
+    }
+  }
+
+  /// For work without a session: runs an action in a schema's database, with that schema at the end
+  /// of the search path.
+  public <T extends @Nullable Object> T runIn(Namespace home, Supplier<T> action) {
+    Interrupts session = transaction.interrupts;
+    int database = session.activity().database();
+    Settings.Mark before = settings().mark();
+    try {
+      session.enterDatabase(home.database());
+      settings()
+          .set(
+              SettingTable.SEARCH_PATH,
+              settings().get(SettingTable.SEARCH_PATH) + ", " + Names.quote(home.name()),
+              true);
+      return action.get();
+    } finally {
+      settings().rollbackTo(before);
+      session.enterDatabase(database);
     }
   }
 

@@ -14,6 +14,24 @@ import org.junit.jupiter.api.io.TempDir;
 class DatabasesTest {
   @TempDir Path directory;
 
+  /// The script ends by verifying the indexes, which happens outside any session.
+  @Test
+  void work_without_a_session_finds_the_names_in_a_function() {
+    Scripts.check(
+        """
+        CREATE FUNCTION f(int) RETURNS int IMMUTABLE RETURN 0
+        CREATE DATABASE shop
+        USE shop
+        CREATE SCHEMA "my ""app"
+        SET search_path = "my ""app", public
+        CREATE FUNCTION public.f(int) RETURNS int IMMUTABLE RETURN $1 + 1
+        CREATE FUNCTION g(int) RETURNS int IMMUTABLE RETURN $1 * 2
+        CREATE FUNCTION h(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT f(g($1))'
+        CREATE TABLE t AS SELECT 1 n
+        CREATE INDEX ON t (h(n))
+        """);
+  }
+
   @Test
   void databases_share_only_their_roles() {
     try (Database database = Database.open(directory)) {
