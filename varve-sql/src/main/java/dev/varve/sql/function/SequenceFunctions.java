@@ -71,6 +71,14 @@ final class SequenceFunctions {
         a.get(0) instanceof Long oid
             ? schema.catalog().find(Oids.of(Oids.id(oid)) == oid ? Oids.id(oid) : 0)
             : schema.relation(Name.parse(a.text(0)));
+    CounterSequence counter = entry == null ? counter(a) : null;
+    if (counter != null) {
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "only an INSERT takes values from the counter of "
+                  + Names.quote(counter.entry().name()))
+          .withHint("ALTER TABLE ... ALTER COLUMN ... RESTART WITH gives the column a sequence.");
+    }
     if (entry == null || !schema.isVisible(entry)) {
       throw new SqlException(
           SqlState.UNDEFINED_TABLE, "relation with OID " + a.get(0) + " does not exist");

@@ -116,6 +116,17 @@ class ReleasedNamesTest {
   }
 
   @Test
+  void a_counter_says_how_to_make_it_a_sequence() {
+    Scripts.check(
+        """
+        CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)
+        SELECT nextval('t_id_seq') => !0A000
+        ALTER TABLE t ALTER COLUMN id RESTART WITH 5
+        SELECT nextval('t_id_seq') => 5
+        """);
+  }
+
+  @Test
   void a_cast_to_char_names_its_column_without_quotes() {
     Scripts.check("SELECT t.char FROM (SELECT 'a'::\"char\") t => a");
   }
