@@ -58,6 +58,8 @@ final class TextOrder {
   private static final int PLAIN = 1;
   private static final int VARIANT = 0x90;
 
+  private static final int MARKS_MAX = 64;
+
   private record Weight(int primary, int secondary) {}
 
   private final Map<String, Weight> letters = new HashMap<>();
@@ -145,7 +147,7 @@ final class TextOrder {
 
   /// Returns the weights of each level, with a zero after each level.
   byte[] key(String given) {
-    String text = Normalizer.normalize(given, Normalizer.Form.NFKD);
+    String text = decomposed(given);
     if (!language.equals(Locale.ROOT)) {
       text = text.replace("I\u0307", "İ");
     }
@@ -163,6 +165,36 @@ final class TextOrder {
       out.writeBytes(key.cases.toByteArray());
     }
     return out.toByteArray();
+  }
+
+  /// The JDK sorts a run of combining marks in quadratic time, so a long one is sorted in pieces.
+  private static String decomposed(String text) {
+    if (text.length() <= MARKS_MAX) {
+      return Normalizer.normalize(text, Normalizer.Form.NFKD);
+    }
+    StringBuilder out = new StringBuilder();
+    int start = 0;
+    int marks = 0;
+    for (int at = 0; at < text.length(); ) {
+      int c = text.codePointAt(at);
+      at += Character.charCount(c);
+      marks = isMark(c) ? marks + 1 : 0;
+      if (marks == MARKS_MAX || at == text.length()) {
+        out.append(Normalizer.normalize(text.substring(start, at), Normalizer.Form.NFKD));
+        start = at;
+        marks = 0;
+      }
+    }
+    return out.toString();
+  }
+
+  /// The two halfwidth sound marks are letters that decompose into marks.
+  private static boolean isMark(int c) {
+    int type = Character.getType(c);
+    return type == Character.NON_SPACING_MARK
+        || type == Character.COMBINING_SPACING_MARK
+        || c == 0xff9e
+        || c == 0xff9f;
   }
 
   private final class Key {

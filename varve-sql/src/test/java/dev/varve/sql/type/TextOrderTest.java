@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.format.FormatPage;
@@ -14,6 +15,16 @@ class TextOrderTest {
   @Test
   void weights_match_the_format_page() {
     FormatPage.read("sql-terms").require("weights", new TextOrder("es").key("Añ z"));
+  }
+
+  @Test
+  void combining_marks_are_sorted_only_within_pieces_of_64() {
+    TextOrder order = new TextOrder("en");
+    String mixed = "\u0301\u0316".repeat(32);
+    String sorted = "\u0316".repeat(32) + "\u0301".repeat(32);
+    byte[] key = order.key("a" + mixed.repeat(2));
+    assertTrue(Arrays.equals(key, order.key("a" + sorted.repeat(2))));
+    assertFalse(Arrays.equals(key, order.key("a" + "\u0316".repeat(64) + "\u0301".repeat(64))));
   }
 
   @Test
