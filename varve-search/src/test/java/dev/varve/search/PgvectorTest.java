@@ -33,6 +33,19 @@ class PgvectorTest {
         "INSERT INTO t VALUES (?, ?, ?)", rows, i -> new Object[] {i, i % 50, vector.apply(i)});
   }
 
+  @Test
+  void an_index_calls_the_functions_of_its_own_database() {
+    sql.run("CREATE DATABASE shop");
+    sql.run("USE shop");
+    sql.run("CREATE FUNCTION f(int) RETURNS vector IMMUTABLE RETURN ARRAY[$1, 1]::vector");
+    sql.run("CREATE TABLE t AS SELECT generate_series(1, 20) id");
+    sql.run("CREATE INDEX i ON t USING hnsw ((f(id)::vector(2)) vector_l2_ops)");
+    sql.run("INSERT INTO t VALUES (30)");
+    var _ = sql.optimize("i");
+    assertEquals("30", sql.run("SELECT id FROM t ORDER BY f(id)::vector(2) <-> '[31,1]' LIMIT 1"));
+    assertEquals(List.of(), sql.database().verify().problems());
+  }
+
   /// Returns the share of the exact query's distances that the index finds.
   private double recall(String from, String distance, Supplier<Object> target) {
     String query = "SELECT " + distance + " AS d FROM " + from + " ORDER BY d LIMIT 10";

@@ -102,7 +102,9 @@ public final class DerivedView {
       return row;
     }
     if (computed == null) {
-      computed = new IndexKeys(table, index, context.transaction.store.compiler(context.schema()));
+      computed =
+          new IndexKeys(
+              table, index, context.transaction.store.compiler(context.schema().homeOf(table)));
     }
     return computed.valuesOrNulls(context, row);
   }

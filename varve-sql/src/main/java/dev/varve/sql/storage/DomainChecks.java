@@ -80,7 +80,8 @@ final class DomainChecks {
     Domain domain = (Domain) context.schema().entry(id).definition();
     Compiled known = cache.get(id);
     if (known == null || known.domain != domain) {
-      RowRules.Compiler compiler = context.transaction.store.compiler(context.schema());
+      RowRules.Compiler compiler =
+          context.transaction.store.compiler(context.schema().homeOf(domain));
       List<Check> checks =
           domain.checks().stream().sorted(Comparator.comparing(Check::name)).toList();
       known =

@@ -29,6 +29,9 @@ class DatabasesTest {
         CREATE FUNCTION h(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT f(g($1))'
         CREATE TABLE t AS SELECT 1 n
         CREATE INDEX ON t (h(n))
+        CREATE DOMAIN positive AS int CHECK (f(VALUE) > 0)
+        CREATE FUNCTION k(positive) RETURNS int IMMUTABLE RETURN $1
+        CREATE INDEX ON t (k(n))
         """);
   }
 
