@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Routine;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.ScalarFunction;
@@ -95,7 +96,9 @@ record RoutineDefinitions(DdlContext ddl) {
     if (ddl.schema().catalog().find(entry.names().getFirst()) != null) {
       throw duplicate((Routine) entry.definition());
     }
+    Schema before = ddl.schema();
     ddl.put(entry);
+    StoredExpressions.requireSameCalls(ddl, before, entry.name());
   }
 
   private static SqlException duplicate(Routine routine) {
@@ -235,9 +238,11 @@ record RoutineDefinitions(DdlContext ddl) {
 
   /// Adds a routine or replaces the one with its signature, and returns it with its final id.
   private Routine store(int home, Routine routine, boolean orReplace) {
+    Schema before = ddl.schema();
     Entry old = ddl.schema().catalog().find(new Entry(routine, home).names().getFirst());
     if (old == null) {
       Entry entry = ddl.add(home, routine);
+      StoredExpressions.requireSameCalls(ddl, before, routine.name());
       return (Routine) entry.definition();
     }
     if (!orReplace) {
@@ -256,6 +261,7 @@ record RoutineDefinitions(DdlContext ddl) {
             routine.options(),
             routine.body());
     ddl.put(old.with(replacement));
+    StoredExpressions.requireSameCalls(ddl, before, routine.name());
     if (!routine.body().equals(((Routine) old.definition()).body())) {
       new Reindexing(ddl).warnAboutUsersOf(old.id());
     }

@@ -14,16 +14,21 @@ import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.SessionLiterals;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the names in defaults, checks, generated columns and indexes pointing at the same entries.
@@ -169,6 +174,50 @@ final class StoredExpressions {
         .filter(each -> each.sql().equals(sql))
         .flatMap(each -> each.bindings().stream())
         .anyMatch(binding -> ids.contains(binding.id()));
+  }
+
+  /// Throws if a routine's new name changes what a stored text calls. Unlike a view, such a text
+  /// chooses among the overloads whenever it is compiled.
+  static void requireSameCalls(DdlContext ddl, Schema before, String routine) {
+    Schema schema = ddl.schema().forStoredText();
+    if (schema.catalog().routines(routine).size() < 2 && !ddl.functions().contains(routine)) {
+      return;
+    }
+    String word = routine.replace("\"", "\"\"").toLowerCase(Locale.ROOT);
+    for (Entry entry : schema.entries()) {
+      List<Text> texts = of(entry.definition());
+      if (texts.stream().anyMatch(text -> text.sql().toLowerCase(Locale.ROOT).contains(word))
+          && !callsTheSame(ddl, schema, before.entry(entry.id()), texts)) {
+        throw new SqlException(
+                SqlState.AMBIGUOUS_FUNCTION,
+                "function "
+                    + Names.quote(routine)
+                    + " would change what an expression of "
+                    + ddl.describe(entry)
+                    + " calls")
+            .withHint("Choose another name, or first cast the arguments in that expression.");
+      }
+    }
+  }
+
+  private static boolean callsTheSame(DdlContext ddl, Schema schema, Entry old, List<Text> texts) {
+    Map<String, StoredQuery> bound = new HashMap<>();
+    try {
+      texts.forEach(text -> bound.put(text.sql(), bind(ddl, schema, text.sql(), text.columns())));
+    } catch (SqlException _) {
+      return false;
+    }
+    return routines(bound.values().stream()).equals(routines(old.references().stream()));
+  }
+
+  /// Returns each routine's id with the number of its calls.
+  private static Map<Integer, Integer> routines(Stream<StoredQuery> expressions) {
+    return expressions
+        .flatMap(each -> each.bindings().stream())
+        .filter(StoredQuery.Binding::isRoutine)
+        .collect(
+            Collectors.toMap(
+                StoredQuery.Binding::id, each -> each.mentions().size(), Integer::sum));
   }
 
   /// Rewrites the texts that name an entry, or a schema's members, after it got another name.

@@ -44,7 +44,8 @@ record Controls(Session session) {
       """
       (SELECT nspname::text AS table_schema, relname::text AS table_name,
          CASE WHEN relkind = 'v' THEN 'VIEW' WHEN relpersistence = 't' THEN 'LOCAL TEMPORARY'
-           ELSE 'BASE TABLE' END AS type, _pg_table_engine(c.oid) AS engine
+           ELSE 'BASE TABLE' END AS type,
+           pg_catalog._pg_table_engine(c.oid) AS engine
        FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
        WHERE relkind IN ('r', 'v') AND c.oid >= 16384) relations\
       """;

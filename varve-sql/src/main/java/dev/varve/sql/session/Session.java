@@ -291,9 +291,11 @@ public final class Session implements AutoCloseable {
     }
     if (statement instanceof Statement.Call) {
       return routines.call(
-          context ->
-              RoutineRunner.Invocation.of(
-                  command.plan(context, functions, values), context, values));
+          context -> {
+            Prepared plan = command.plan(context, functions, values);
+            Privileges.check(context, plan);
+            return RoutineRunner.Invocation.of(plan, context, values);
+          });
     }
     if (statement instanceof Statement.Declare declare && !declare.hold()) {
       var _ = transactions.require();

@@ -111,6 +111,36 @@ class BorrowedRightsTest {
   }
 
   @Test
+  void call_needs_privileges_for_its_procedure_and_its_arguments() {
+    Scripts.check(
+        """
+        CREATE ROLE ann
+        CREATE TABLE hidden AS SELECT 1 n
+        CREATE SCHEMA private
+        CREATE PROCEDURE private.p() LANGUAGE sql AS 'SELECT 1'
+        CREATE PROCEDURE echo(INOUT n int) LANGUAGE sql AS 'SELECT n'
+        SET ROLE ann
+        CALL echo(2) => 2
+        CALL private.p() => !42501
+        CALL echo((SELECT n FROM hidden)) => !42501
+        """);
+  }
+
+  @Test
+  void a_function_cannot_take_the_place_of_one_that_reads_the_catalog() {
+    Scripts.check(
+        """
+        CREATE TABLE t (n int)
+        CREATE FUNCTION _pg_table_engine(oid) RETURNS text RETURN (1 / 0)::text
+        CREATE FUNCTION format_type(oid, int) RETURNS text RETURN 'mine'
+        CREATE FUNCTION pg_get_userbyid(oid) RETURNS text RETURN 'mine'
+        SHOW TABLES
+        SELECT format_type(23::oid, -1), pg_get_userbyid(10::oid) => integer,default
+        SELECT public.format_type(23::oid, -1) => mine
+        """);
+  }
+
+  @Test
   void a_deferred_trigger_runs_as_the_role_that_caused_it() {
     Scripts.check(
         """

@@ -16,11 +16,13 @@ import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.syntax.RoutineCommand.Kind;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ObjectIdType;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.UnsignedType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -230,9 +232,15 @@ record RoutineBinder(Binder binder, Scope scope) {
       for (int i = 0; i < types.size(); i++) {
         SqlType wanted = declared.get(Math.min(i, declared.size() - 1));
         SqlType given = types.get(i).equals(PseudoType.LITERAL) ? SqlType.TEXT : types.get(i);
+        // Functions of the catalog declare an identifier as a bigint, which must not count against
+        // them.
+        if (wanted.equals(SqlType.BIGINT)
+            && (given.equals(UnsignedType.OID) || given.definition() instanceof ObjectIdType)) {
+          return true;
+        }
         lead += (given.isSame(wanted) ? 1 : 0) - (given.isSame(match.wanted().get(i)) ? 1 : 0);
       }
-      return lead >= 0;
+      return lead >= 0 || name.startsWith("pg_") || name.startsWith("_pg_");
     } catch (SqlException _) {
       return false;
     }
