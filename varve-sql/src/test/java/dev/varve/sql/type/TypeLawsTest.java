@@ -50,6 +50,10 @@ class TypeLawsTest {
           "[1,2]",
           "{\"a\": [1]}",
           "(1,2)",
+          "0/1A",
+          "16/B3",
+          "{1:1.5}/3",
+          "{}/2",
           "[2024-02-29,)",
           "(,5]",
           "empty",
@@ -91,6 +95,12 @@ class TypeLawsTest {
   }
 
   private static String text(SqlType type, Random random) {
+    if (type.definition() instanceof NumberListType) {
+      return random
+          .ints(random.nextInt(3), 0, 4)
+          .mapToObj(String::valueOf)
+          .collect(Collectors.joining(" "));
+    }
     if (type.isArray()) {
       return IntStream.range(0, random.nextInt(3))
           .mapToObj(_ -> random.nextInt(5) == 0 ? "NULL" : quoted(text(type.element(), random)))
