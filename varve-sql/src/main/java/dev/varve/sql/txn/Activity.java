@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What one session is doing, as other sessions see it.
+/// The state of one session, as other sessions see it.
 ///
 /// The session writes the fields without synchronization, to keep statements cheap. A reader may
 /// therefore see a mix of two successive states.
@@ -270,7 +270,7 @@ public final class Activity {
     Optional.ofNullable(closer).ifPresent(Runnable::run);
   }
 
-  /// Returns why the session was told to end, or null.
+  /// Returns why the session was terminated, or null.
   public @Nullable SqlException termination() {
     return termination;
   }
