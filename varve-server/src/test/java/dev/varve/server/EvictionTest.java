@@ -108,9 +108,11 @@ final class EvictionTest {
     client.call("CONFIG SET maxmemory-policy allkeys-random");
     String members =
         IntStream.range(0, 500).mapToObj(i -> "m" + i).collect(Collectors.joining(" "));
+    // Measured first, because later any key may be evicted at once.
+    long fitting = LIMIT / Long.parseLong(client.call("SADD one " + members, "MEMORY USAGE one"));
     assertEquals("500", each(0, 40, "SADD s# " + members));
     assertTrue(info(client, "used_memory") <= LIMIT);
-    long fitting = LIMIT / Long.parseLong(client.call("SADD last " + members, "MEMORY USAGE last"));
+
     assertTrue(Math.abs(Long.parseLong(client.call("DBSIZE")) - fitting) <= 1);
   }
 

@@ -8,19 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// The PostgreSQL extensions that Varve has. Their types and functions are built in, so they can
 /// also be used without `CREATE EXTENSION`.
 public enum ExtensionKind {
-  CITEXT("citext", "1.8", "data type for case-insensitive character strings", "citext"),
-  PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
-  PGCRYPTO("pgcrypto", "1.4", "cryptographic functions"),
+  CITEXT("citext", "1.8", "text that ignores case", "citext"),
+  PG_TRGM("pg_trgm", "1.6", "similarity of texts by their trigrams"),
+  PGCRYPTO("pgcrypto", "1.4", "digests and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
-  PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
-  UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"),
-  VECTOR(
-      "vector",
-      "0.8.1",
-      "vector data type and ivfflat and hnsw access methods",
-      "vector",
-      "halfvec",
-      "sparsevec");
+  PLPGSQL("plpgsql", "1.0", "the language PL/pgSQL"),
+  UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
+  VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec");
 
   private final String sqlName;
   private final String version;

@@ -134,7 +134,7 @@ final class Interpreter {
     }
     if (choice.otherwise() == null) {
       throw new SqlException(SqlState.CASE_NOT_FOUND, "case not found")
-          .withHint("CASE statement is missing ELSE part.");
+          .withHint("Add an ELSE branch.");
     }
     return choice.otherwise();
   }

@@ -163,7 +163,7 @@ final class PlStatements {
 
   private static SqlException noDestination() {
     return new SqlException(SqlState.SYNTAX_ERROR, "query has no destination for result data")
-        .withHint("If you want to discard the results of a SELECT, use PERFORM instead.");
+        .withHint("Add INTO, or write PERFORM to ignore the rows.");
   }
 
   private void into(Pl.Run run, Rows rows) {
@@ -180,7 +180,7 @@ final class PlStatements {
             ? read(() -> rows.next() != null)
             : rows.updateCount > 1 && !run.source().dynamic())) {
       throw new SqlException(SqlState.TOO_MANY_ROWS, "query returned more than one row")
-          .withHint("Make sure the query returns a single row, or use LIMIT 1.");
+          .withHint("Narrow the query, or add LIMIT 1.");
     }
     rowCount =
         Math.max(

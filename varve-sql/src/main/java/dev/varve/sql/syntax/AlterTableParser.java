@@ -110,7 +110,7 @@ final class AlterTableParser {
       return new Ddl.SwitchRowSecurity(on);
     }
     if (in.at("enable") || in.at("disable") || in.at("force")) {
-      throw in.unsupported("switching rules or forcing row security");
+      throw in.unsupported("ENABLE RULE, DISABLE RULE or FORCE ROW LEVEL SECURITY");
     }
     boolean set = in.accept("set");
     if (set

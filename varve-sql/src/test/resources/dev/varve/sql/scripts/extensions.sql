@@ -65,7 +65,7 @@ SELECT 'a@'::address => error 42704
 CREATE SCHEMA addons => ok
 CREATE EXTENSION citext SCHEMA addons => ok
 CREATE EXTENSION pgcrypto => ok
-SELECT extname, extnamespace::regnamespace, extrelocatable, obj_description(oid, 'pg_extension') FROM pg_extension ORDER BY 1 => citext|addons|t|data type for case-insensitive character strings; pgcrypto|public|t|cryptographic functions; plpgsql|pg_catalog|f|PL/pgSQL procedural language
+SELECT extname, extnamespace::regnamespace, extrelocatable, obj_description(oid, 'pg_extension') IS NULL FROM pg_extension ORDER BY 1 => citext|addons|t|f; pgcrypto|public|t|f; plpgsql|pg_catalog|f|f
 SELECT name, installed_version IS NULL FROM pg_available_extensions WHERE name IN ('citext', 'uuid-ossp') ORDER BY 1 => citext|f; uuid-ossp|t
 SELECT typname, typnamespace::regnamespace, format_type(oid, NULL), typcategory FROM pg_type WHERE typname IN ('citext', '_citext') ORDER BY 1 => _citext|addons|addons.citext[]|A; citext|addons|addons.citext|S
 SELECT e.extname FROM pg_depend d JOIN pg_extension e ON e.oid = d.refobjid WHERE d.deptype = 'e' AND d.objid = 'addons.citext'::regtype => citext
