@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
@@ -194,21 +195,30 @@ final class ForeignKeys {
     return !level.isEmpty();
   }
 
-  /// Updates columns of a child, or deletes it. Its triggers run as its table's owner.
+  /// Updates columns of a child, or deletes it. Its triggers and functions run as its table's
+  /// owner.
   private void act(TableWriter child, List<Integer> columns, BooleanSupplier action) {
     Triggers triggers = child.triggers();
-    if (triggers == null) {
+    Entry entry = context.schema().entry(child.table.id());
+    if (triggers == null && !mayCallRoutines(entry)) {
       var _ = action.getAsBoolean();
       return;
     }
     context.runAs(
-        context.identity().as(context.schema().entry(child.table.id()).grants().owner()),
+        context.identity().as(entry.grants().owner()),
         () -> {
-          triggers.begin(
-              columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
-              columns);
+          if (triggers != null) {
+            triggers.begin(
+                columns.isEmpty() ? RoutineCommand.Event.DELETE : RoutineCommand.Event.UPDATE,
+                columns);
+          }
           return action.getAsBoolean();
         });
+  }
+
+  private static boolean mayCallRoutines(Entry table) {
+    return !table.references().isEmpty()
+        || table.definition().columns().stream().anyMatch(each -> each.type().domain() != null);
   }
 
   private static Object[] repoint(

@@ -141,6 +141,30 @@ class BorrowedRightsTest {
   }
 
   @Test
+  void a_foreign_key_action_runs_the_functions_of_a_table_as_its_owner() {
+    Scripts.check(
+        """
+        CREATE ROLE ann
+        CREATE TABLE parent (id int PRIMARY KEY)
+        INSERT INTO parent VALUES (1), (2)
+        GRANT REFERENCES ON parent TO ann
+        GRANT CREATE ON SCHEMA public TO ann
+        SET ROLE ann
+        CREATE FUNCTION f(int) RETURNS int LANGUAGE plpgsql AS $$BEGIN ASSERT current_user = 'ann'; RETURN $1; END$$
+        CREATE TABLE t (id int DEFAULT f(NULL) CHECK (f(id) > 0) REFERENCES parent ON UPDATE CASCADE ON DELETE SET DEFAULT)
+        CREATE DOMAIN positive AS int CHECK (f(VALUE) > 0)
+        CREATE TABLE u (id positive REFERENCES parent ON UPDATE CASCADE)
+        INSERT INTO t VALUES (1), (2)
+        INSERT INTO u VALUES (1)
+        RESET ROLE
+        UPDATE parent SET id = 3 WHERE id = 1
+        DELETE FROM parent WHERE id = 2
+        SELECT id FROM t ORDER BY 1 => 3;NULL
+        TABLE u => 3
+        """);
+  }
+
+  @Test
   void a_deferred_trigger_runs_as_the_role_that_caused_it() {
     Scripts.check(
         """
