@@ -5,6 +5,7 @@ import static dev.varve.server.pg.Jdbc.run;
 import static dev.varve.server.pg.Jdbc.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestClient;
@@ -69,11 +70,20 @@ class PgRolesTest {
         run(admin, "DROP USER app; CREATE USER app SUPERUSER");
         assertEquals("57P01", state(app, "SELECT 1"));
       }
-      for (String option : List.of("role%3Dteam", "session_authorization%3Dapp")) {
-        try (Connection other =
-            connect(server, "user=other", "options=-c%20" + option, "assumeMinServerVersion=15")) {
-          assertEquals("42501", state(other, "SELECT current_user"));
-        }
+      for (String option :
+          List.of(
+              "role%3Dteam", "session_authorization%3Dapp", "session_replication_role%3Dreplica")) {
+        SQLException refusal =
+            assertThrows(
+                SQLException.class,
+                () ->
+                    connect(
+                            server,
+                            "user=other",
+                            "options=-c%20" + option,
+                            "assumeMinServerVersion=15")
+                        .close());
+        assertEquals("42501", refusal.getSQLState());
       }
       run(admin, "REVOKE CONNECT ON DATABASE varve FROM PUBLIC");
       assertEquals("42501", login(server, "other", ""));
