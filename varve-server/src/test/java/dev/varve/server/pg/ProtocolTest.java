@@ -232,9 +232,9 @@ final class ProtocolTest {
             type::typeName);
         decoded++;
       } catch (SqlException e) {
-        // As in PostgreSQL, a malformed jsonpath is a syntax error.
-        boolean path = type.typeName().endsWith("jsonpath") && e.state().code().equals("42601");
-        assertTrue(path || e.state().code().matches("22...|0A000|54000"), e::toString);
+        // As in PostgreSQL, these report a syntax error, or a name that they do not find.
+        boolean parsed = type.typeName().matches("_?(jsonpath|tsquery|tsvector|reg.*)") && e.state().code().startsWith("42");
+        assertTrue(parsed || e.state().code().matches("22...|0A000|54000"), e::toString);
       }
     }
     assertTrue(decoded > 2000);
