@@ -6,6 +6,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.ParquetExport;
 import dev.varve.server.sql.FileLoader;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -41,6 +42,10 @@ public final class ServerLoader implements FileLoader {
     ParseResult given = options.parse(request.options());
     if (given.hasMatchedOption("--max-record-size")) {
       throw new UsageException("--max-record-size cannot be set on a server, whose heap limits it");
+    }
+    if (given.hasMatchedOption("--max-expanded-size")) {
+      throw new UsageException(
+          "--max-expanded-size cannot be set on a server; unpack the file first");
     }
     options.writing.check();
     return given;

@@ -86,6 +86,7 @@ final class ServerFilesTest {
   void a_table_is_loaded_with_its_options_and_notes() throws IOException {
     String csv = file("a.csv", "id;day;zip\n1;01/02/2026; 12345\n2\n");
     expect(2, "--dates dmy", remote("load", csv, "--table", "t"));
+    expect(2, "on a server", remote("load", csv, "--table=t", "--max-expanded-size=1TiB"));
     String[] load = {
       "load", csv, "--table=t", "--dates=dmy", "--text=zip", "--no-trim", "--key=id"
     };
