@@ -56,7 +56,7 @@ public final class Tags {
       case Ddl.Alter alter -> "ALTER " + alter.kind().sql();
       case Ddl.OfCatalog catalog -> catalog.command().tag();
       case Ddl.Truncate _ -> "TRUNCATE TABLE";
-      case Ddl.Analyze _ -> "ANALYZE";
+      case Ddl.Analyze analyze -> analyze.tag();
     };
   }
 

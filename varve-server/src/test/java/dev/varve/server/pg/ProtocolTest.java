@@ -233,7 +233,9 @@ final class ProtocolTest {
         decoded++;
       } catch (SqlException e) {
         // As in PostgreSQL, these report a syntax error, or a name that they do not find.
-        boolean parsed = type.typeName().matches("_?(jsonpath|tsquery|tsvector|reg.*)") && e.state().code().startsWith("42");
+        boolean parsed =
+            type.typeName().matches("_?(jsonpath|tsquery|tsvector|reg.*)")
+                && e.state().code().startsWith("42");
         assertTrue(parsed || e.state().code().matches("22...|0A000|54000"), e::toString);
       }
     }

@@ -68,11 +68,19 @@ public final class DdlExecutor {
       case Ddl.Truncate truncate -> new Truncation(ddl).run(truncate);
       case Ddl.CreateSequence create -> new SequenceDefinitions(ddl).create(create);
       case Ddl.AlterSequence alter -> new SequenceDefinitions(ddl).alter(alter);
-      // Every commit updates the statistics, so only the name is left to check.
-      case Ddl.Analyze analyze ->
-          Optional.ofNullable(analyze.table()).ifPresent(name -> ddl.schema().table(name));
+      // Every commit updates the statistics, so only the names are left to check.
+      case Ddl.Analyze analyze -> analyze.tables().forEach(this::requireColumns);
     }
     return 0;
+  }
+
+  private void requireColumns(Name name, List<Name> columns) {
+    Table table = ddl.schema().table(name);
+    for (Name column : columns) {
+      if (table.columnIndex(column.text()) < 0) {
+        throw DdlContext.error(SqlState.UNDEFINED_COLUMN, "column", column, "does not exist");
+      }
+    }
   }
 
   private void createTable(Ddl.CreateTable create) {

@@ -1,6 +1,5 @@
 package dev.varve.sql.ddl;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
@@ -208,8 +207,8 @@ public final class Privileges {
       case Ddl.Alter alter -> alter(alter);
       case Ddl.Truncate truncate ->
           truncate.tables().forEach(name -> require(Privilege.TRUNCATE, name));
-      case Ddl.Analyze analyze when analyze.table() != null ->
-          require(Privilege.MAINTAIN, requireNonNull(analyze.table()));
+      case Ddl.Analyze analyze ->
+          analyze.tables().keySet().forEach(name -> require(Privilege.MAINTAIN, name));
       // The other statements check each entry as they find it.
       default -> {}
     }

@@ -187,8 +187,8 @@ public sealed interface Ddl extends Statement {
   /// `TRUNCATE`.
   record Truncate(List<Name> tables, boolean restartIdentity, boolean cascade) implements Ddl {}
 
-  /// `ANALYZE [table]` or `VACUUM [table]`.
-  record Analyze(@Nullable Name table) implements Ddl {}
+  /// `ANALYZE` or `VACUUM`, with the listed columns of each table. No table stands for all.
+  record Analyze(String tag, Map<Name, List<Name>> tables) implements Ddl {}
 
   /// `ALTER`. An index or a view takes only [RenameTo], [SetOptions] and [Hint].
   record Alter(ObjectKind kind, Name name, boolean ifExists, List<Change> changes) implements Ddl {}

@@ -1,10 +1,19 @@
 package dev.varve.sql.syntax;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the statements about tables and indexes. [CatalogParser] has the first try.
 final class DdlParser {
+  private static final Set<String> MAINTENANCE_OPTIONS =
+      Tokens.words(
+          "analyze buffer_usage_limit disable_page_skipping freeze full index_cleanup"
+              + " only_database_stats parallel process_main process_toast skip_database_stats"
+              + " skip_locked truncate verbose");
+
   private final Tokens in;
   private final QueryParser queries;
   private final TableParser tables;
@@ -37,10 +46,30 @@ final class DdlParser {
     if (in.accept("truncate")) {
       return tables.truncate();
     }
-    boolean vacuum = in.accept("vacuum");
-    return in.accept("analyze") || vacuum
-        ? new Ddl.Analyze(in.atName() ? in.tableName() : null)
-        : null;
+    return in.at("vacuum") || in.at("analyze") || in.at("analyse") ? analyze() : null;
+  }
+
+  /// The options only steer PostgreSQL's own maintenance.
+  private Ddl analyze() {
+    String tag = in.next().is("vacuum") ? "VACUUM" : "ANALYZE";
+    if (in.at("(")) {
+      in.parenthesized(this::maintenanceOption);
+    } else {
+      List.of("full", "freeze", "verbose", "analyze", "analyse").forEach(in::accept);
+    }
+    Map<Name, List<Name>> targets = new LinkedHashMap<>();
+    for (boolean more = in.atName(); more; more = in.accept(",")) {
+      targets.put(tables.relation(), in.optionalNames());
+    }
+    return new Ddl.Analyze(tag, targets);
+  }
+
+  private String maintenanceOption() {
+    if (!MAINTENANCE_OPTIONS.contains(in.peek().text())) {
+      throw in.expected("an option of VACUUM or ANALYZE");
+    }
+    in.next();
+    return in.at(",") || in.at(")") ? "" : in.optionValue();
   }
 
   /// Parses what follows `CREATE`.
