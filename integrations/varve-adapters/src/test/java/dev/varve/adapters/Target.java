@@ -16,6 +16,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /// The ways in which a tool reaches Varve.
 enum Target {
   EMBEDDED,
+  /// A plain URL, since jOOQ and Spring Batch are on the class path.
   EMBEDDED_AS_POSTGRESQL,
   PORT;
 
@@ -53,7 +54,7 @@ enum Target {
   Open open() throws SQLException {
     if (this != PORT) {
       String url =
-          "jdbc:varve:" + (this == EMBEDDED ? "" : "postgresql:") + "mem:" + UUID.randomUUID();
+          "jdbc:varve:mem:" + UUID.randomUUID() + (this == EMBEDDED ? "?product=varve" : "");
       return new Open(url, List.of(DriverManager.getConnection(url)));
     }
     Store store = Varve.inMemory();

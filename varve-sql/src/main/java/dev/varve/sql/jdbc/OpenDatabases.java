@@ -22,20 +22,24 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The stores that the driver has opened. Connections to one location share a store, which closes
 /// with the last of them.
 final class OpenDatabases {
+  private static final String PRODUCT = "product";
   private static final String KEEP_OPEN = "keep-open";
   private static final String KEY_FILE = "key-file";
   private static final String KEY_PROVIDER = "key-provider";
   private static final String MEMORY = "mem:";
   static final List<String> OPTIONS =
-      Stream.concat(StoreOptions.names().stream(), Stream.of(KEEP_OPEN, KEY_FILE, KEY_PROVIDER))
+      Stream.concat(
+              StoreOptions.names().stream(), Stream.of(KEEP_OPEN, KEY_FILE, KEY_PROVIDER, PRODUCT))
           .toList();
 
   private static final Map<Object, Shared> OPEN = new HashMap<>();
@@ -54,9 +58,12 @@ final class OpenDatabases {
 
   static synchronized Connection connect(String url, Properties properties) throws SQLException {
     try {
-      Product product = product(url);
-      String[] parts = url.substring(product.prefix.length()).split("[?;]", 2);
+      Product written = product(url);
+      String[] parts = url.substring(written.prefix.length()).split("[?;]", 2);
       Map<String, String> options = options(parts.length > 1 ? parts[1] : "", properties);
+      Product product = product(written, options.remove(PRODUCT));
+      // Some tools look for the product in the URL.
+      String reported = product.prefix + url.substring(written.prefix.length());
       Object keepOpen = Casts.assign(options.remove(KEEP_OPEN), SqlType.BOOLEAN);
       Object location = locate(parts[0]);
       KeyProvider keys = keys(options.remove(KEY_FILE), options.remove(KEY_PROVIDER));
@@ -73,7 +80,7 @@ final class OpenDatabases {
           OPEN.computeIfAbsent(
               location, _ -> new Shared(Database.owning(open(location, options, keys))));
       Connection connection =
-          new JdbcConnection(shared.database, url, product, () -> release(location, shared));
+          new JdbcConnection(shared.database, reported, product, () -> release(location, shared));
       shared.connections++;
       if (keepOpen instanceof Boolean keep) {
         shared.keepOpen = keep;
@@ -96,6 +103,23 @@ final class OpenDatabases {
                 .isDirectory()
         ? Product.POSTGRESQL
         : Product.VARVE;
+  }
+
+  private static Product product(Product written, @Nullable String option) {
+    if (option == null) {
+      return Services.POSTGRESQL_BY_DEFAULT ? Product.POSTGRESQL : written;
+    }
+    return switch (option.toLowerCase(Locale.ROOT)) {
+      case "varve" -> Product.VARVE;
+      case "postgresql" -> Product.POSTGRESQL;
+      default -> throw new UsageException("product must be varve or postgresql, not " + option);
+    };
+  }
+
+  private static final class Services {
+    static final boolean POSTGRESQL_BY_DEFAULT =
+        ServiceLoader.load(ProductDefault.class, ProductDefault.class.getClassLoader()).stream()
+            .anyMatch(service -> service.get().isPostgreSql());
   }
 
   private static synchronized void release(Object location, Shared shared) {
