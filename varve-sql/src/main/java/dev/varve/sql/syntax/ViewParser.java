@@ -12,7 +12,7 @@ record ViewParser(Tokens in, QueryParser queries) {
   Ddl.CreateView create(boolean orReplace) {
     boolean recursive = in.accept("recursive");
     if (!in.at("view") && in.peek().kind() == Token.Kind.WORD && !recursive) {
-      throw in.unsupported("CREATE OR REPLACE of anything but a view");
+      throw in.unsupported("CREATE OR REPLACE of this kind of object");
     }
     in.expect("view");
     boolean ifNotExists = CatalogParser.ifNotExists(in);

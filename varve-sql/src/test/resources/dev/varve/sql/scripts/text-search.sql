@@ -98,3 +98,4 @@ SELECT * FROM ts_stat('SELECT v FROM doc', 'ab') ORDER BY word => ice|1|1; silt|
 SELECT * FROM ts_stat('SELECT 1') => error 22023
 SELECT * FROM ts_stat('DELETE FROM doc RETURNING v') => error 0A000
 SELECT ts_rewrite('ice & core', $$VALUES ('ice'::tsquery, 'snow | firn'::tsquery), ('firn', 'frost')$$) => 'core' & ( 'snow' | 'frost' )
+SELECT tsvector('a:1 b:2') @@ tsquery('a <-> b') => t

@@ -44,6 +44,8 @@ final class ExprBinder {
           "int8",
           "float4",
           "float8",
+          "tsquery",
+          "tsvector",
           "numeric");
 
   private static final Set<String> SEQUENCE_FUNCTIONS = Set.of("nextval", "currval", "setval");
