@@ -1,6 +1,5 @@
 package dev.varve.sql.ddl;
 
-
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
