@@ -556,6 +556,7 @@
       <properties>
         <varve.tags>acceptance</varve.tags>
         <varve.jit/>
+        <varve.forks>1</varve.forks>
       </properties>
     </profile>
     <profile>
