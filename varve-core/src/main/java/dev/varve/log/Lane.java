@@ -148,7 +148,7 @@ final class Lane {
   /// behind it. Needs the lane's lock. Answers its sequence number: the next, or for kinds without
   /// one the last given.
   ///
-  /// @param through whether to go through the operating system rather than through memory
+  /// @param through whether a sync follows, so that the mapping is not worth using
   /// @param useReserve whether the part of a segment may be used that is kept for a full disk
   /// @throws dev.varve.fs.NoSpaceException when there is no room and no space to make any; nothing
   ///   was appended and no number given
@@ -181,7 +181,8 @@ final class Lane {
       if (encrypting != null) {
         encrypting.encrypt(segment, kind, assigned, array, payloadLength, record);
       }
-      putOrFail(segment, record, length, kind, assigned, durableThrough, through);
+      boolean mapped = !through && maker.pace().maps(size, durableThrough);
+      putOrFail(segment, record, length, kind, assigned, durableThrough, !mapped);
       whole = true;
       return assigned;
     } finally {
@@ -206,7 +207,6 @@ final class Lane {
       throws IOException {
     long needed =
         SegmentHeader.SIZE + RecordHeader.size(LaneEnd.PAYLOAD_BYTES) + size + RecordHeader.SIZE;
-
     LaneEnd before = endOf(full);
     Segment next;
     try {

@@ -29,8 +29,9 @@ public final class Log implements AutoCloseable {
   /** How often it is looked whether what is kept for reuse is needed still. */
   private static final Duration TRIM_INTERVAL = Duration.ofMillis(500);
 
-  /** For so many intervals the lanes keep what they need at the pace of the last one. */
-  private static final int TRIM_HORIZON = 60;
+  /// The lanes keep what they would fill in this many intervals, an hour, at the pace of the last
+  /// one. A segment that is deleted too early has to be zero-filled again.
+  private static final int TRIM_HORIZON = 7200;
 
   private final LogEnvironment env;
   private final LogOptions options;

@@ -49,6 +49,7 @@ final class SegmentMaker {
   private final int incarnation;
   private final int lanes;
   private final SpaceMargin margin;
+  private final AppendPace pace;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<Reusable> reusable = new ArrayDeque<>();
@@ -79,6 +80,12 @@ final class SegmentMaker {
     this.lanes = lanes;
     this.nextNumber = highestNumber + 1;
     this.margin = new SpaceMargin(env);
+    this.pace = new AppendPace(env.clock());
+  }
+
+  /// Returns the lane's choice between its mapping and system calls.
+  AppendPace pace() {
+    return pace;
   }
 
   /// Returns the free-space check for appends to the lane's segments.
@@ -256,8 +263,8 @@ final class SegmentMaker {
       fs.syncDirectory(env.directory());
       MappedRegion region = file.map(MapMode.READ_WRITE);
       Segment segment = new Segment(place, file, region);
-      if (!copyOnWrite) {
-        // On a copy-on-write file system every touched page would need space again.
+      if (!copyOnWrite && pace.isFast()) {
+        // Touched pages are written again, and on a copy-on-write file system need space again.
         segment.touch();
       }
       return segment;

@@ -382,6 +382,8 @@ final class LogTest {
       // At this pace they are soon used; once nothing comes any more they are given back.
       background.runDelayed();
       assertEquals(again.segments(), f.log.stats().segments());
+      // The first idle interval still has the marker.
+      background.runDelayed();
       background.runDelayed();
       assertTrue(f.log.stats().segments() <= 2, f.log.stats().toString());
       appendNumbered(f, 1901, 2000);
