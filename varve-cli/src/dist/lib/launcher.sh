@@ -104,22 +104,6 @@ find_cache() {
   fi
 }
 
-# The Vector API costs start-up time and makes the JVM print a warning, so by default it is enabled
-# only for statements and scripts that build a vector index.
-wants_simd() {
-  case ${VARVE_SIMD:-auto}:$subcommand in
-    on:*) return 0 ;;
-    auto:sql) ;;
-    *) return 1 ;;
-  esac
-  builds='vector +index|using +(vector|hnsw)|optimize_index'
-  for argument; do
-    case $argument in /dev/*) continue ;; esac
-    [ -f "${argument#--file=}" ] && grep -Eiqs -- "$builds" "${argument#--file=}" && return 0
-  done
-  printf '%s\n' "$*" | grep -Eiq "$builds"
-}
-
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
 # The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,
 # the default plugin directory.
@@ -142,9 +126,12 @@ launch() {
   # Only the optimizing compiler uses the processor's AES instructions.
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   wants_cache=${VARVE_AOT:-on}
-  if wants_simd "$@"; then
-    tuning="$tuning --add-modules=jdk.incubator.vector" wants_cache=off
-  fi
+  # Varve's own vector loops use SIMD without a flag. Lucene's need an incubator module, which
+  # prints a warning and rules out the start-up cache.
+  case ${VARVE_SIMD:-} in
+    on) tuning="$tuning --add-modules=jdk.incubator.vector" wants_cache=off ;;
+    off) tuning="$tuning -XX:-UseSuperWord" ;;
+  esac
   options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
   case $options in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC* | *+UseEpsilonGC*)
