@@ -1,0 +1,58 @@
+# Sourced by the benchmarks against PostgreSQL. Starts both servers on the loopback interface, with
+# a sync for every commit, and stops them on exit. The working directory is then a temporary one.
+#
+# Needs python3 and PostgreSQL's server programs; as root, it runs them as the user postgres.
+# Variables: PG_BIN, VARVE, VARVE_OPTS, TMPDIR.
+set -euo pipefail
+
+scripts=$(cd "$(dirname "$0")" && pwd)
+varve=${VARVE:-$scripts/../../../varve}
+bin=${PG_BIN:-$(pg_config --bindir)}
+work=$(mktemp -d)
+owner=()
+mkdir "$work/postgres"
+if [ "$(id -u)" = 0 ]; then
+  chmod 755 "$work"
+  chown postgres "$work/postgres"
+  owner=(runuser -u postgres --)
+fi
+cd "$work"
+
+stop() {
+  [ -z "${varve_pid:-}" ] || { kill "$varve_pid" && wait "$varve_pid"; } || true
+  "${owner[@]}" "$bin/pg_ctl" -s -D postgres -m immediate stop || true
+  cd / && rm -rf "$work"
+}
+trap stop EXIT
+
+free_port() {
+  python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
+}
+
+declare -A port=([varve]=$(free_port) [postgres]=$(free_port))
+VARVE_OPTS=${VARVE_OPTS:--Xmx3g} "$varve" -q -d varve serve --port 0 --http-port off \
+  --pg-port "${port[varve]}" >&2 &
+varve_pid=$!
+"${owner[@]}" "$bin/initdb" -N -A trust -U default -E UTF8 --no-locale postgres > /dev/null
+"${owner[@]}" "$bin/pg_ctl" -s -w -D postgres -l postgres/log start \
+  -o "-p ${port[postgres]} -h 127.0.0.1 -k '' -c shared_buffers=1GB -c max_wal_size=4GB"
+until "$bin/pg_isready" -q -h 127.0.0.1 -p "${port[varve]}" -U default; do
+  kill -0 "$varve_pid"
+  sleep 0.2
+done
+
+# bench SERVER OPTION...
+bench() {
+  "$bin/pgbench" -h 127.0.0.1 -p "${port[$1]}" -U default "${@:2}" postgres
+}
+
+# sql SERVER OPTION...
+sql() {
+  PGOPTIONS='-c client_min_messages=warning' "$bin/psql" -XqAt -v ON_ERROR_STOP=1 -h 127.0.0.1 \
+    -p "${port[$1]}" -U default "${@:2}" postgres
+}
+
+# median FILE: the median of its lines.
+median() {
+  sort -n "$1" | awk '{all[NR] = $1} END {print all[int((NR + 1) / 2)]}'
+}

@@ -1,0 +1,52 @@
+CREATE TABLE warehouse (
+  w_id int PRIMARY KEY, w_name varchar(10), w_street_1 varchar(20), w_street_2 varchar(20),
+  w_city varchar(20), w_state char(2), w_zip char(9), w_tax numeric(4, 4), w_ytd numeric(12, 2));
+
+CREATE TABLE district (
+  d_w_id int REFERENCES warehouse, d_id int, d_name varchar(10), d_street_1 varchar(20),
+  d_street_2 varchar(20), d_city varchar(20), d_state char(2), d_zip char(9), d_tax numeric(4, 4),
+  d_ytd numeric(12, 2), d_next_o_id int,
+  PRIMARY KEY (d_w_id, d_id));
+
+CREATE TABLE customer (
+  c_w_id int, c_d_id int, c_id int, c_first varchar(16), c_middle char(2), c_last varchar(16),
+  c_street_1 varchar(20), c_street_2 varchar(20), c_city varchar(20), c_state char(2),
+  c_zip char(9), c_phone char(16), c_since timestamp, c_credit char(2),
+  c_credit_lim numeric(12, 2), c_discount numeric(4, 4), c_balance numeric(12, 2),
+  c_ytd_payment numeric(12, 2), c_payment_cnt int, c_delivery_cnt int, c_data varchar(500),
+  PRIMARY KEY (c_w_id, c_d_id, c_id),
+  FOREIGN KEY (c_w_id, c_d_id) REFERENCES district);
+CREATE INDEX customer_by_name ON customer (c_w_id, c_d_id, c_last, c_first);
+
+CREATE TABLE history (
+  h_c_w_id int, h_c_d_id int, h_c_id int, h_w_id int, h_d_id int, h_date timestamp,
+  h_amount numeric(6, 2), h_data varchar(24));
+
+CREATE TABLE item (
+  i_id int PRIMARY KEY, i_im_id int, i_name varchar(24), i_price numeric(5, 2), i_data varchar(50));
+
+CREATE TABLE stock (
+  s_w_id int, s_i_id int, s_quantity int, s_dist varchar(240), s_ytd int, s_order_cnt int,
+  s_remote_cnt int, s_data varchar(50),
+  PRIMARY KEY (s_w_id, s_i_id));
+
+CREATE TABLE orders (
+  o_w_id int, o_d_id int, o_id int, o_c_id int, o_entry_d timestamp, o_carrier_id int,
+  o_ol_cnt int, o_all_local int,
+  PRIMARY KEY (o_w_id, o_d_id, o_id),
+  FOREIGN KEY (o_w_id, o_d_id, o_c_id) REFERENCES customer);
+CREATE INDEX orders_by_customer ON orders (o_w_id, o_d_id, o_c_id, o_id);
+
+CREATE TABLE new_order (
+  no_w_id int, no_d_id int, no_o_id int,
+  PRIMARY KEY (no_w_id, no_d_id, no_o_id),
+  FOREIGN KEY (no_w_id, no_d_id, no_o_id) REFERENCES orders);
+
+CREATE TABLE order_line (
+  ol_w_id int, ol_d_id int, ol_o_id int, ol_number int, ol_i_id int, ol_supply_w_id int,
+  ol_delivery_d timestamp, ol_quantity int, ol_amount numeric(6, 2), ol_dist_info char(24),
+  PRIMARY KEY (ol_w_id, ol_d_id, ol_o_id, ol_number));
+
+INSERT INTO item
+SELECT i, i % 10000, 'item ' || i, 1 + i % 9900 / 100.0, md5(i::text)
+FROM generate_series(1, 100000) i;
