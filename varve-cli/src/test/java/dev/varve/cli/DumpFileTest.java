@@ -89,8 +89,8 @@ final class DumpFileTest {
   void bad_data_loads_no_row_and_names_its_line() {
     run("CREATE TABLE t (n int PRIMARY KEY, parent int REFERENCES t)");
     Map.of(
-            "1\t\\N\nx\t\\N\n\\.\n", "in lines 2 to 3",
-            "1\t\\N\n2\n\\.\n", "found 1 in line 3",
+            "1\t\\N\nx\t\\N\n\\.\n", "(COPY line 2)",
+            "1\t\\N\n2\n\\.\n", "found 1 (COPY line 2)",
             "1\t\\N\n1\t\\N\n\\.\n", "23505",
             "1\t7\n\\.\n", "23503",
             "1\t\\N\n", "the script ends before")

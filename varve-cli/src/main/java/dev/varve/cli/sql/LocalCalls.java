@@ -11,6 +11,7 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the server's `COPY` run in an embedded session.
@@ -28,6 +29,11 @@ record LocalCalls(Session session) implements SqlCalls {
   @Override
   public SqlResult execute(Command command, @Nullable Object[] values) {
     return session.execute(command, values, new Cancellation(0), null);
+  }
+
+  @Override
+  public void executeBatch(Command command, List<Object[]> rows, LongConsumer counts) {
+    session.executeBatch(command, rows, new Cancellation(0), null, counts);
   }
 
   @Override

@@ -31,6 +31,16 @@ final class ScriptLines {
   /// Returns the next line with its ending, which may be part of a string, or else the empty
   /// string.
   String next() throws IOException {
+    String text = decode(nextBytes());
+    return number == 1 && text.length() > 1 && text.charAt(0) == 0xFEFF ? text.substring(1) : text;
+  }
+
+  String decode(byte[] line) throws IOException {
+    return encoding.newDecoder().decode(ByteBuffer.wrap(line)).toString();
+  }
+
+  /// Like [#next], without decoding the line.
+  byte[] nextBytes() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (boolean complete = false; !complete && fill(); ) {
       int start = position;
@@ -44,8 +54,7 @@ final class ScriptLines {
     }
     atEnd = line.size() == 0;
     number += atEnd ? 0 : 1;
-    String text = encoding.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();
-    return number == 1 && text.length() > 1 && text.charAt(0) == 0xFEFF ? text.substring(1) : text;
+    return line.toByteArray();
   }
 
   static UsageException tooLong(long line) {

@@ -163,7 +163,7 @@ public final class ScriptRunner implements AutoCloseable {
     Command command = Command.parse(sql);
     try {
       if (command.statement() instanceof Statement.Copy copy && copy.in()) {
-        done(true, new CopyData(session, script, copy).load());
+        done(true, ScriptCopy.load(session, sql, copy, script));
       } else if (setsNotation(command.statement(), script)) {
         done(false, 0);
       } else {

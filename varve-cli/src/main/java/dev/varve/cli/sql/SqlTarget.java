@@ -32,10 +32,6 @@ public interface SqlTarget extends AutoCloseable {
     return List.of();
   }
 
-  /// Suspends or resumes the checks at the end of each statement of the open transaction, so that
-  /// rows can refer to later ones. A server goes on checking each statement.
-  default void suspendChecks(boolean suspend) {}
-
   /// Cancels the running statement. Any thread may call this.
   void cancel();
 
@@ -71,11 +67,6 @@ public interface SqlTarget extends AutoCloseable {
     @Override
     public List<Notice> takeNotices() {
       return session.takeNotices();
-    }
-
-    @Override
-    public void suspendChecks(boolean suspend) {
-      session.suspendChecks(suspend);
     }
 
     @Override

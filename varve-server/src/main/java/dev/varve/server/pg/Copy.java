@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/// Runs `COPY` as a query, or as one insert for each row, in the caller's transaction.
+/// Runs `COPY` as a query, or as batches of inserts, in the caller's transaction.
 record Copy(
     SqlCalls client, MessageReader in, MessageWriter out, long rowBytesMax, LongConsumer memory) {
   /// Returns the number of rows.
@@ -75,13 +75,9 @@ record Copy(
     out.flush();
     CopyReader reader =
         new CopyReader(in, options, columns, rowBytesMax, memory, client.settings());
-    long count = 0;
+    long count;
     try {
-      for (Object[] row = reader.next(); row != null; row = reader.next()) {
-        count += rows.add(row);
-      }
-    } catch (SqlException e) {
-      throw e.reworded(e.reason() + " (COPY line " + reader.line + ")");
+      count = rows.addAll(reader);
     } finally {
       reader.release();
     }

@@ -11,14 +11,27 @@ import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Inserts the rows of `COPY FROM`, with one statement for each.
+/// Inserts the rows of `COPY FROM` in batches. The session is not held while the client is read.
 final class CopyLoad {
+  private static final int BATCH_ROWS = 1024;
+
+  /// A batch ends when its rows have taken this much input.
+  private static final int BATCH_BYTES = 64 << 10;
+
+  private final List<Object[]> batch = new ArrayList<>();
+
+  /// The line of the next row to be inserted.
+  private long line;
+
+  private long count;
+
   private final SqlCalls client;
   private final String head;
   private final Command insert;
@@ -63,21 +76,68 @@ final class CopyLoad {
     return values.toString();
   }
 
-  /// Returns the number of rows that were inserted.
-  long add(@Nullable Object[] row) {
+  /// Inserts all rows of the input, and returns their number.
+  long addAll(CopyReader reader) throws IOException {
+    try {
+      for (long flushed = 0; ; ) {
+        Object[] row = read(reader);
+        if (row == null) {
+          flush();
+          return count;
+        }
+        line = batch.isEmpty() ? reader.line : line;
+        if (filter != null || reader.hasDefault) {
+          flush();
+          addAlone(row, reader.hasDefault);
+          continue;
+        }
+        batch.add(row);
+        if (batch.size() == BATCH_ROWS || reader.position() - flushed >= BATCH_BYTES) {
+          flush();
+          flushed = reader.position();
+        }
+      }
+    } catch (SqlException e) {
+      throw e.reworded(e.reason() + " (COPY line " + line + ")");
+    }
+  }
+
+  /// An error in a row that is waiting comes before one in the input after it.
+  private Object @Nullable [] read(CopyReader reader) throws IOException {
+    try {
+      return reader.next();
+    } catch (SqlException e) {
+      if (e.state() != SqlState.QUERY_CANCELED) {
+        flush();
+      }
+      line = reader.line;
+      throw e;
+    }
+  }
+
+  private void flush() {
+    if (!batch.isEmpty()) {
+      client.executeBatch(
+          insert,
+          batch,
+          inserted -> {
+            count += inserted;
+            line++;
+          });
+      batch.clear();
+    }
+  }
+
+  private void addAlone(@Nullable Object[] row, boolean hasDefault) {
     if (filter != null) {
       try (SqlResult matches = client.execute(filter, row)) {
         if (matches.next() == null) {
-          return 0;
+          return;
         }
       }
     }
-    boolean complete = true;
-    for (Object value : row) {
-      complete &= value != CopyReader.DEFAULT;
-    }
-    try (SqlResult result = complete ? client.execute(insert, row) : insertWithDefaults(row)) {
-      return result.updateCount();
+    try (SqlResult result = hasDefault ? insertWithDefaults(row) : client.execute(insert, row)) {
+      count += result.updateCount();
     }
   }
 

@@ -10,31 +10,51 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TypeContext;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the rows of `COPY FROM STDIN`, whose messages may end anywhere.
+/// Parses the rows of `COPY FROM STDIN`, whose messages may end anywhere. Each field is unescaped
+/// and decoded where it lies in the buffer.
 final class CopyReader {
   /// Stands for a column's default in a row.
   static final Object DEFAULT = new Object();
 
   private static final int END = -1;
-  private static final int NONE = -2;
-  private static final int BUFFER_BYTES = 256;
+  private static final int BUFFER_BYTES = 16 << 10;
 
   private final MessageReader in;
   private final CopyOptions options;
   private final List<ResultColumn> columns;
+  private final SqlType[] types;
+  private final PgType[] binaryTypes;
   private final long rowBytesMax;
   private final LongConsumer memory;
   private final TypeContext context;
-  private byte[] field = new byte[BUFFER_BYTES];
+  private final boolean recodes;
+
+  /// The bytes that need a decision, outside and inside the quotes of CSV.
+  private final boolean[] stops = new boolean[256];
+
+  private final boolean[] quotedStops = new boolean[256];
+  private byte[] buffer = new byte[BUFFER_BYTES];
+
+  /// The offset and length of the current field. Refilling the buffer moves it.
+  private int start;
+
   private int length;
-  private long rowBytes;
-  private int ahead = NONE;
+
+  /// The offsets of the next byte and of the buffered input's end.
+  private int at;
+
+  private int limit;
+
+  /// The positions in the whole input of the buffer's first byte and of the current row.
+  private long base;
+
+  private long rowStart;
+  private boolean escaped;
   private boolean ended;
 
   /// Whether lines end in a lone carriage return. The first line decides.
@@ -42,6 +62,9 @@ final class CopyReader {
 
   /// The number of the current row, counting a header.
   long line;
+
+  /// Whether the current row contains [#DEFAULT].
+  boolean hasDefault;
 
   CopyReader(
       MessageReader in,
@@ -56,21 +79,34 @@ final class CopyReader {
     this.columns = columns;
     this.rowBytesMax = Math.min(rowBytesMax, 1 << 29);
     this.memory = memory;
+    types = columns.stream().map(column -> column.type().base()).toArray(SqlType[]::new);
+    binaryTypes = columns.stream().map(column -> PgType.of(column.type())).toArray(PgType[]::new);
+    recodes = !options.encoding().equals(UTF_8);
+    stops[options.delimiter()] = stops['\n'] = stops['\r'] = true;
+    stops[options.format() == CopyOptions.Format.CSV ? options.quote() : '\\'] = true;
+    quotedStops[options.quote()] = quotedStops[options.escape()] = true;
   }
 
   /// Returns the next row, or null once the client has ended the data.
-  @Nullable Object @Nullable [] next() throws IOException {
-    @Nullable Object[] row = new Object[columns.size()];
+  Object @Nullable [] next() throws IOException {
+    Object[] row = new Object[types.length];
     if (line == 0 && options.header()) {
       var _ = textRow(null);
     }
+    hasDefault = false;
     if (options.format() == CopyOptions.Format.BINARY ? binaryRow(row) : textRow(row)) {
+      checkRowSize();
       return row;
     }
     while (!ended) {
       nextMessage();
     }
     return null;
+  }
+
+  /// Returns the number of bytes that have been parsed.
+  long position() {
+    return base + at;
   }
 
   private void nextMessage() throws IOException {
@@ -86,58 +122,97 @@ final class CopyReader {
     }
   }
 
-  private int peek() throws IOException {
-    if (ahead == NONE) {
-      while (!ended && in.remaining() == 0) {
-        nextMessage();
-      }
-      ahead = ended ? END : in.unsignedByte();
+  /// Adds input to a buffer that has none left, and returns false if there is no more.
+  private boolean refill() throws IOException {
+    checkRowSize();
+    while (!ended && in.remaining() == 0) {
+      nextMessage();
     }
-    return ahead;
+    if (ended) {
+      return false;
+    }
+    if (start > 0) {
+      System.arraycopy(buffer, start, buffer, 0, limit - start);
+      base += start;
+      at -= start;
+      limit -= start;
+      start = 0;
+    } else if (limit == buffer.length) {
+      memory.accept(limit);
+      buffer = Arrays.copyOf(buffer, 2 * limit);
+    }
+    int count = Math.min(in.remaining(), buffer.length - limit);
+    System.arraycopy(in.array(), in.take(count), buffer, limit, count);
+    limit += count;
+    return true;
   }
 
-  private int read() throws IOException {
-    int next = peek();
-    ahead = NONE;
-    if (++rowBytes > rowBytesMax) {
+  private void checkRowSize() {
+    if (position() - rowStart > rowBytesMax) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED, "a row exceeds max-request (" + rowBytesMax + " bytes)");
     }
-    return next;
+  }
+
+  private int peek() throws IOException {
+    return at < limit || refill() ? buffer[at] & 0xff : END;
+  }
+
+  /// Adds the bytes before the next of `wanted` to the field. Consumes and returns that one.
+  private int scan(boolean[] wanted) throws IOException {
+    do {
+      byte[] bytes = buffer;
+      int end = limit;
+      int next = at;
+      while (next < end && !wanted[bytes[next] & 0xff]) {
+        next++;
+      }
+      if (start + length < at) {
+        System.arraycopy(bytes, at, bytes, start + length, next - at);
+      }
+      length += next - at;
+      if (next < end) {
+        at = next + 1;
+        return bytes[next];
+      }
+      at = next;
+    } while (refill());
+    return END;
   }
 
   private void append(int value) {
-    if (length == field.length) {
-      memory.accept(length);
-      field = Arrays.copyOf(field, 2 * length);
-    }
-    field[length++] = (byte) value;
+    buffer[start + length++] = (byte) value;
   }
 
   /// Reads a line into `row`, or the header if that is null. Returns false at the end.
   private boolean textRow(@Nullable Object @Nullable [] row) throws IOException {
     line++;
-    rowBytes = 0;
+    rowStart = position();
+    start = at;
     if (peek() == END) {
       return false;
     }
+    boolean csv = options.format() == CopyOptions.Format.CSV;
     for (int column = 0; ; column++) {
+      start = at;
       length = 0;
-      boolean quoted = options.format() == CopyOptions.Format.CSV ? csvField() : textField();
-      int after = read();
-      if (after == '\r' || after == '\n') {
+      escaped = false;
+      int after = csv ? csvField() : textField();
+      boolean quoted = csv && escaped;
+      boolean last = after != options.delimiter();
+      if (last && after != END) {
         endLine(after);
       }
-      boolean last = after != options.delimiter();
-      if (column == 0 && last && !quoted && length == 2 && field[0] == '\\' && field[1] == '.') {
+      if (column == 0 && last && !quoted && isEndMarker()) {
         return false;
       }
-      if (columns.isEmpty() && last && length == 0) {
+      if (types.length == 0 && last && length == 0) {
         return true;
       }
-      if ((row != null || options.matchesHeader()) && last != (column == columns.size() - 1)) {
+      if ((row != null || options.matchesHeader())
+          && (last != (column == types.length - 1) || types.length == 0)) {
         throw malformed(
-            "expected " + columns.size() + " columns, found " + (last ? column + 1 : "more"));
+            "expected " + types.length + " columns, found " + (last ? column + 1 : "more"));
       }
       if (row != null) {
         row[column] = value(column, quoted);
@@ -151,11 +226,13 @@ final class CopyReader {
     }
   }
 
+  private boolean isEndMarker() {
+    return length == 2 && buffer[start] == '\\' && buffer[start + 1] == '.';
+  }
+
   private void endLine(int first) throws IOException {
     boolean pair = first == '\r' && peek() == '\n';
-    if (pair) {
-      var _ = read();
-    }
+    at += pair ? 1 : 0;
     boolean loneReturn = first == '\r' && !pair;
     if (line == 1) {
       endsInReturn = loneReturn;
@@ -167,102 +244,114 @@ final class CopyReader {
   }
 
   private @Nullable Object value(int column, boolean quoted) {
-    boolean mayBeNull =
-        quoted ? options.forceNull().get(column) : !options.forceNotNull().get(column);
-    if (mayBeNull && fieldIs(options.nullText())) {
+    if (fieldIs(options.nullText())
+        && (quoted ? options.forceNull().get(column) : !options.forceNotNull().get(column))) {
       return null;
     }
-    return !quoted && fieldIs(options.defaultText()) ? DEFAULT : decode(columns.get(column).type());
+    if (!quoted && fieldIs(options.defaultText())) {
+      hasDefault = true;
+      return DEFAULT;
+    }
+    return decode(types[column]);
   }
 
   private boolean fieldIs(byte @Nullable [] marker) {
-    return marker != null && Arrays.equals(field, 0, length, marker, 0, marker.length);
+    return marker != null
+        && marker.length == length
+        && (length == 0 || marker[0] == buffer[start])
+        && Arrays.equals(buffer, start, start + length, marker, 0, length);
   }
 
   private Object decode(SqlType type) {
-    if (options.format() == CopyOptions.Format.TEXT) {
+    if (escaped && options.format() == CopyOptions.Format.TEXT) {
       unescape();
     }
-    if (options.encoding().equals(UTF_8)) {
-      return TextFormat.decode(field, 0, length, type, context);
+    if (!recodes) {
+      return TextFormat.decode(buffer, start, length, type, context);
     }
+    byte[] field = Arrays.copyOfRange(buffer, start, start + length);
     byte[] text = CopyOptions.recode(field, length, options.encoding(), UTF_8);
     return TextFormat.decode(text, 0, text.length, type, context);
   }
 
-  private boolean endsField(int next) {
-    return next == END || next == options.delimiter() || next == '\n' || next == '\r';
-  }
-
   /// Reads a field with its escapes, since the null marker is compared before they are resolved.
-  private boolean textField() throws IOException {
-    while (!endsField(peek())) {
-      int next = read();
-      append(next);
-      if (next == '\\' && peek() != END) {
-        append(read());
+  /// Returns the byte that ends it.
+  private int textField() throws IOException {
+    int stop = scan(stops);
+    for (; stop == '\\'; stop = scan(stops)) {
+      escaped = true;
+      append(stop);
+      if (peek() != END) {
+        append(buffer[at++]);
       }
     }
-    return false;
+    return stop;
   }
 
   private void unescape() {
-    int size = 0;
-    for (int at = 0; at < length; ) {
-      int value = field[at++];
-      if (value == '\\' && at < length) {
+    byte[] bytes = buffer;
+    int limit = start + length;
+    length = 0;
+    for (int from = start; from < limit; ) {
+      int value = bytes[from++];
+      if (value == '\\' && from < limit) {
         boolean hex =
-            field[at] == 'x' && at + 1 < length && Character.digit(field[at + 1], 16) >= 0;
-        if (hex || Character.digit(field[at], 8) >= 0) {
+            bytes[from] == 'x' && from + 1 < limit && Character.digit(bytes[from + 1], 16) >= 0;
+        if (hex || Character.digit(bytes[from], 8) >= 0) {
           int radix = hex ? 16 : 8;
-          int end = Math.min(length, at + 3);
+          int end = Math.min(limit, from + 3);
           value = 0;
-          for (at += hex ? 1 : 0; at < end && Character.digit(field[at], radix) >= 0; at++) {
-            value = radix * value + Character.digit(field[at], radix);
+          for (from += hex ? 1 : 0;
+              from < end && Character.digit(bytes[from], radix) >= 0;
+              from++) {
+            value = radix * value + Character.digit(bytes[from], radix);
           }
         } else {
-          int known = "bfnrtv".indexOf(field[at]);
-          value = known < 0 ? field[at] : "\b\f\n\r\t\013".charAt(known);
-          at++;
+          int known = "bfnrtv".indexOf(bytes[from]);
+          value = known < 0 ? bytes[from] : "\b\f\n\r\t\013".charAt(known);
+          from++;
         }
       }
-      field[size++] = (byte) value;
+      append(value);
     }
-    length = size;
   }
 
-  /// Returns whether any part of the field was quoted.
-  private boolean csvField() throws IOException {
-    boolean quoted = false;
-    for (boolean inside = false; inside || !endsField(peek()); ) {
-      int next = read();
-      if (next == END) {
+  /// Reads a field without its quotes, and returns the byte that ends it.
+  private int csvField() throws IOException {
+    int stop = scan(stops);
+    for (; stop == options.quote(); stop = scan(stops)) {
+      escaped = true;
+      quotedPart();
+    }
+    return stop;
+  }
+
+  private void quotedPart() throws IOException {
+    while (true) {
+      int stop = scan(quotedStops);
+      if (stop == END) {
         throw malformed("a quoted field does not end");
-      } else if (inside
-          && next == options.escape()
-          && (peek() == options.quote() || peek() == options.escape())) {
-        append(read());
-      } else if (next == options.quote()) {
-        inside = !inside;
-        quoted = true;
+      } else if (stop == options.escape() && peek() != END && quotedStops[peek()]) {
+        append(buffer[at++]);
+      } else if (stop == options.quote()) {
+        return;
       } else {
-        append(next);
+        append(stop);
       }
     }
-    return quoted;
   }
 
   private boolean binaryRow(@Nullable Object[] row) throws IOException {
-    rowBytes = 0;
+    rowStart = position();
     if (line++ == 0) {
-      fill(CopyOptions.SIGNATURE.length);
-      if (!Arrays.equals(field, 0, length, CopyOptions.SIGNATURE, 0, length)
-          || fill(4).getInt() >>> 16 != 0) {
+      take(CopyOptions.SIGNATURE.length);
+      if (!fieldIs(CopyOptions.SIGNATURE) || integer(4) >>> 16 != 0) {
         throw malformed("the binary header is invalid");
       }
-      fill(fill(4).getInt());
+      take(integer(4));
     }
-    int count = peek() == END ? -1 : fill(2).getShort();
+    start = at;
+    int count = peek() == END ? -1 : integer(2);
     if (count == -1) {
       if (peek() != END) {
         throw malformed("data follows the end marker");
@@ -273,27 +362,39 @@ final class CopyReader {
       throw malformed("expected " + row.length + " columns, found " + count);
     }
     for (int i = 0; i < count; i++) {
-      int size = fill(4).getInt();
-      row[i] =
-          size == -1
-              ? null
-              : BinaryFormat.decode(
-                  fill(size).array(), 0, size, PgType.of(columns.get(i).type()), context);
+      int size = integer(4);
+      if (size != -1) {
+        take(size);
+        row[i] = BinaryFormat.decode(buffer, start, size, binaryTypes[i], context);
+      }
     }
     return true;
   }
 
-  private ByteBuffer fill(int bytes) throws IOException {
+  /// Reads a signed big-endian integer.
+  private int integer(int bytes) throws IOException {
+    take(bytes);
+    int value = buffer[start];
+    for (int i = 1; i < bytes; i++) {
+      value = value << 8 | (buffer[start + i] & 0xff);
+    }
+    return value;
+  }
+
+  /// Makes the next bytes the current field.
+  private void take(int bytes) throws IOException {
     if (bytes < 0) {
       throw malformed("a length is negative");
     }
-    for (length = 0; length < bytes; ) {
-      if (peek() == END) {
+    start = at;
+    while (limit - start < bytes) {
+      at = limit;
+      if (!refill()) {
         throw malformed("the data ends within a row");
       }
-      append(read());
     }
-    return ByteBuffer.wrap(field);
+    length = bytes;
+    at = start + bytes;
   }
 
   private static SqlException malformed(String problem) {
@@ -302,6 +403,6 @@ final class CopyReader {
 
   /// Releases the memory that was reported.
   void release() {
-    memory.accept((long) BUFFER_BYTES - field.length);
+    memory.accept((long) BUFFER_BYTES - buffer.length);
   }
 }

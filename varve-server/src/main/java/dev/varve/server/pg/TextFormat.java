@@ -44,27 +44,15 @@ final class TextFormat {
   }
 
   static Object decode(byte[] bytes, int offset, int length, SqlType type, TypeContext context) {
-    Long number = type.isInteger() ? plainInteger(bytes, offset, length) : null;
-    if (number != null) {
-      return Casts.convert(number, type);
+    Object plain = PlainText.read(bytes, offset, offset + length, type);
+    if (plain != null) {
+      return type.precision() == 0 ? plain : type.definition().fit(plain, type, false, context);
     }
     String text = Utf8.decode(bytes, offset, length);
+    if (type.definition() == SqlType.TEXT.definition()
+        && (type.precision() == 0 || length <= type.precision())) {
+      return text;
+    }
     return Casts.convert(text, SqlType.TEXT, type.base(), false, context);
-  }
-
-  /// Returns null unless the text is an optional minus sign and 1 to 18 digits.
-  private static @Nullable Long plainInteger(byte[] bytes, int offset, int length) {
-    int sign = length > 0 && bytes[offset] == '-' ? 1 : 0;
-    if (length == sign || length > 18) {
-      return null;
-    }
-    long value = 0;
-    for (int i = offset + sign; i < offset + length; i++) {
-      if (bytes[i] < '0' || bytes[i] > '9') {
-        return null;
-      }
-      value = 10 * value + bytes[i] - '0';
-    }
-    return sign == 0 ? value : -value;
   }
 }

@@ -8,6 +8,7 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The session methods that `COPY` needs. [SqlClient] describes the methods.
@@ -17,6 +18,8 @@ public interface SqlCalls {
   Description describe(Command command, List<SqlType> declared);
 
   SqlResult execute(Command command, @Nullable Object[] values);
+
+  void executeBatch(Command command, List<Object[]> rows, LongConsumer counts);
 
   List<Column> columnsOf(Name relation);
 

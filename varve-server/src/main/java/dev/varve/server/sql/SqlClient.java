@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -247,6 +248,22 @@ public final class SqlClient implements Caller, SqlCalls, AutoCloseable {
         principal.audit("denied", e.reason(), "table");
       } else if (ddl != null) {
         audit(ddl, command.sql(), "error");
+      }
+      throw e;
+    }
+  }
+
+  /// Runs a change once for each row of values, in the open transaction, and reports each count.
+  @Override
+  public void executeBatch(Command command, List<Object[]> rows, LongConsumer counts) {
+    authorize();
+    changed = false;
+    unconfirmed = true;
+    try {
+      session().executeBatch(command, rows, cancellation, null, counts);
+    } catch (SqlException e) {
+      if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
+        principal.audit("denied", e.reason(), "table");
       }
       throw e;
     }

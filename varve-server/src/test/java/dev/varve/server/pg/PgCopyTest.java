@@ -5,16 +5,23 @@ import static dev.varve.server.pg.Jdbc.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
 import org.postgresql.util.PSQLException;
 
 class PgCopyTest {
@@ -60,6 +67,51 @@ class PgCopyTest {
     assertEquals("23503", Jdbc.state(db, "INSERT INTO t VALUES (8, 9)"));
     run(db, "ROLLBACK");
     assertEquals("1,2;2,4", run(db, "SELECT id, twice FROM t ORDER BY id"));
+  }
+
+  @Test
+  void an_error_names_the_first_bad_line_of_a_batch() throws Exception {
+    run(db, "DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY, n int CHECK (n > 0))");
+    StringBuilder rows = new StringBuilder();
+    IntStream.range(0, 1500).forEach(id -> rows.append(id).append(",1\n"));
+    for (String bad : List.of("7,1\nx,1\n", "-1,0\n7,1\n", "x,1\n7,1\n", ",1\n")) {
+      String message = failure("CSV", rows + bad).getMessage();
+      assertTrue(message.contains("(COPY line 1501)"), message);
+    }
+    assertEquals(1500, load("CSV", rows.toString()));
+  }
+
+  @Test
+  void messages_may_end_anywhere() throws Exception {
+    Random random = new Random(1);
+    String alphabet = "\\\t\",'N.\r\n \u00e9\u20b9";
+    run(db, "CREATE TABLE source (id int, a text, b text, d numeric)");
+    try (PreparedStatement insert = db.prepareStatement("INSERT INTO source VALUES (?, ?, ?, ?)")) {
+      for (int id = 0; id < 60; id++) {
+        StringBuilder text = new StringBuilder();
+        random
+            .ints(id == 30 ? 40_000 : id % 7, 0, alphabet.length())
+            .forEach(at -> text.append(alphabet.charAt(at)));
+        insert.setInt(1, id);
+        insert.setString(2, id % 5 == 0 ? null : text.reverse().toString());
+        insert.setString(3, text.toString());
+        insert.setBigDecimal(4, BigDecimal.valueOf(random.nextLong() >> id, id % 9));
+        insert.execute();
+      }
+    }
+    String expected = unload("COPY source TO STDOUT");
+    for (String format : List.of("", "CSV", "CSV ESCAPE '\\'", "BINARY")) {
+      byte[] data = unload("COPY source TO STDOUT " + format).getBytes(ISO_8859_1);
+      run(db, "DROP TABLE t; CREATE TABLE t (LIKE source)");
+      CopyIn copy =
+          db.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY t FROM STDIN " + format);
+      for (int at = 0, size; at < data.length; at += size) {
+        size = Math.min(data.length - at, random.nextInt(9));
+        copy.writeToCopy(data, at, size);
+      }
+      assertEquals(60, copy.endCopy());
+      assertEquals(expected, unload("COPY t TO STDOUT"), format);
+    }
   }
 
   @Test

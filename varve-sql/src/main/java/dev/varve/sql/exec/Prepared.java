@@ -40,6 +40,12 @@ public final class Prepared {
 
   private static final int BASE_BYTES = 2048;
 
+  /// Runs an insert within the statement that created it.
+  public interface RowInserter {
+    /// Inserts the row of these parameters.
+    void insert(@Nullable Object[] parameters);
+  }
+
   private record Size(Table table, long rows) {}
 
   private final long bytes;
@@ -256,6 +262,12 @@ public final class Prepared {
       reusable = instantiate();
     }
     return reusable.run(context, parameters);
+  }
+
+  /// Locks the table and returns an inserter, if this inserts one row of parameters and constants,
+  /// and several runs in one statement have the effect of a statement for each. Otherwise null.
+  public @Nullable RowInserter inserter(StatementContext context) {
+    return explain == null ? ParameterInsert.of(command, context) : null;
   }
 
   private Execution instantiate() {

@@ -245,7 +245,11 @@ public final class Command {
     return described.description;
   }
 
-  private boolean fits(@Nullable Object[] parameters) {
+  /// Returns whether the current plan takes these parameters.
+  boolean fits(@Nullable Object[] parameters) {
+    if (parameters.length != plannedClasses.length) {
+      return false;
+    }
     for (int i = 0; i < parameters.length; i++) {
       if (parameters[i] != null
           && (parameters[i].getClass() != plannedClasses[i]

@@ -65,7 +65,7 @@ public final class Session implements AutoCloseable {
   final Commands commands;
   final RoutineHost routines;
   private final SqlMemory.Account memory;
-  private long lastInsertId;
+  long lastInsertId;
   private long held;
   private volatile boolean closed;
 
@@ -225,11 +225,7 @@ public final class Session implements AutoCloseable {
                 command.sql(),
                 cancellation,
                 () -> {
-                  for (Object[] values : rows) {
-                    try (SqlResult result = dispatch(command, values, cancellation, written)) {
-                      counts.accept(result.updateCount());
-                    }
-                  }
+                  new Batches(this, functions, command, rows).run(cancellation, written, counts);
                   commands.releaseCurrent();
                   return rows.size();
                 }));
@@ -391,7 +387,7 @@ public final class Session implements AutoCloseable {
     return result;
   }
 
-  private <T> T run(Function<StatementContext, T> body) {
+  <T> T run(Function<StatementContext, T> body) {
     return transactions.run(lastInsertId, body);
   }
 

@@ -216,7 +216,7 @@ final class ForeignKeys {
         });
   }
 
-  private static boolean mayCallRoutines(Entry table) {
+  static boolean mayCallRoutines(Entry table) {
     return !table.references().isEmpty()
         || table.definition().columns().stream().anyMatch(each -> each.type().domain() != null);
   }

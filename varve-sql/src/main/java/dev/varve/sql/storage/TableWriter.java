@@ -61,6 +61,20 @@ public final class TableWriter {
     return triggers;
   }
 
+  /// Returns whether each insert is complete on return, and runs nothing that could read the table.
+  /// It then makes no difference where one statement ends and the next begins.
+  public boolean insertsIndependently() {
+    return triggers == null
+        && !ForeignKeys.mayCallRoutines(context.schema().entry(table.id()))
+        && (context.transaction.deferred.suspended || !checksAtStatementEnd());
+  }
+
+  private boolean checksAtStatementEnd() {
+    return table.indexes().stream().anyMatch(index -> index.deferral().deferrable())
+        || table.foreignKeys().stream()
+            .anyMatch(key -> key.deferral().deferrable() || key.parentId() == table.id());
+  }
+
   /// Fires the triggers before an insert, which may change the row. Returns false to skip it.
   public boolean admits(@Nullable Object[] row) {
     if (triggers == null || !triggers.hasBefore(Event.INSERT)) {

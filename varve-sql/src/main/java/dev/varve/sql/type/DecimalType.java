@@ -180,15 +180,32 @@ final class DecimalType extends DataType {
           : sign == INFINITY ? Decimals.INFINITY : Decimals.MINUS_INFINITY;
     }
     expect((sign == 0 || sign == NEGATIVE) && scale <= Decimals.SCALE_MAX);
-    StringBuilder digits = new StringBuilder(sign == 0 ? "0" : "-0");
-    for (int i = 0; i < count; i++) {
-      int group = in.getChar();
-      expect(group < 10_000);
-      DateTimeText.pad(digits, group, 4);
-    }
+    BigDecimal digits = count <= 4 ? fewGroups(in, count) : manyGroups(in, count);
     BigDecimal value =
-        new BigDecimal(digits.toString()).scaleByPowerOfTen(4 * (weight + 1 - count));
+        (sign == 0 ? digits : digits.negate()).scaleByPowerOfTen(4 * (weight + 1 - count));
     return Decimals.bounded(value.setScale(scale, RoundingMode.HALF_UP));
+  }
+
+  private static BigDecimal fewGroups(ByteBuffer in, int count) {
+    long digits = 0;
+    for (int i = 0; i < count; i++) {
+      digits = 10_000 * digits + group(in);
+    }
+    return BigDecimal.valueOf(digits);
+  }
+
+  private static BigDecimal manyGroups(ByteBuffer in, int count) {
+    StringBuilder digits = new StringBuilder();
+    for (int i = 0; i < count; i++) {
+      DateTimeText.pad(digits, group(in), 4);
+    }
+    return new BigDecimal(digits.toString());
+  }
+
+  private static int group(ByteBuffer in) {
+    int group = in.getChar();
+    expect(group < 10_000);
+    return group;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.storage.Identity;
 import dev.varve.sql.type.SqlType.Kind;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /// `text` and `varchar(n)`, with values of the class `String`. It also serves the type of a bare
@@ -106,6 +107,11 @@ final class TextType extends DataType {
   @Override
   public Object parse(String text, TypeContext context) {
     return text;
+  }
+
+  @Override
+  public Object receive(ByteBuffer in, TypeContext context) {
+    return ValueCodec.text(in);
   }
 
   @Override

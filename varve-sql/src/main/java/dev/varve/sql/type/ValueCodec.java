@@ -103,6 +103,13 @@ public final class ValueCodec {
 
   /// Reads the rest of a buffer as UTF-8.
   public static String text(ByteBuffer in) {
+    if (in.hasArray()) {
+      String text = new String(in.array(), in.arrayOffset() + in.position(), in.remaining(), UTF_8);
+      if (text.indexOf(0xFFFD) < 0) {
+        in.position(in.limit());
+        return text;
+      }
+    }
     try {
       return UTF_8.newDecoder().decode(in).toString();
     } catch (CharacterCodingException _) {

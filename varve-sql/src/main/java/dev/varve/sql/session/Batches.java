@@ -1,0 +1,118 @@
+package dev.varve.sql.session;
+
+import dev.varve.sql.ddl.Privileges;
+import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.Values;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a command once for each row of values, in the open transaction.
+///
+/// The runs of a plain insert share one statement, and so its snapshot, privilege check and table
+/// lock, if nothing could tell the difference. A row that fails is undone alone either way.
+final class Batches {
+  private final Session session;
+  private final FunctionRegistry functions;
+  private final Command command;
+  private final List<Object[]> rows;
+
+  /// The error of the row at which a shared statement stopped.
+  private @Nullable SqlException failure;
+
+  Batches(Session session, FunctionRegistry functions, Command command, List<Object[]> rows) {
+    this.session = session;
+    this.functions = functions;
+    this.command = command;
+    this.rows = rows;
+  }
+
+  void run(Cancellation cancellation, @Nullable List<Object[]> written, LongConsumer counts) {
+    int next = 0;
+    if (written == null
+        && rows.size() > 1
+        && !session.routines.runner.isRunning()
+        && command.statement() instanceof Statement.Insert) {
+      next = runShared(counts);
+    }
+    for (Object[] values : rows.subList(next, rows.size())) {
+      try (SqlResult result = session.dispatch(command, values, cancellation, written)) {
+        counts.accept(result.updateCount());
+      }
+    }
+  }
+
+  /// Returns the number of rows that have run.
+  private int runShared(LongConsumer counts) {
+    session.interrupts.notices().clear();
+    Controls.verify(session, command);
+    int next = 0;
+    while (next < rows.size() && rows.get(next).length == command.parameterCount()) {
+      int from = next;
+      try {
+        next = session.run(context -> insert(context, from));
+      } catch (SqlException e) {
+        // A parent that this transaction deleted is missed only at the statement's end. Separate
+        // statements find the row that refers to it.
+        if (e.state() == SqlState.FOREIGN_KEY_VIOLATION) {
+          return from;
+        }
+        throw e;
+      }
+      for (int i = from; i < next; i++) {
+        counts.accept(1);
+      }
+      if (failure != null) {
+        throw failure;
+      }
+      if (next == from) {
+        break;
+      }
+    }
+    return next;
+  }
+
+  /// Inserts rows while they fit the plan of the first, and returns the position after the last.
+  private int insert(StatementContext context, int from) {
+    failure = null;
+    Prepared plan = command.plan(context, functions, rows.get(from));
+    session.commands.offer(command);
+    command.hasRun = true;
+    Privileges.check(context, plan);
+    Prepared.RowInserter inserter = plan.inserter(context);
+    int next = from;
+    while (inserter != null
+        && next < rows.size()
+        && (next == from || command.fits(rows.get(next)))
+        && insertRow(context, inserter, rows.get(next))) {
+      next++;
+    }
+    return next;
+  }
+
+  private boolean insertRow(
+      StatementContext context, Prepared.RowInserter inserter, Object[] values) {
+    SqlTransaction.Mark before = context.transaction().mark();
+    try {
+      context.checkCancelled();
+      context.chargeScratch(Values.sizeOfAll(values));
+      inserter.insert(values);
+      session.lastInsertId = context.generatedId();
+      return true;
+    } catch (SqlException e) {
+      if (e.state().code().startsWith("40")) {
+        throw e;
+      }
+      context.transaction().rollbackTo(before);
+      failure = e;
+      return false;
+    }
+  }
+}
