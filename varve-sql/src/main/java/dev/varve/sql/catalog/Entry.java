@@ -36,7 +36,9 @@ public record Entry(
     /// Changes of the table neither check foreign keys nor run their actions.
     FOREIGN_KEYS_DISABLED,
     /// Only the owner reaches the rows, as no policy can grant them to others.
-    ROW_SECURITY
+    ROW_SECURITY,
+    /// Changes of the rows are noted for sync.
+    SYNCED
   }
 
   /// Creates an entry without privileges or comments.

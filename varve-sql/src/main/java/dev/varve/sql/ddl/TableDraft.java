@@ -82,6 +82,7 @@ final class TableDraft {
   Table saveEmpty(EngineKind engine, boolean restartCounter) {
     long last = restartCounter ? 0 : ddl.editor().lastAutoIncrement(space);
     space = ddl.editor().newSpace(engine, space.columnar());
+    ddl.editor().replacing(original, space);
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(
         index -> index.withSpace(index.primary() ? space : indexSpace(index.kind())));

@@ -38,6 +38,7 @@ final class Builtins {
     ObjectFunctions.addTo(this);
     TypeModifierFunctions.addTo(this);
     SizeFunctions.addTo(this);
+    PinFunctions.addTo(this);
     SequenceFunctions.addTo(this);
     SessionFunctions.addTo(this);
     ActivityFunctions.addTo(this);

@@ -107,6 +107,11 @@ public interface FunctionContext extends TypeContext {
     throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "sequences cannot be used here");
   }
 
+  /// Returns the pinned time ranges of tables.
+  default PinAccess pins() {
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "pins cannot be used here");
+  }
+
   /// Returns the session's settings.
   default Settings settings() {
     return new Settings();

@@ -17,9 +17,11 @@ import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.storage.Outbox;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.SyncFlag;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
@@ -181,6 +183,16 @@ public final class Database implements AutoCloseable {
     shared.temporary.release(session.interrupts);
     sessions.remove(session);
     shared.tables.activities().remove(session.interrupts);
+  }
+
+  /// Starts to note a table's changes for sync, and returns their reader; see [Outbox#open].
+  public Outbox outbox(String table, String filter) {
+    return Outbox.open(shared.tables, table, filter);
+  }
+
+  /// Stops noting a table's changes for sync.
+  public void stopOutbox(String table) {
+    SyncFlag.stop(shared.tables, table);
   }
 
   /// Compares all indexes and foreign keys with their rows. Writers are not blocked.

@@ -3,6 +3,7 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.function.FunctionContext;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -60,6 +61,11 @@ public abstract sealed class CallingContext implements FunctionContext permits S
   @Override
   public int triggerDepth() {
     return routines().triggerDepth();
+  }
+
+  @Override
+  public PinAccess pins() {
+    return new Pins((StatementContext) this);
   }
 
   /// Returns the variables of the routine that runs this statement, or null.

@@ -9,12 +9,16 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +39,8 @@ final class Retention {
   private final EvictedSpace evicted;
   private final Map<Space, ArrivalOrder> orders = new HashMap<>();
   private final Map<Space, ExpiryClock> announced = new HashMap<>();
+  private final Map<Space, List<PinAccess.Range>> spared = new HashMap<>();
+  private final Set<Space> overPinned = new HashSet<>();
   private @Nullable ScheduledExecutorService timer;
   private String lastFailure = "";
   private volatile boolean closed;
@@ -71,6 +77,7 @@ final class Retention {
     startTimer();
     orders.keySet().removeIf(space -> store.find(space) == null);
     announced.keySet().removeIf(space -> store.find(space) == null);
+    spared.keySet().removeIf(space -> store.find(space) == null);
     try {
       long horizon = checkedHorizon(table);
       SeriesView latest =
@@ -79,6 +86,7 @@ final class Retention {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
           transaction.waits = false;
+          transaction.evicts = true;
           AtomicInteger attempts = new AtomicInteger();
           more = transaction.run(0, context -> attempt(context, table, horizon, attempts));
           long before = transaction.written().isEmpty() ? 0 : latest.size();
@@ -102,7 +110,37 @@ final class Retention {
     }
     // Read after the snapshot, so that it covers every row that the snapshot has.
     long lag = horizon == Long.MIN_VALUE ? 0 : ZoneLags.micros(store, table);
-    return deleteChunk(context, table, horizon - lag);
+    List<PinAccess.Range> pins = Pins.committed(store, table.id());
+    if (!pins.equals(spared.put(table.space(), pins))) {
+      // The summary leaves out the rows that were pinned.
+      orders.remove(table.space());
+    }
+    Chunk chunk = new Chunk(context, table, pins);
+    boolean more = deleteChunk(context, table, horizon - lag, chunk);
+    if (chunk.deleted > 0 && !new Pins(context).hold(table).equals(pins)) {
+      throw context.transaction.conflict();
+    }
+    return more;
+  }
+
+  /// Returns the size limit, raised by what pinned rows take beyond their share.
+  private long limit(Table table, SeriesView view, List<PinAccess.Range> pins) {
+    long maxBytes = requireNonNull(table.series()).maxBytes();
+    long excess =
+        maxBytes > 0 && view.size() > maxBytes ? Pins.bytes(view, pins) - Pins.share(maxBytes) : 0;
+    if (excess <= 0) {
+      overPinned.remove(table.space());
+      return maxBytes;
+    }
+    if (overPinned.add(table.space())) {
+      System.getLogger(Retention.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "pinned rows keep "
+                  + Names.quote(table.name())
+                  + " above its max_size; release some with unpin_range");
+    }
+    return maxBytes + excess;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")
@@ -185,16 +223,15 @@ final class Retention {
 
   /// Deletes rows that have expired, or else rows over the size limit. Returns whether more may be
   /// due.
-  private boolean deleteChunk(StatementContext context, Table table, long horizon) {
+  private boolean deleteChunk(StatementContext context, Table table, long horizon, Chunk chunk) {
     if (context.schema().findTable(table.id()) != table) {
       // The commit that changed the table checks it again.
       return false;
     }
     SeriesView view = context.view.series(table.space());
-    Chunk chunk = new Chunk(context, table);
     byte[] expired = new SeriesKey(horizon, 0).bytes(view.rowPrefix);
     long _ = chunk.delete(KeyRange.closed(view.rowPrefix, expired), Long.MAX_VALUE);
-    long maxBytes = requireNonNull(table.series()).maxBytes();
+    long maxBytes = limit(table, view, chunk.pins);
     boolean over = maxBytes > 0 && view.size() > maxBytes;
     if (chunk.deleted > 0) {
       return chunk.full || over;
@@ -239,17 +276,28 @@ final class Retention {
   private static final class Chunk {
     private final StatementContext context;
     private final Table table;
+    final List<PinAccess.Range> pins;
     int deleted;
     boolean full;
     long greatestLockedId;
 
-    Chunk(StatementContext context, Table table) {
+    Chunk(StatementContext context, Table table, List<PinAccess.Range> pins) {
+      this.pins = pins;
       this.context = context;
       this.table = table;
     }
 
-    /// Deletes the rows of a range up to an id, and returns the least id that it leaves there.
+    /// Deletes the unpinned rows of a range up to an id, and returns the least id of those that it
+    /// leaves there.
     long delete(KeyRange keys, long throughId) {
+      long leastLeft = Long.MAX_VALUE;
+      for (KeyRange part : Pins.outside(pins, context.view.series(table.space()).rowPrefix, keys)) {
+        leastLeft = Math.min(leastLeft, deleteAll(part, throughId));
+      }
+      return leastLeft;
+    }
+
+    private long deleteAll(KeyRange keys, long throughId) {
       long leastLeft = Long.MAX_VALUE;
       try (Entries rows = context.entries(table.space(), keys, false)) {
         while (!full && rows.next()) {

@@ -125,6 +125,11 @@ public final class SchemaEditor {
     return table;
   }
 
+  /// Announces that a table's rows will be in another space, which starts empty.
+  public void replacing(Table table, Space next) {
+    ChangeCapture.replacing(context, table, transaction.state(next));
+  }
+
   /// Returns the highest auto-increment value used.
   public long lastAutoIncrement(Space rows) {
     return transaction.state(rows).lastAutoIncrement.get();

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SpaceState extends SharedSpace {
   volatile @Nullable RowRules rules;
   volatile @Nullable SequenceCounter sequence;
+  volatile @Nullable SyncedTable synced;
 
   /// The position of a sequence that is stored with the counters, and the one that replaces it in
   /// the running commit. The commit lock guards both.
@@ -42,6 +43,10 @@ final class SpaceState extends SharedSpace {
   @Override
   protected void leaving(WriteSet writes) {
     backfills.forEach(backfill -> backfill.note(writes));
+    SyncedTable table = synced;
+    if (table != null) {
+      table.leave(writes);
+    }
   }
 
   @Override

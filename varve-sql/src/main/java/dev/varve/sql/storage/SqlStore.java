@@ -65,6 +65,7 @@ public final class SqlStore {
   /// The number of open transactions that hold a lock.
   final AtomicInteger writers = new AtomicInteger();
 
+  final Map<Integer, SyncedTable> synced = new ConcurrentHashMap<>();
   final UpgradeGate gate;
   private final SqlMemory memory;
 
@@ -375,13 +376,14 @@ public final class SqlStore {
     if (changed != null) {
       catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
       ExpiryClock.carryOver(this, batch, changes);
+      SyncedTable.followChanges(this, batch, changes);
       for (Space dropped : unused) {
         batch.deleteRange(keyspace(dropped.engine()), Keys.all(dropped));
         catalog.deleteCounters(batch, dropped);
         open(dropped).lastCommit = number;
       }
     }
-    if (Removals.mayUseReserve(transaction.written(), changes)) {
+    if (transaction.usesReserve || Removals.mayUseReserve(transaction.written(), changes)) {
       batch.markFreesSpace();
     }
     unsynced.starting(number, transaction.written(), changed != null);

@@ -66,6 +66,12 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
 
+  /// Whether its deletes are those of retention.
+  boolean evicts;
+
+  /// Whether it may commit on a full disk although it deletes no rows.
+  boolean usesReserve;
+
   final SqlMemory.Account memory;
   final DeferredChecks deferred = new DeferredChecks();
   final TriggerQueue triggers = new TriggerQueue();

@@ -24,6 +24,9 @@ final class TableRows {
   final RowRules rules;
   final IndexKeys[] secondary;
 
+  /// Null unless the table is synced.
+  final @Nullable ChangeCapture capture;
+
   /// The table lock that the transaction last asked for.
   ModeLock.@Nullable Hold hold;
 
@@ -41,6 +44,7 @@ final class TableRows {
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
+    capture = ChangeCapture.of(transaction, table, writes);
   }
 
   WriteSet writes(Index index) {
@@ -134,6 +138,9 @@ final class TableRows {
     }
     transaction.write(node, codec.encode(table, row), 1);
     lastKey = key;
+    if (capture != null) {
+      capture.added(key, row, existing);
+    }
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
     }
@@ -142,6 +149,9 @@ final class TableRows {
   void remove(StatementContext context, Node node, @Nullable Object[] row) {
     if ((node.locks & WriteSet.REMOVE) == 0) {
       writes.space.lock(writes, node.key, WriteSet.REMOVE);
+    }
+    if (capture != null) {
+      capture.removing(context, node);
     }
     transaction.write(node, null, -1);
     for (IndexKeys keys : secondary) {
@@ -152,6 +162,9 @@ final class TableRows {
   /// Replaces a row whose unique keys stay the same, apart from deferrable ones.
   void replace(
       StatementContext context, Node node, @Nullable Object[] old, @Nullable Object[] row) {
+    if (capture != null) {
+      capture.replacing(node, row);
+    }
     transaction.write(node, codec.encode(table, row), 0);
     lastKey = node.key;
     for (IndexKeys keys : secondary) {
