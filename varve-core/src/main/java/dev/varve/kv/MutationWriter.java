@@ -212,6 +212,14 @@ public final class MutationWriter {
     count -= superseded.cardinality();
   }
 
+  /// Allocates space for this many more bytes, as far as the limit allows.
+  void reserve(long bytes) {
+    long needed = Math.min(end + bytes, (long) HEADROOM_BYTES + bytesMax);
+    if (needed > array.length) {
+      array = Arrays.copyOf(array, (int) Math.min(needed, Integer.MAX_VALUE - 8));
+    }
+  }
+
   private void ensure(long payload) {
     long needed = end + payload + OVERHEAD_BYTES_MAX;
     if (needed - HEADROOM_BYTES > bytesMax) {

@@ -42,6 +42,13 @@ public final class WriteBatch {
             BYTES_AT_FIRST, (int) Math.min(bytesMax.bytes(), Limits.BATCH_BYTES_MAX + 1L));
   }
 
+  /// Allocates space for about this many more bytes, so that a large batch is not copied as it
+  /// grows.
+  public WriteBatch reserve(long bytes) {
+    writer.reserve(bytes);
+    return this;
+  }
+
   /// Adds a put. Key and value are copied.
   ///
   /// @throws LimitException if the key, the value or the batch gets too long

@@ -163,10 +163,19 @@ final class Inner implements BranchNode {
     }
     long head = Bytes.signedHead(key, offset + from, length - from);
     int less = Bytes.countLess(heads, head);
-    while (less < heads.length
-        && heads[less] == head
-        && Bytes.compare(key, offset, length, separators[less], 0, separators[less].length) >= 0) {
-      less++;
+    int high = less;
+    while (high < heads.length && heads[high] == head) {
+      high++;
+    }
+    // Composite keys often share their heads.
+    while (less < high) {
+      int middle = (less + high) >>> 1;
+      if (Bytes.compare(key, offset, length, separators[middle], 0, separators[middle].length)
+          >= 0) {
+        less = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return less;
   }

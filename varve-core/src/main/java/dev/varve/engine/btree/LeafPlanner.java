@@ -69,6 +69,9 @@ final class LeafPlanner {
   /** Room for a record of so many bytes: by leaving out what nobody reads, or by a split. */
   private LeafRoom room(LeafEntries old, byte[] key, int slot, int bytes) {
     int order = tree.order();
+    if (slot == -1 - old.count() && old.addedLast(true) && isFullOfLiveKeys(old, order, bytes)) {
+      return appended(old, key, bytes);
+    }
     Prefetch.bytes(old.records(), 0, old.recordBytes());
     if (slot != LeafEntries.NO_PREFIX
         && (slot >= 0 || old.count() < order)
@@ -97,6 +100,27 @@ final class LeafPlanner {
           rebuild.build(0, keys, null, order, 0));
     }
     return rebuild.halves(order, bytes);
+  }
+
+  private boolean isFullOfLiveKeys(LeafEntries in, int order, int bytes) {
+    return in.count() >= 2
+        && in.live() == in.count()
+        && (in.count() >= order
+            || (in.recordBytes() + bytes > settings.leafBytesMax()
+                && in.recordBytes() <= in.liveRecordBytes()));
+  }
+
+  /**
+   * Starts a leaf after one that rising keys have filled. It gets that leaf's size, and a prefix
+   * that as many further keys are likely to share, so that it is never copied.
+   */
+  private LeafRoom appended(LeafEntries old, byte[] key, int bytes) {
+    int common = Arrays.mismatch(old.key(old.newestAt(old.slotAt(0))), key);
+    byte[] prefix = LeafBuilder.prefix(Arrays.copyOf(key, Math.max(0, common - 1)), key);
+    int size = Math.min(settings.leafBytesMax(), old.recordBytes() + old.recordBytes() / 8 + bytes);
+    return new LeafRoom.Appended(
+        LeafRebuild.separator(old.lastKey(), key),
+        new LeafBuilder(prefix, tree.order(), size).build());
   }
 
   private LeafRebuild rebuild(LeafEntries old) {
