@@ -3,24 +3,29 @@ package dev.varve.sql.exec;
 import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.Measurement;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.Values;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One instance of a plan, with its operators and buffers. A key lookup and a single-row insert
-/// need no operators and take a direct path.
+/// One instance of a plan, with its operators and buffers. A statement that reads, changes or
+/// inserts one row by its key needs no operators and takes a direct path.
 final class Execution {
   final Environment environment = new Environment();
   private final OperatorBuilder builder;
@@ -88,14 +93,7 @@ final class Execution {
       Evaluator[] key = builder.constants(lookup.operands());
       int[] columns =
           command.outputs().stream().mapToInt(output -> ((Var) output).ordinal()).toArray();
-      return () -> {
-        @Nullable Object[] values = Evaluator.values(key);
-        return finished(
-            Arrays.asList(values).contains(null)
-                ? null
-                : environment.statement().get(scan.table(), values, columns),
-            -1);
-      };
+      return () -> finished(lookUp(scan, key, columns), -1);
     }
     if (command.change() instanceof Command.Insert insert
         && command.source() instanceof Rel.Rows rows
@@ -112,7 +110,60 @@ final class Execution {
             : finished(null, 0);
       };
     }
+    if (command.change() instanceof Command.Update || command.change() instanceof Command.Delete) {
+      Rel.Filter filter =
+          command.source() instanceof Rel.Filter given
+              ? given
+              : new Rel.Filter(command.source(), List.of());
+      if (filter.input() instanceof Rel.Scan scan && scan.access() instanceof Access.Lookup) {
+        return changeByKey(command, command.change(), scan, filter.conditions());
+      }
+    }
     return null;
+  }
+
+  private Supplier<Result> changeByKey(
+      Command command, Command.Change change, Rel.Scan scan, List<Scalar> conditions) {
+    Set<Var> read = Scalars.columns(Rels.concat(command.expressions(), conditions));
+    List<Var> layout = scan.columns().stream().filter(read::contains).toList();
+    int[] columns = layout.stream().mapToInt(Var::ordinal).toArray();
+    Correlation current = new Correlation(environment, layout, layout);
+    Evaluator[] key = builder.constants(scan.access().operands());
+    Evaluator[] tests = builder.constants(conditions);
+    BooleanSupplier action = new Changes(environment, builder, command).compile(change);
+    Evaluator[] outputs = builder.constants(command.outputs());
+    StatementTriggers triggers = new StatementTriggers(environment, change);
+    return () -> {
+      triggers.begin();
+      @Nullable Object[] row = lookUp(scan, key, columns);
+      if (row == null) {
+        return finished(null, 0);
+      }
+      environment.keep(Values.sizeOfAll(row));
+      current.bind(row);
+      return allHold(tests) && action.getAsBoolean()
+          ? finished(outputs.length == 0 ? null : returnedRow(outputs), 1)
+          : finished(null, 0);
+    };
+  }
+
+  private @Nullable Object @Nullable [] lookUp(Rel.Scan scan, Evaluator[] key, int[] columns) {
+    @Nullable Object[] values = Evaluator.values(key);
+    for (Object value : values) {
+      if (value == null) {
+        return null;
+      }
+    }
+    return environment.statement().get(scan.table(), values, columns);
+  }
+
+  private static boolean allHold(Evaluator[] conditions) {
+    for (Evaluator condition : conditions) {
+      if (!(condition.value() instanceof Boolean holds && holds)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private @Nullable Object[] returnedRow(Evaluator[] outputs) {

@@ -223,6 +223,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
 
   @Override
   public void checkCancelled() {
+    transaction.interrupts.activity().noteProgress();
     transaction.interrupts.check();
   }
 

@@ -27,6 +27,9 @@ public final class Activity {
   /// The most characters of a statement that are kept.
   private static final int QUERY_LENGTH_MAX = 1024;
 
+  /// After two statements in one millisecond, this many do not read the clock.
+  private static final int BURST_STATEMENTS = 31;
+
   private static final AtomicInteger LAST_PID = new AtomicInteger(1000);
 
   /// A statement that the wire protocol has prepared under a name.
@@ -58,6 +61,8 @@ public final class Activity {
 
   private String query = "";
   private long queryMillis;
+  private boolean timed = true;
+  private int untimedLeft;
   private long changeMillis = opened.toEpochMilli();
   private @Nullable Instant transactionStart;
   private boolean inRequest;
@@ -121,6 +126,7 @@ public final class Activity {
   /// Notes a client's request, which lasts until [#endRequest] and hides its statements.
   public void startRequest(String sql) {
     inRequest = false;
+    untimedLeft = 0;
     startStatement(sql);
     inRequest = true;
   }
@@ -131,11 +137,24 @@ public final class Activity {
     changeMillis = System.currentTimeMillis();
   }
 
-  /// Notes a statement. Its end is not timed, since reading the clock is a noticeable part of an
-  /// embedded lookup.
+  /// Notes a statement. Reading the clock is a noticeable part of an embedded lookup, so its end is
+  /// not timed, and in a burst of statements most starts are left to [#noteProgress].
   public void startStatement(String sql) {
     if (!inRequest) {
       query = sql.length() > QUERY_LENGTH_MAX ? sql.substring(0, QUERY_LENGTH_MAX) : sql;
+      timed = --untimedLeft < 0;
+      if (timed) {
+        long now = System.currentTimeMillis();
+        untimedLeft = now == queryMillis ? BURST_STATEMENTS : 0;
+        changeMillis = queryMillis = now;
+      }
+    }
+  }
+
+  /// Gives a start time to a running statement that has none, once it scans, waits or is watched.
+  public void noteProgress() {
+    if (!timed && isActive()) {
+      timed = true;
       changeMillis = queryMillis = System.currentTimeMillis();
     }
   }
@@ -212,11 +231,13 @@ public final class Activity {
 
   /// Returns when that statement began, or null if there was none.
   public @Nullable Instant queryStart() {
+    noteProgress();
     return queryMillis == 0 ? null : Instant.ofEpochMilli(queryMillis);
   }
 
   /// Returns when [#state] last changed.
   public Instant stateChange() {
+    noteProgress();
     return Instant.ofEpochMilli(changeMillis);
   }
 

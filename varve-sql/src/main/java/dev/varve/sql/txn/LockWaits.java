@@ -25,6 +25,7 @@ public final class LockWaits {
   /// from `start`.
   public void await(
       LockOwner waiter, Object monitor, long start, Supplier<List<LockOwner>> holders) {
+    waiter.activity().noteProgress();
     long timeout = waiter.lockTimeoutMillis();
     boolean working = waiter.setWorking(false);
     try {

@@ -76,6 +76,11 @@ public final class Environment {
     return batch.size == 0 ? null : batch;
   }
 
+  /// Counts values that stay in the slots after the run.
+  public void keep(long bytes) {
+    bytesSeen += bytes;
+  }
+
   /// Charges a buffer or value to the running statement.
   void charge(long bytes) {
     functions().charge(bytes);
