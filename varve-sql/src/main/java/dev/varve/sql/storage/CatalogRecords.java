@@ -51,12 +51,7 @@ record CatalogRecords(Keyspace keyspace) {
   /// @param ids allocates ids for the views of a released catalog
   Catalog readCatalog(IntSupplier ids) {
     if (!isReleased()) {
-      return Catalog.of(
-          EntryCodec.decodeAll(
-              keyspace.entries(range('e'), Integer.MAX_VALUE).stream()
-                  .collect(
-                      Collectors.toMap(
-                          each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()))));
+      return Catalog.of(EntryCodec.decodeAll(byId('e')));
     }
     Catalog released = ReleasedCatalog.read(values('t'), values('v'), values('g'), ids);
     return keyspace.get(HEADER) == null
@@ -152,6 +147,29 @@ record CatalogRecords(Keyspace keyspace) {
 
   void putLag(WriteBatch batch, int table, int seconds) {
     batch.put(keyspace, key('z', table), ByteBuffer.allocate(4).putInt(seconds).array());
+  }
+
+  /// Returns the records of the [staged commits][StagedCommit] by id.
+  Map<Integer, byte[]> readStaged() {
+    return byId('s');
+  }
+
+  void putStaged(WriteBatch batch, StagedCommit commit) {
+    batch.put(keyspace, key('s', commit.writes.id()), commit.encode());
+  }
+
+  boolean hasStaged(int id) {
+    return keyspace.contains(key('s', id));
+  }
+
+  void deleteStaged(WriteBatch batch, int id) {
+    batch.delete(keyspace, key('s', id));
+  }
+
+  private Map<Integer, byte[]> byId(char kind) {
+    return keyspace.entries(range(kind), Integer.MAX_VALUE).stream()
+        .collect(
+            Collectors.toMap(each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()));
   }
 
   /// Writes a catalog's changes. The first change of a released catalog converts all of it.

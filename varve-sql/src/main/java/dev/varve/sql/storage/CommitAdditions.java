@@ -16,6 +16,11 @@ public final class CommitAdditions {
     ScopedValue.where(WRITER, writer).run(commit);
   }
 
+  /// Commits batches that do not decide the transaction.
+  static void without(Runnable commit) {
+    during(commit, _ -> {});
+  }
+
   static void addTo(WriteBatch batch) {
     if (WRITER.isBound()) {
       WRITER.get().accept(batch);

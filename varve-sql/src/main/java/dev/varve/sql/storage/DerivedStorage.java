@@ -119,6 +119,10 @@ public final class DerivedStorage {
     /// Removes the record of a change that the index now contains.
     public void applied(DerivedView.Change change) {
       batch.delete(keyspace(), change.id());
+      StagedCommit staged = store.staged.of(index.space());
+      if (staged != null) {
+        staged.supersede(batch, change.id());
+      }
     }
 
     /// Applies the write. Fails if the index was dropped.

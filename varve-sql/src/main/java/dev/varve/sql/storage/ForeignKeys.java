@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -37,11 +38,37 @@ import org.jspecify.annotations.Nullable;
 /// can be committed at any isolation level. Other updates of a parent do not block its children.
 final class ForeignKeys {
   /// A parent key that was deleted or replaced.
-  private record Removal(Node node, Object[] values, Object @Nullable [] replacement) {}
+  private record Removal(byte[] key, Object[] values, Object @Nullable [] replacement)
+      implements Backlog.Item {
+    static Removal of(@Nullable Object[] @Nullable [] parts) {
+      return new Removal(firstKey(parts[0]), requireNonNull(parts[1]), parts[2]);
+    }
 
-  /// A parent key that must exist when the statement ends, if a child still refers to it.
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{key}, values, replacement};
+    }
+  }
+
+  /// The key of a locked row that refers to a removed key.
+  private record Child(byte[] key, Removal parent) implements Backlog.Item {
+    static Child of(@Nullable Object[] @Nullable [] parts) {
+      return new Child(firstKey(parts[3]), Removal.of(parts));
+    }
+
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{parent.key()}, parent.values(), parent.replacement(), {key}};
+    }
+  }
+
+  private static byte[] firstKey(@Nullable Object @Nullable [] part) {
+    return (byte[]) requireNonNull(requireNonNull(part)[0]);
+  }
+
+  /// Parent keys that must exist when the statement ends, if a child still refers to them.
   private record Required(
-      Reference reference, NavigableMap<byte[], Removal> keys, boolean removed) {}
+      Reference reference, WriteSet parents, Backlog<Removal> keys, boolean removed) {}
 
   private interface ChildVisitor {
     void visit(TableWriter writer, Node node, Object[] row, Removal parent);
@@ -85,7 +112,7 @@ final class ForeignKeys {
         // Only the statement itself can still supply the parent.
         if (old == null
             && parent != rows.table
-            && node.version == null
+            && node.version() == null
             && !context.hasSeveralChanges
             && !key.deferral().deferrable()) {
           throw new Violations(context, rows.table).noParent(key, row);
@@ -93,7 +120,8 @@ final class ForeignKeys {
         note(
             missing,
             new Reference(rows.table, key),
-            new Removal(node, Keys.pick(row, key.columns()), null));
+            set,
+            new Removal(node.key, Keys.pick(row, key.columns()), null));
       }
     }
   }
@@ -145,22 +173,25 @@ final class ForeignKeys {
       note(
           removed,
           reference,
+          set,
           new Removal(
-              node,
+              node.key,
               Keys.pick(old, index.columns()),
               row == null ? null : Keys.pick(row, index.columns())));
     }
   }
 
-  private void note(Map<Reference, Required> pending, Reference reference, Removal removal) {
-    context.transaction.charge(128);
+  private void note(
+      Map<Reference, Required> pending, Reference reference, WriteSet parents, Removal removal) {
     pending
         .computeIfAbsent(
-            reference,
-            _ ->
-                new Required(reference, new TreeMap<>(Arrays::compareUnsigned), pending == removed))
+            reference, _ -> new Required(reference, parents, backlog(), pending == removed))
         .keys()
-        .put(removal.node().key, removal);
+        .add(removal);
+  }
+
+  private Backlog<Removal> backlog() {
+    return new Backlog<>(context.transaction, Removal::of);
   }
 
   /// Runs one level of referential actions; returns whether there was any removed key.
@@ -169,9 +200,10 @@ final class ForeignKeys {
     removed.clear();
     for (Required required : level) {
       ForeignKey key = required.reference().key();
-      NavigableMap<byte[], Removal> recheck = new TreeMap<>(Arrays::compareUnsigned);
+      Backlog<Removal> recheck = backlog();
       forEachChild(
           required,
+          required.keys(),
           (writer, node, row, parent) -> {
             ForeignKey.Action action =
                 parent.replacement() == null ? key.onDelete() : key.onUpdate();
@@ -179,7 +211,7 @@ final class ForeignKeys {
               throw violation(required, row);
             }
             if (action == ForeignKey.Action.NO_ACTION || action == ForeignKey.Action.SET_DEFAULT) {
-              recheck.put(parent.node().key, parent);
+              recheck.add(parent);
             }
             if (action == ForeignKey.Action.CASCADE && parent.replacement() == null) {
               act(writer, List.of(), () -> writer.remove(node, row));
@@ -190,7 +222,8 @@ final class ForeignKeys {
                   () -> writer.change(node, row, repoint(row, key, action, parent)));
             }
           });
-      unchecked.add(new Required(required.reference(), recheck, true));
+      required.keys().close();
+      unchecked.add(new Required(required.reference(), required.parents(), recheck, true));
     }
     return !level.isEmpty();
   }
@@ -248,6 +281,7 @@ final class ForeignKeys {
       ForeignKey key = required.reference().key();
       if (!key.deferral().deferrable() && !context.transaction.deferred.suspended) {
         check(required);
+        required.keys().close();
       } else if (!required.keys().isEmpty()) {
         TableRows own = rows;
         context.transaction.deferred.add(
@@ -263,66 +297,94 @@ final class ForeignKeys {
   }
 
   private void check(Required required) {
-    NavigableMap<byte[], Removal> absent = new TreeMap<>(required.keys());
-    absent.values().removeIf(parent -> parent.node().set.latest(parent.node()) != null);
-    if (!absent.isEmpty()) {
-      forEachChild(
-          new Required(required.reference(), absent, required.removed()),
-          (_, _, row, _) -> {
-            throw violation(required, row);
-          });
+    try (Backlog<Removal> absent = backlog()) {
+      required
+          .keys()
+          .forEach(
+              parent -> {
+                if (required.parents().latest(parent.key()) == null) {
+                  absent.add(parent);
+                }
+              });
+      if (!absent.isEmpty()) {
+        forEachChild(
+            required,
+            absent,
+            (_, _, row, _) -> {
+              throw violation(required, row);
+            });
+      }
     }
   }
 
-  private void forEachChild(Required required, ChildVisitor visitor) {
-    TableWriter writer = context.writer(required.reference().child());
-    for (Node node : lockChildren(required, writer.rows)) {
-      Object[] row = writer.read(node);
-      Removal parent = row == null ? null : parentOf(required, row);
-      if (row != null && parent != null) {
-        visitor.visit(writer, node, row, parent);
-      }
+  /// Finds all children before it visits one, since a visit may give a child another removed key.
+  private void forEachChild(Required required, Backlog<Removal> parents, ChildVisitor visitor) {
+    Reference reference = required.reference();
+    TableWriter writer = context.writer(reference.child());
+    try (Backlog<Child> children = new Backlog<>(context.transaction, Child::of)) {
+      NavigableMap<byte[], Removal> piece = new TreeMap<>(Arrays::compareUnsigned);
+      long[] bytes = {0};
+      long bytesMax = 2 * Backlog.bytesMax(context.transaction);
+      parents.forEach(
+          parent -> {
+            if (bytes[0] > bytesMax) {
+              lockChildren(reference, piece, writer.rows, children);
+              piece.clear();
+              bytes[0] = 0;
+            }
+            bytes[0] += piece.put(parent.key(), parent) == null ? Backlog.size(parent) : 0;
+          });
+      lockChildren(reference, piece, writer.rows, children);
+      children.forEach(
+          child -> {
+            Node node = writer.rows.lock(context, writer.rows.writes, child.key());
+            Object[] row = writer.read(node);
+            if (row != null && Arrays.equals(parentOf(reference, row), child.parent().key())) {
+              visitor.visit(writer, node, row, child.parent());
+            }
+          });
     }
     writer.placeDisplaced();
   }
 
   /// Uses an index that starts with the foreign key's columns, or else scans the child table once.
-  private List<Node> lockChildren(Required required, TableRows child) {
-    ForeignKey key = required.reference().key();
+  private void lockChildren(
+      Reference reference,
+      NavigableMap<byte[], Removal> parents,
+      TableRows child,
+      Backlog<Child> found) {
+    ForeignKey key = reference.key();
     List<Integer> columns = key.columns();
     Table parentTable = context.schema().table(key.parentId());
+    BiConsumer<byte[], Removal> lock =
+        (row, parent) -> found.add(new Child(child.lock(context, child.writes, row).key, parent));
     boolean exact =
         IntStream.range(0, columns.size())
             .noneMatch(i -> isLossy(child.table, key, parentTable, i));
-    List<Node> found = new ArrayList<>();
     for (Index index : child.table.readableIndexes()) {
       if (exact && index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
-        for (Removal parent : required.keys().values()) {
+        for (Removal parent : parents.values()) {
           KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
           if (range != null) {
             scanLatest(
                 child.writes(index),
                 range,
-                e ->
-                    found.add(
-                        child.lock(
-                            context,
-                            child.writes,
-                            index.primary() ? e.key() : e.value().toArray())));
+                e -> lock.accept(index.primary() ? e.key() : e.value().toArray(), parent));
           }
         }
-        return found;
+        return;
       }
     }
     scanLatest(
         child.writes,
         Keys.all(child.table.space()),
         e -> {
-          if (parentOf(required, RowCodec.decode(child.table, e.value().toArray())) != null) {
-            found.add(child.lock(context, child.writes, e.key()));
+          byte[] parentKey = parentOf(reference, RowCodec.decode(child.table, e.value().toArray()));
+          Removal parent = parentKey == null ? null : parents.get(parentKey);
+          if (parent != null) {
+            lock.accept(e.key(), parent);
           }
         });
-    return found;
   }
 
   private void scanLatest(WriteSet set, KeyRange range, Consumer<Entries> action) {
@@ -337,11 +399,10 @@ final class ForeignKeys {
     context.transaction.observe(set.space.space);
   }
 
-  private @Nullable Removal parentOf(Required required, Object[] row) {
-    ForeignKey key = required.reference().key();
-    return Keys.hasNull(row, key.columns())
+  private byte @Nullable [] parentOf(Reference reference, Object[] row) {
+    return Keys.hasNull(row, reference.key().columns())
         ? null
-        : required.keys().get(parentKey(context.schema(), required.reference().child(), key, row));
+        : parentKey(context.schema(), reference.child(), reference.key(), row);
   }
 
   /// Returns the key that a row refers to, or one that no parent has if its type cannot hold the

@@ -42,11 +42,11 @@ public final class IndexBackfill implements AutoCloseable {
 
   /// Records a writer's rows, after its commit and before it releases their locks.
   synchronized void note(WriteSet rows) {
-    if (rows.isDiscarded()) {
+    if (rows.isDiscarded() || rows.hasStagedWrites()) {
       written.set(0, FILTER_BITS);
     }
     for (WriteSet.Node node = rows.first(); node != null; node = node.next) {
-      if (node.version != null) {
+      if (node.version() != null) {
         written.set(hash(node.key));
       }
     }

@@ -60,8 +60,8 @@ record LargeObjectPages(StatementContext context, int database) implements Large
 
   private byte @Nullable [] get(byte[] key) {
     WriteSet own = transaction().findWrites(SPACE);
-    WriteSet.Node node = own == null ? null : own.find(key);
-    return node != null && node.version != null ? node.version.value() : context.read(SPACE, key);
+    WriteSet.Version version = own == null ? null : own.version(key, Integer.MAX_VALUE);
+    return version != null ? version.value() : context.read(SPACE, key);
   }
 
   private void put(byte[] key, byte @Nullable [] value) {
@@ -80,7 +80,7 @@ record LargeObjectPages(StatementContext context, int database) implements Large
     WriteSet own = transaction().findWrites(SPACE);
     Entries stored = context.view.entries(SPACE, range, false);
     try (Entries entries =
-        own == null || own.first() == null
+        own == null || own.isEmpty()
             ? stored
             : new MergedEntries(stored, own, range, false, Integer.MAX_VALUE)) {
       return entries.next() ? entries.key() : null;

@@ -1,38 +1,32 @@
 package dev.varve.sql.storage;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import org.jspecify.annotations.Nullable;
 
-/// Committed entries, overlaid with what the transaction wrote before a given statement.
+/// Stored entries, overlaid with writes that are not stored with them yet.
 final class MergedEntries implements Entries {
   private final Entries stored;
-  private final KeyRange range;
+  private final WriteScan writes;
   private final boolean reverse;
-  private final int statement;
   private final ByteSlice ownValue = new ByteSlice();
-  private WriteSet.@Nullable Node ahead;
-  private WriteSet.@Nullable Node current;
+  private byte @Nullable [] ahead;
+  private byte @Nullable [] current;
+  private boolean aheadUsed = true;
   private boolean storedValid;
   private boolean storedUsed = true;
 
+  /// Adds what a transaction wrote before a given statement.
   MergedEntries(Entries stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
-    this.stored = stored;
-    this.range = range;
-    this.reverse = reverse;
-    this.statement = statement;
-    ahead =
-        inRange(
-            reverse
-                ? writes.below(requireNonNull(range.to()))
-                : writes.atLeast(requireNonNull(range.from())));
+    this(stored, writes.scan(range, reverse, statement), reverse);
   }
 
-  private WriteSet.@Nullable Node inRange(WriteSet.@Nullable Node node) {
-    return node != null && range.contains(node.key) ? node : null;
+  MergedEntries(Entries stored, WriteScan writes, boolean reverse) {
+    this.stored = stored;
+    this.writes = writes;
+    this.reverse = reverse;
   }
 
   @Override
@@ -41,21 +35,24 @@ final class MergedEntries implements Entries {
       if (storedUsed) {
         storedValid = stored.next();
       }
-      WriteSet.Node node = ahead;
+      if (aheadUsed) {
+        ahead = writes.next();
+      }
+      byte[] key = ahead;
       int order =
-          node == null
+          key == null
               ? -1
-              : storedValid ? stored.borrowKey().compareTo(node.key) * (reverse ? -1 : 1) : 1;
-      if (node == null || order < 0) {
+              : storedValid ? stored.borrowKey().compareTo(key) * (reverse ? -1 : 1) : 1;
+      aheadUsed = order >= 0;
+      if (order < 0) {
         current = null;
         storedUsed = true;
         return storedValid;
       }
-      ahead = inRange(reverse ? node.previous : node.next);
-      WriteSet.Version version = node.before(statement);
+      WriteSet.Version version = writes.version();
       storedUsed = version != null && order == 0;
       if (version != null && version.value() != null) {
-        current = node;
+        current = key;
         ownValue.wrap(version.value());
         return true;
       }
@@ -64,7 +61,12 @@ final class MergedEntries implements Entries {
 
   @Override
   public byte[] key() {
-    return current == null ? stored.key() : current.key;
+    return current == null ? stored.key() : current;
+  }
+
+  @Override
+  public ByteSlice borrowKey() {
+    return current == null ? stored.borrowKey() : Entries.super.borrowKey();
   }
 
   @Override
@@ -74,6 +76,7 @@ final class MergedEntries implements Entries {
 
   @Override
   public void close() {
+    writes.close();
     stored.close();
   }
 }

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.Range;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
@@ -93,8 +94,9 @@ record Pins(StatementContext context) implements PinAccess {
     SpaceState catalog = context.transaction.store.catalog();
     WriteSet own = context.transaction.findWrites(catalog.space);
     WriteSet.Node node = own == null ? null : catalog.lock(own, key(table.id()), 0);
-    return node != null && node.version != null
-        ? decode(node.version.value())
+    WriteSet.Version version = node == null ? null : node.version();
+    return version != null
+        ? decode(version.value())
         : committed(context.transaction.store, table.id());
   }
 

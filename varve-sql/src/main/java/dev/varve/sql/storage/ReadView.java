@@ -9,6 +9,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.txn.WriteSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,6 +25,9 @@ final class ReadView {
   /// The snapshot includes every SQL commit up to this number, and possibly later ones.
   final long commit;
 
+  /// The commits that may have writes in the staging keyspace.
+  final Map<Space, StagedCommit> staged;
+
   private final SqlStore store;
   private final Snapshot snapshot;
   private int users = 1;
@@ -35,7 +39,13 @@ final class ReadView {
   private @Nullable EngineKind lastEngine;
   private @Nullable KeyspaceView lastView;
 
-  ReadView(SqlStore store, Schema schema, long commit, Snapshot snapshot) {
+  ReadView(
+      SqlStore store,
+      Schema schema,
+      long commit,
+      Map<Space, StagedCommit> staged,
+      Snapshot snapshot) {
+    this.staged = staged;
     this.store = store;
     this.schema = schema;
     this.commit = commit;
@@ -58,10 +68,26 @@ final class ReadView {
   }
 
   byte @Nullable [] get(Space space, byte[] key) {
+    StagedCommit above = staged.isEmpty() ? null : staged.get(space);
+    WriteSet.Version version =
+        above == null ? null : above.writes.latest(atSnapshot(above.staging), key);
+    if (version != null) {
+      return version.value();
+    }
     return space.columnar() ? series(space).get(key) : of(space).get(key);
   }
 
   Entries entries(Space space, KeyRange range, boolean reverse) {
+    StagedCommit above = staged.isEmpty() ? null : staged.get(space);
+    return above == null
+        ? stored(space, range, reverse)
+        : new MergedEntries(
+            stored(space, range, reverse),
+            above.writes.scan(atSnapshot(above.staging), range, reverse, Integer.MAX_VALUE),
+            reverse);
+  }
+
+  private Entries stored(Space space, KeyRange range, boolean reverse) {
     return space.columnar()
         ? new SeriesEntries(series(space), range, reverse)
         : new Entries.Stored(of(space).cursor(range), reverse);
@@ -115,7 +141,7 @@ final class ReadView {
       sharers = new AtomicInteger(1);
     }
     sharers.incrementAndGet();
-    ReadView other = new ReadView(store, schema, commit, snapshot);
+    ReadView other = new ReadView(store, schema, commit, staged, snapshot);
     other.sharers = sharers;
     return other;
   }

@@ -37,7 +37,8 @@ final class Removals {
     boolean deletes = false;
     for (WriteSet.Node node : written) {
       // An earlier insert of the same key shows in the set's total.
-      int rows = node.version == null ? 0 : node.version.rowDelta();
+      WriteSet.Version version = node.version();
+      int rows = version == null ? 0 : version.rowDelta();
       if (rows > 0 || node.set.rowDelta > 0) {
         return false;
       }

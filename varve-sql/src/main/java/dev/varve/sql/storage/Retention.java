@@ -89,7 +89,7 @@ final class Retention {
           transaction.evicts = true;
           AtomicInteger attempts = new AtomicInteger();
           more = transaction.run(0, context -> attempt(context, table, horizon, attempts));
-          long before = transaction.written().isEmpty() ? 0 : latest.size();
+          long before = transaction.hasWrites() ? latest.size() : 0;
           transaction.commit();
           if (before > 0) {
             evicted.add(table.space(), Math.max(0, before - latest.size()), before);

@@ -43,7 +43,7 @@ public final class RowLocks {
 
   /// Locks a row that the statement has read. Returns false if `SKIP LOCKED` leaves it out.
   public boolean lock(byte[] key) {
-    int before = transaction.lockCount();
+    long before = transaction.lockCount();
     Node node = lock(rows.writes, key, flags());
     boolean changed = node != null && isChanged(node);
     if (changed && transaction.hasFixedSnapshot()) {

@@ -49,7 +49,7 @@ final class SeriesCommit {
   boolean write(SqlStore store) {
     try (Cursor segments = view.segments()) {
       for (WriteSet.Node node = writes.first(); node != null; ) {
-        node = node.version == null ? node.next : writeSpan(segments, node);
+        node = node.version() == null ? node.next : writeSpan(segments, node);
       }
     }
     batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
@@ -80,8 +80,9 @@ final class SeriesCommit {
       return end;
     }
     for (WriteSet.Node node = first; node != null && node != end; node = node.next) {
-      if (node.version != null) {
-        writeLoose(node.key, node.version.value(), segment != null);
+      WriteSet.Version version = node.version();
+      if (version != null) {
+        writeLoose(node.key, version.value(), segment != null);
       }
     }
     return end;
@@ -94,8 +95,8 @@ final class SeriesCommit {
         node != null && changes < changesMax && span.contains(node.key);
         node = node.next) {
       changes++;
-      bytes +=
-          node.version != null && node.version.value() != null ? node.version.value().length : 0;
+      WriteSet.Version version = node.version();
+      bytes += version != null && version.value() != null ? version.value().length : 0;
     }
     try (Cursor loose = keyspace.cursor(span)) {
       for (loose.seekToFirst(); loose.isValid(); loose.next()) {

@@ -4,6 +4,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.SharedSpace;
+import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,8 +27,11 @@ final class SpaceState extends SharedSpace {
 
   private final @Nullable SeriesView series;
 
-  SpaceState(Space space, Keyspace keyspace) {
+  private final StagedCommits staged;
+
+  SpaceState(Space space, Keyspace keyspace, StagedCommits staged) {
     super(space, keyspace);
+    this.staged = staged;
     series = space.columnar() ? new SeriesView(space, keyspace, false) : null;
   }
 
@@ -51,11 +55,26 @@ final class SpaceState extends SharedSpace {
 
   @Override
   public byte @Nullable [] committed(byte[] key) {
+    // Writes move only from the staging keyspace to this one, so this order never misses one.
+    StagedCommit commit = staged.of(space);
+    WriteSet.Version version = commit == null ? null : commit.writes.latest(commit.staging, key);
+    if (version != null) {
+      return version.value();
+    }
     return series != null ? series.get(key) : super.committed(key);
   }
 
   /// Scans the latest committed entries.
   Entries committed(KeyRange range) {
+    StagedCommit commit = staged.of(space);
+    if (commit == null) {
+      return stored(range);
+    }
+    WriteScan writes = commit.writes.scan(commit.staging, range, false, Integer.MAX_VALUE);
+    return new MergedEntries(stored(range), writes, false);
+  }
+
+  private Entries stored(KeyRange range) {
     return series == null
         ? new Entries.Stored(keyspace.cursor(range), false)
         : new SeriesEntries(new SeriesView(space, keyspace, false), range, false);

@@ -67,6 +67,7 @@ public final class SqlStore {
 
   final Map<Integer, SyncedTable> synced = new ConcurrentHashMap<>();
   final UpgradeGate gate;
+  final StagedCommits staged;
   private final SqlMemory memory;
 
   private final Map<EngineKind, Keyspace> keyspaces = new ConcurrentHashMap<>();
@@ -86,6 +87,7 @@ public final class SqlStore {
     this.storage = storage;
     this.compiler = compiler;
     memory = new SqlMemory(storage);
+    staged = new StagedCommits(this);
     channels = new Channels(storage.store().options().memory().bytes());
     for (SpatialKind kind : SpatialKind.values()) {
       register(kind.registration());
@@ -114,6 +116,10 @@ public final class SqlStore {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
     }
     new SequenceRecords(this).load(catalog);
+    storage
+        .store()
+        .findLayerKeyspace(Storage.LAYER, StagedCommits.KEYSPACE)
+        .ifPresent(staging -> staged.load(catalog, staging));
   }
 
   RowRules.Compiler compiler(Schema names) {
@@ -215,6 +221,7 @@ public final class SqlStore {
 
   /// Stops the background work of indexes. The store stays open.
   public void close() {
+    staged.close();
     retention.close();
     derivedIndexes.close(true);
     if (storage.isLocal()) {
@@ -285,7 +292,7 @@ public final class SqlStore {
         : keyspaces.computeIfAbsent(engine, _ -> keyspace(engine.name().toLowerCase(Locale.ROOT)));
   }
 
-  private Keyspace keyspace(String name) {
+  Keyspace keyspace(String name) {
     return storage
         .store()
         .findLayerKeyspace(Storage.LAYER, name)
@@ -295,7 +302,7 @@ public final class SqlStore {
   /// Returns the space in which schema changes take their locks.
   SpaceState catalog() {
     return spaces.computeIfAbsent(
-        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME)));
+        CATALOG, _ -> new SpaceState(CATALOG, keyspace(CatalogRecords.NAME), staged));
   }
 
   int nextId() {
@@ -303,7 +310,8 @@ public final class SqlStore {
   }
 
   SpaceState open(Space space) {
-    return spaces.computeIfAbsent(space, _ -> new SpaceState(space, keyspace(space.engine())));
+    return spaces.computeIfAbsent(
+        space, _ -> new SpaceState(space, keyspace(space.engine()), staged));
   }
 
   /// Returns null if the space was dropped.
@@ -315,10 +323,10 @@ public final class SqlStore {
     return commits;
   }
 
-  /// Takes a snapshot. This waits only while a schema change is being applied.
+  /// Takes a snapshot. This waits only while a schema change or a staged commit is being decided.
   ReadView view() {
-    ReadView view = new ReadView(this, schema, commits, storage.store().snapshot());
-    if (!changingSchema && view.schema == schema) {
+    ReadView view = new ReadView(this, schema, commits, staged.pending, storage.store().snapshot());
+    if (!changingSchema && view.schema == schema && view.staged == staged.pending) {
       return view;
     }
     view.release();
@@ -345,11 +353,14 @@ public final class SqlStore {
   }
 
   /// Validates a transaction and applies its batch, adding counters and catalog changes.
+  ///
+  /// @param decision the transaction's staged writes, if the batch does not hold them
   synchronized CompletableFuture<Void> commit(
       SqlTransaction transaction,
       WriteBatch batch,
       List<WriteSet.Node> lastWrites,
-      @Nullable Schema own) {
+      @Nullable Schema own,
+      @Nullable StagedCommit decision) {
     transaction.validateReads();
     if (own != null) {
       gate.checkSchemaChange();
@@ -383,13 +394,23 @@ public final class SqlStore {
         open(dropped).lastCommit = number;
       }
     }
-    if (transaction.usesReserve || Removals.mayUseReserve(transaction.written(), changes)) {
+
+    staged.supersede(batch, transaction.writeSets(), unused);
+    if (decision != null) {
+      decision.spaces.forEach(space -> open(space).lastCommit = number);
+      unused.forEach(dropped -> decision.supersede(batch, dropped));
+      catalog.putStaged(batch, decision);
+    }
+    if (transaction.usesReserve
+        || (decision != null
+            ? transaction.onlyRemoves()
+            : Removals.mayUseReserve(transaction.written(), changes))) {
       batch.markFreesSpace();
     }
-    unsynced.starting(number, transaction.written(), changed != null);
+    unsynced.starting(number, transaction.written(), changed != null || decision != null);
     lastWrites.clear();
     transaction.submit();
-    changingSchema = changed != null;
+    changingSchema = changed != null || decision != null;
     try {
       CompletableFuture<Void> durable =
           Removals.commit(
@@ -410,6 +431,9 @@ public final class SqlStore {
       unsynced.applied(number, CompletableFuture.failedFuture(e));
       throw e;
     } finally {
+      if (decision != null && catalog.hasStaged(decision.writes.id())) {
+        staged.publish(decision);
+      }
       commits = number;
       changingSchema = false;
     }

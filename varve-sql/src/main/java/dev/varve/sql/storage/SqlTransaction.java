@@ -3,8 +3,10 @@ package dev.varve.sql.storage;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.SpillFile;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -12,19 +14,16 @@ import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
-import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.Signals;
+import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.Transaction;
-import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,8 +38,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// A point to which the transaction can be rolled back.
   public record Mark(
       int statement,
-      int writes,
-      int locks,
+      long writes,
+      long locks,
       TransactionLocks.Mark others,
       @Nullable Schema schema) {}
 
@@ -75,6 +74,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   final SqlMemory.Account memory;
   final DeferredChecks deferred = new DeferredChecks();
   final TriggerQueue triggers = new TriggerQueue();
+
+  /// The files of backlogs, which close with the transaction.
+  final List<SpillFile> spillFiles = new ArrayList<>(0);
+
   final Nesting nesting = new Nesting(this);
 
   /// The sequences whose positions the commit stores.
@@ -83,11 +86,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private final TransactionLocks locks = new TransactionLocks(this);
 
   /// The number of open results that may still read this transaction's writes.
-  int readers;
+  private int readers;
+
+  /// Keeps the staged writes for those results after the transaction has ended.
+  private @Nullable Snapshot stagedWrites;
 
   private final Isolation isolation;
   private final boolean readOnly;
-  private final Map<Integer, TableRows> tables = new HashMap<>();
+  private final OpenTables tables = new OpenTables(this);
   private @Nullable ReadView view;
   @Nullable Instant now;
 
@@ -168,7 +174,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a commit would change rows or the schema.
   public boolean hasChanges() {
-    return !written().isEmpty() || changedSchema != null;
+    return hasWrites() || changedSchema != null;
   }
 
   /// Returns the schema that the next statement would see.
@@ -299,7 +305,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Returns the current point, for [#rollbackTo].
   public Mark mark() {
     requireOpen();
-    return new Mark(statement, written().size(), lockCount(), locks.mark(), changedSchema);
+    return new Mark(statement, writeCount(), lockCount(), locks.mark(), changedSchema);
   }
 
   /// Undoes later changes, and releases the locks taken for them.
@@ -320,7 +326,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
     changedSchema = mark.schema();
     deferred.undoAfter(mark.statement());
-    triggers.undoAfter(this, mark.statement());
+    triggers.undoAfter(mark.statement());
   }
 
   void requireOpen() {
@@ -353,28 +359,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   TableRows rows(Table table, Schema schema, LockMode mode) {
-    requireOpen();
-    if (isReadOnly() && (table.isVirtual() || !schema.isTemporary(schema.entry(table.id())))) {
-      requireWritable();
-    }
-    TableRows known = tables.get(table.id());
-    if (known != null && known.table == table) {
-      known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
-      return known;
-    }
-    requireStored(table);
-    SpaceState state = state(table.space());
-    ModeLock.Hold hold = locks.forStatement(state, mode, null);
-    WriteSet writes = writes(state);
-    Schema latest = store.schema();
-    Catalog seen = schema.catalog().base();
-    if (latest.catalog() != seen && !latest.catalog().hasSameTable(seen, table.id())) {
-      throw conflict();
-    }
-    TableRows rows = new TableRows(this, table, writes, schema);
-    rows.hold = hold;
-    tables.put(table.id(), rows);
-    return rows;
+    return tables.rows(table, schema, mode);
   }
 
   static void requireStored(Table table) {
@@ -386,6 +371,16 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   @Override
   protected void reserve(long bytes) {
     memory.charge(bytes);
+  }
+
+  @Override
+  protected boolean isSpillDue(long bytes) {
+    return store.staged.isSpillDue(bytes, spilled() != null);
+  }
+
+  @Override
+  protected Spill newSpill() {
+    return store.staged.newSpill();
   }
 
   @Override
@@ -410,7 +405,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
-    return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() / 16;
+    return spilled() != null || reserves(1.0 / 16);
+  }
+
+  private boolean reserves(double share) {
+    return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() * share;
   }
 
   void validateReads() {
@@ -461,7 +460,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     boolean working = interrupts.working;
     interrupts.working = true;
     try {
-      if (written().isEmpty() && changedSchema == null) {
+      if (!hasChanges()) {
         takeTicket();
         return;
       }
@@ -492,7 +491,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       store.derivedIndexes.close(false);
     }
     if (recordedChanges) {
-      tables.values().forEach(TableRows::reportChanges);
+      tables.reportChanges();
     }
     if (retentionDue || changedSchema != null) {
       store.enforceRetention();
@@ -500,24 +499,38 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   private CompletableFuture<Void> apply() {
-    if (readers > 0 && reserved() > store.storage.store().options().memory().bytes() / 2) {
+    if (readers > 0 && reserves(0.5)) {
       throw new SqlException(
           SqlState.OUT_OF_MEMORY,
           "uncommitted changes above half of the store's memory cannot commit while their"
               + " transaction has an open result; the transaction was rolled back");
     }
-    WriteBatch batch = new WriteBatch();
-    List<WriteSet.Node> lastWrites = addWrites(batch);
+
     // The engines need not keep old values for this snapshot.
     if (reads == null) {
       releaseView();
     }
-    return store.commit(this, batch, lastWrites, changedSchema);
+    if (!isStaged()) {
+      try {
+        WriteBatch batch = new WriteBatch();
+        return store.commit(this, batch, addWrites(batch), changedSchema, null);
+      } catch (LimitException e) {
+        // Several batches may pass where one is too large, or changes too many leaves.
+        if (written().stream().filter(node -> node.set.space != store.catalog()).count() < 2
+            || !store.staged.isAvailable()) {
+          throw e;
+        }
+        submitted = false;
+      }
+    }
+    Spill spill = spill();
+    WriteBatch batch = new WriteBatch();
+    return store.staged.decide(this, spill, batch, addWrites(batch));
   }
 
   /// Hands the transaction's memory to the engines, which may need as much again for its batch.
   void submit() {
-    if (readers == 0 && isLarge()) {
+    if (readers == 0 && reserves(3.0 / 8)) {
       discardWrites();
     }
     if (reserved() > 0) {
@@ -528,12 +541,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Adds the writes to time series. Their stored form depends on the latest committed segments.
   void writeSeries(WriteBatch batch, Schema schema) {
-    for (TableRows rows : tables.values()) {
-      Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
-      WriteSet writes = table == null ? null : findWrites(table.space());
-      if (table != null && writes != null) {
-        retentionDue |= new SeriesCommit(table, writes, batch).write(store);
-      }
+    retentionDue |= tables.writeSeries(batch, schema);
+  }
+
+  /// Counts an open result that may read this transaction's writes, or the end of one.
+  void addReaders(int count) {
+    readers += count;
+    if (readers == 0 && stagedWrites != null) {
+      stagedWrites.close();
     }
   }
 
@@ -565,5 +580,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     locks.release();
     leave();
     releaseView();
+    spillFiles.forEach(SpillFile::close);
+    Spill spill = spilled();
+    if (spill != null) {
+      if (readers > 0) {
+        stagedWrites = store.storage.store().snapshot();
+        spill.readAt(stagedWrites, writeSets());
+      }
+      store.staged.finish(spill, interrupts);
+    }
   }
 }

@@ -469,8 +469,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
 
   byte @Nullable [] read(Space space, byte[] key) {
     WriteSet own = transaction.findWrites(space);
-    WriteSet.Node node = own == null ? null : own.find(key);
-    WriteSet.Version version = node == null ? null : node.before(statement);
+    WriteSet.Version version = own == null ? null : own.version(key, statement);
     if (version != null) {
       return version.value();
     }
@@ -491,7 +490,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
   Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
     Entries stored = view.entries(space, range, reverse);
     WriteSet own = transaction.findWrites(space);
-    return own == null || own.first() == null
+    return own == null || own.isEmpty()
         ? stored
         : new MergedEntries(stored, own, range, reverse, statement);
   }
@@ -556,7 +555,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
     keepOpen = true;
     // The rows that a change returns are complete by now.
     reading = writers.isEmpty();
-    transaction.readers += reading ? 1 : 0;
+    transaction.addReaders(reading ? 1 : 0);
   }
 
   /// Returns whether the statement ran in this transaction after the mark.
@@ -576,7 +575,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
     if (!closed) {
       closed = true;
       transaction.memory.charge(-charged);
-      transaction.readers -= reading ? 1 : 0;
+      transaction.addReaders(reading ? -1 : 0);
       while (!cursors.isEmpty()) {
         cursors.getLast().close();
       }

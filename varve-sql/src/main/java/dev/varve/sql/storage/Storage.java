@@ -26,7 +26,7 @@ public interface Storage {
     return switch (name) {
       // Rows and index entries are small, and each leaf costs memory even when it is not cached.
       case "btree" -> KeyspaceOptions.of(EngineKind.BTREE).withOrder(256);
-      case "lsm" -> KeyspaceOptions.of(EngineKind.LSM);
+      case "lsm", StagedCommits.KEYSPACE -> KeyspaceOptions.of(EngineKind.LSM);
       default -> KeyspaceOptions.of(EngineKind.RBTREE);
     };
   }

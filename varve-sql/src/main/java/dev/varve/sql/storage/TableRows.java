@@ -87,8 +87,8 @@ final class TableRows {
   /// Returns whether another transaction changed a locked key after the statement's snapshot.
   static boolean changed(StatementContext context, Node node) {
     SpaceState state = SpaceState.of(node.set);
-    return node.version == null
-        && state.lastCommit > context.view.commit
+    return state.lastCommit > context.view.commit
+        && node.version() == null
         && !Arrays.equals(state.committed(node.key), context.view.get(state.space, node.key));
   }
 
@@ -100,8 +100,7 @@ final class TableRows {
       return false;
     }
     WriteSet set = writes(keys.index);
-    Node own = set.find(key);
-    if ((own != null && own.version != null) || set.space.isBeingDeleted(set, key)) {
+    if (set.version(key, Integer.MAX_VALUE) != null || set.space.isBeingDeleted(set, key)) {
       return false;
     }
     byte[] value = set.space.committed(key);

@@ -11,9 +11,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +28,23 @@ public final class TableWriter {
 
   /// An updated row whose unique key is taken, possibly by a row that the statement has yet to
   /// move.
-  private record Displaced(byte[] key, byte[] row) {}
+  private record Displaced(byte[] key, byte[] row) implements Backlog.Item {
+    static Displaced of(@Nullable Object[] @Nullable [] parts) {
+      @Nullable Object[] both = requireNonNull(parts[0]);
+      return new Displaced((byte[]) requireNonNull(both[0]), (byte[]) requireNonNull(both[1]));
+    }
+
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{key, row}};
+    }
+  }
 
   final Table table;
   final TableRows rows;
   private final StatementContext context;
   private boolean skipped;
-  private final List<Displaced> displaced = new ArrayList<>();
+  private @Nullable Backlog<Displaced> displaced;
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
 
@@ -92,9 +100,9 @@ public final class TableWriter {
     if (row != null) {
       rows.rules.supply(context, rows.writes, row, RowRules.Purpose.UPDATE);
     }
-    WriteSet.Version before = node.version;
+    long before = node.lastWrite();
     boolean admitted = triggers.fire(Timing.BEFORE, event, old, row);
-    if (admitted && !Objects.equals(node.version, before)) {
+    if (admitted && node.lastWrite() != before) {
       throw changedByRoutine();
     }
     return admitted;
@@ -140,7 +148,7 @@ public final class TableWriter {
   public boolean insertUnlessPresent(@Nullable Object[] row, List<Index> arbiters) {
     long lastId = context.generatedId;
     boolean givesNumber = complete(row);
-    int locks = context.transaction.lockCount();
+    long locks = context.transaction.lockCount();
     for (Index index : arbiters) {
       IndexKeys keys = rows.rules.keys(index);
       if (rows.isCommitted(context, keys, row) || rows.owner(context, keys, row) != null) {
@@ -218,14 +226,16 @@ public final class TableWriter {
         context.stale
             || (!context.transaction.hasFixedSnapshot() && TableRows.changed(context, node));
     skipped = false;
-    if (!context.stale && node.version != null && context.ran(node.version.statement())) {
+    WriteSet.Version version = node.version();
+    if (!context.stale && version != null && context.ran(version.statement())) {
       throw changedByRoutine();
     }
     return context.stale || isWritten(node) ? null : node;
   }
 
   private boolean isWritten(Node node) {
-    return node.version != null && node.version.statement() >= context.statement;
+    WriteSet.Version version = node.version();
+    return version != null && version.statement() >= context.statement;
   }
 
   private void report(@Nullable Object[] row) {
@@ -293,18 +303,22 @@ public final class TableWriter {
     byte[] key = rows.key(row, node.key);
     if (Stream.of(rows.rules.immediateKeys)
         .anyMatch(keys -> rows.owner(context, keys, row) != null)) {
-      byte[] stored = new RowCodec().encode(table, row);
-      context.transaction.charge(stored.length + 80L);
-      displaced.add(new Displaced(key, stored));
+      if (displaced == null) {
+        displaced = new Backlog<>(context.transaction, Displaced::of);
+      }
+      displaced.add(new Displaced(key, new RowCodec().encode(table, row)));
     } else {
       rows.add(context, key, row, false);
     }
   }
 
   void placeDisplaced() {
-    while (!displaced.isEmpty()) {
-      Displaced next = displaced.removeLast();
-      rows.add(context, next.key(), RowCodec.decode(table, next.row()), false);
+    if (displaced != null) {
+      try (Backlog<Displaced> waiting = displaced) {
+        displaced = null;
+        waiting.forEach(
+            next -> rows.add(context, next.key(), RowCodec.decode(table, next.row()), false));
+      }
     }
   }
 

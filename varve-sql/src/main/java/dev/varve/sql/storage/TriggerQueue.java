@@ -1,11 +1,12 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Deferral;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.syntax.RoutineCommand.Event;
-import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a statement follow those of the statement whose routine runs it. A bulk load that
 /// suspends the checks counts as one statement.
 final class TriggerQueue {
-  private static final int CHANGE_BYTES = 96;
 
   /// One kind of change to one relation.
   static final class Group {
@@ -58,37 +58,41 @@ final class TriggerQueue {
     }
   }
 
-  private static final class Change {
-    final int statement;
-    final Group group;
-    final List<Trigger> triggers;
-    final Caller caller;
-    final @Nullable Object @Nullable [] old;
-    final @Nullable Object @Nullable [] row;
-
-    Change(
-        StatementContext context,
-        Group group,
-        List<Trigger> triggers,
-        @Nullable Object @Nullable [] old,
-        @Nullable Object @Nullable [] row) {
-      statement = context.statement;
-      caller = context.caller();
-      this.group = group;
-      this.triggers = triggers;
-      this.old = old;
-      this.row = row;
+  /// The change of one row.
+  ///
+  /// @param triggers the position of its triggers in those of its [Run]
+  private record Change(
+      int triggers, @Nullable Object @Nullable [] old, @Nullable Object @Nullable [] row)
+      implements Backlog.Item {
+    static Change of(@Nullable Object[] @Nullable [] parts) {
+      return new Change(
+          ((Number) requireNonNull(requireNonNull(parts[0])[0])).intValue(), parts[1], parts[2]);
     }
 
-    long bytes() {
-      return CHANGE_BYTES
-          + (old == null ? 0 : Values.sizeOfAll(old))
-          + (row == null ? 0 : Values.sizeOfAll(row));
+    @Override
+    public @Nullable Object[] @Nullable [] parts() {
+      return new Object[][] {{(long) triggers}, old, row};
     }
   }
 
+  /// The consecutive changes of one statement and user.
+  private static final class Run {
+    final int statement;
+    final Caller caller;
+    final List<Firings> firings = new ArrayList<>(1);
+    final Backlog<Change> changes;
+
+    Run(StatementContext context) {
+      statement = context.statement;
+      caller = context.caller();
+      changes = new Backlog<>(context.transaction, Change::of);
+    }
+  }
+
+  private record Firings(Group group, List<Trigger> triggers) {}
+
   private final List<Group> groups = new ArrayList<>(0);
-  private final List<Change> changes = new ArrayList<>(0);
+  private final List<Run> runs = new ArrayList<>(0);
 
   private static boolean belongs(int statement, StatementContext context) {
     return !context.isNested() || statement >= context.statement;
@@ -120,9 +124,17 @@ final class TriggerQueue {
       List<Trigger> triggers,
       @Nullable Object @Nullable [] old,
       @Nullable Object @Nullable [] row) {
-    Change change = new Change(context, group, triggers, old, row);
-    context.transaction.charge(change.bytes());
-    changes.add(change);
+    if (runs.isEmpty()
+        || runs.getLast().statement != context.statement
+        || !runs.getLast().caller.equals(context.caller())) {
+      runs.add(new Run(context));
+    }
+    Run run = runs.getLast();
+    Firings firings = new Firings(group, triggers);
+    if (!run.firings.contains(firings)) {
+      run.firings.add(firings);
+    }
+    run.changes.add(new Change(run.firings.indexOf(firings), old, row));
   }
 
   /// Fires the triggers of a statement that has made its changes, and returns whether it had any.
@@ -131,24 +143,38 @@ final class TriggerQueue {
       return false;
     }
     List<Group> own = takeLast(groups, group -> belongs(group.statement, context));
-    List<Change> rows = takeLast(changes, change -> belongs(change.statement, context));
-    for (Change change : rows) {
-      if (change.group.keepsRows && change.old != null) {
-        change.group.oldRows.add(change.old);
-      }
-      if (change.group.keepsRows && change.row != null) {
-        change.group.newRows.add(change.row);
-      }
-    }
+    List<Run> due = takeLast(runs, run -> belongs(run.statement, context));
+    long[] kept = {0};
     try {
-      rows.forEach(change -> change.triggers.forEach(trigger -> fire(context, change, trigger)));
+      if (own.stream().anyMatch(group -> group.keepsRows)) {
+        due.forEach(run -> run.changes.forEach(change -> kept[0] += keep(context, run, change)));
+      }
+      due.forEach(run -> run.changes.forEach(change -> fire(context, run, change)));
       for (Group group : inFiringOrder(own)) {
         group.triggers.forEach(trigger -> run(context, group.caller, group.firing(trigger, null)));
       }
     } finally {
-      rows.forEach(change -> context.transaction.charge(-change.bytes()));
+      context.transaction.charge(-kept[0]);
+      due.forEach(run -> run.changes.close());
     }
     return !own.isEmpty();
+  }
+
+  /// Adds a change to its group's transition tables, and returns the memory that it charged.
+  private static long keep(StatementContext context, Run run, Change change) {
+    Group group = run.firings.get(change.triggers).group;
+    if (!group.keepsRows) {
+      return 0;
+    }
+    long bytes = Backlog.size(change);
+    context.transaction.charge(bytes);
+    if (change.old != null) {
+      group.oldRows.add(change.old);
+    }
+    if (change.row != null) {
+      group.newRows.add(change.row);
+    }
+    return bytes;
   }
 
   /// The events of one relation end in the reverse of the order in which they began.
@@ -159,21 +185,29 @@ final class TriggerQueue {
         .toList();
   }
 
-  private static void fire(StatementContext context, Change change, Trigger trigger) {
-    Routines.Firing firing = change.group.firing(trigger, change);
+  private static void fire(StatementContext context, Run run, Change change) {
+    Firings firings = run.firings.get(change.triggers);
+    for (Trigger trigger : firings.triggers) {
+      fire(context, run.caller, firings.group.firing(trigger, change), change);
+    }
+  }
+
+  private static void fire(
+      StatementContext context, Caller caller, Routines.Firing firing, Change change) {
+    Trigger trigger = firing.trigger();
     Deferral deferral = trigger.constraint();
     Table table = context.schema().findTable(trigger.relation());
     DeferredChecks deferred = context.transaction.deferred;
     if (deferral == null
         || table == null
         || !deferred.isDeferred(table, trigger.name(), deferral)) {
-      run(context, change.caller, firing);
+      run(context, caller, firing);
       return;
     }
     context.identity().requireUnrestricted("defer a trigger");
-    context.transaction.charge(change.bytes());
+    context.transaction.charge(Backlog.size(change));
     // The session may have another role by the time that the trigger runs.
-    String user = change.caller.user();
+    String user = caller.user();
     deferred.add(
         context,
         table,
@@ -181,10 +215,7 @@ final class TriggerQueue {
         trigger.name(),
         deferral,
         later ->
-            run(
-                later,
-                user.equals(change.caller.user()) ? change.caller : later.identity().as(user),
-                firing));
+            run(later, user.equals(caller.user()) ? caller : later.identity().as(user), firing));
   }
 
   /// A trigger runs as the user who caused it, unless it has been dropped since.
@@ -196,11 +227,10 @@ final class TriggerQueue {
   }
 
   /// Forgets the entries of the statements after this one.
-  void undoAfter(SqlTransaction transaction, int statement) {
+  void undoAfter(int statement) {
     if (!groups.isEmpty()) {
       var _ = takeLast(groups, group -> group.statement > statement);
-      takeLast(changes, change -> change.statement > statement)
-          .forEach(change -> transaction.charge(-change.bytes()));
+      takeLast(runs, run -> run.statement > statement).forEach(run -> run.changes.close());
     }
   }
 

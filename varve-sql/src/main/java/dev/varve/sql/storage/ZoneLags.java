@@ -57,13 +57,14 @@ final class ZoneLags {
     if (written.isEmpty()) {
       return;
     }
-    written.forEach(
-        (table, seconds) -> {
-          if (schema.findTable(table) != null && seconds > records(store).readLag(table)) {
-            records(store).putLag(batch, table, seconds);
-          }
-        });
-    written.clear();
+    // A lag stays until it is stored, since this commit may fail and be tried again.
+    written
+        .entrySet()
+        .removeIf(
+            lag ->
+                schema.findTable(lag.getKey()) == null
+                    || lag.getValue() <= records(store).readLag(lag.getKey()));
+    written.forEach((table, seconds) -> records(store).putLag(batch, table, seconds));
     lastZone = null;
   }
 

@@ -40,6 +40,11 @@ public abstract class SharedSpace {
     this.keyspace = keyspace;
   }
 
+  /// Returns whether this is the catalog, whose keys lack the prefix of a space.
+  final boolean isCatalog() {
+    return space.id() == 0;
+  }
+
   /// Returns the range of the keyspace that belongs to the space.
   protected abstract KeyRange keys();
 
@@ -58,14 +63,19 @@ public abstract class SharedSpace {
     }
   }
 
-  /// Takes the shared lock that every writer of the space holds.
-  synchronized WriteSet join(Transaction transaction) {
-    transaction.await(this, this::exclusiveHolder);
+  /// Reads the greatest committed key, unless it is known.
+  public synchronized void findCeiling() {
     if (ceiling == null) {
       try (Cursor cursor = keyspace.cursor(keys())) {
         ceiling = cursor.seekToLast() ? cursor.key() : new byte[0];
       }
     }
+  }
+
+  /// Takes the shared lock that every writer of the space holds.
+  synchronized WriteSet join(Transaction transaction) {
+    transaction.await(this, this::exclusiveHolder);
+    findCeiling();
     WriteSet writes = new WriteSet(transaction, this);
     writers.add(writes);
     return writes;
@@ -96,7 +106,7 @@ public abstract class SharedSpace {
 
   /// Takes a combination of the locks defined in [WriteSet].
   public WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
-    own.owner.charge(0); // Pays for the previous node, outside the monitor.
+    own.owner.makeSpace(0); // Pays for the previous node, outside the monitor.
     WriteSet.Node node;
     LockQueues.Ticket ticket;
     synchronized (this) {
@@ -105,7 +115,8 @@ public abstract class SharedSpace {
       if ((locks & WriteSet.WRITE) == 0
           || node.locks != 0
           || writers.size() == 1
-          || !own.owner.waits) {
+          || !own.owner.waits
+          || (own.staged != null && own.locks(key) != 0)) {
         return acquire(node, locks, 0);
       }
       if (!queues.has(key) && holders(own, key, locks).isEmpty()) {
@@ -129,7 +140,7 @@ public abstract class SharedSpace {
 
   /// Like [#lock], but returns null instead of waiting.
   public WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
-    own.owner.charge(0);
+    own.owner.makeSpace(0);
     synchronized (this) {
       if (!holders(own, key, locks).isEmpty()) {
         return null;
@@ -144,7 +155,10 @@ public abstract class SharedSpace {
     for (WriteSet other : writers) {
       WriteSet.Node node = other == own ? null : other.find(key);
       WriteSet.Version version = node == null ? null : node.version;
-      if (version == null ? other != own && other.isDiscarded() : version.value() == null) {
+      if (version == null
+          ? other != own
+              && (other.locks(key) & ~(node == null ? 0 : node.locks) & WriteSet.WRITE) != 0
+          : version.value() == null) {
         return true;
       }
     }
@@ -179,8 +193,7 @@ public abstract class SharedSpace {
     List<LockOwner> holders = new ArrayList<>(0);
     int conflicting = WriteSet.conflicts(locks);
     for (WriteSet other : writers) {
-      WriteSet.Node node = other == own ? null : other.find(key);
-      if (node == null ? other != own && other.isDiscarded() : (node.locks & conflicting) != 0) {
+      if (other != own && (other.locks(key) & conflicting) != 0) {
         holders.add(other.owner.session);
       }
     }
@@ -192,6 +205,24 @@ public abstract class SharedSpace {
     node.locks = (byte) (node.earlierLocks & ((1 << WriteSet.LOCK_BITS) - 1));
     node.earlierLocks = (short) (node.earlierLocks >> WriteSet.LOCK_BITS);
     notifyAll();
+  }
+
+  /// Releases the staged locks of a set if they all follow its transaction's first `count`.
+  synchronized void unlockStaged(WriteSet own, long count) {
+    if (own.staged != null) {
+      own.staged.unlockAfter(count);
+      notifyAll();
+    }
+  }
+
+  /// Frees the nodes of a set, whose locks others then find in the staging keyspace.
+  ///
+  /// @param firstLock the number of locks before the first of this set's nodes, or -1
+  synchronized void spilled(WriteSet own, Spill spill, long firstWrite, long firstLock) {
+    own.spilled(spill, firstWrite);
+    if (own.staged != null && firstLock >= 0) {
+      own.staged.lockedAfter(firstLock);
+    }
   }
 
   /// Frees a write set whose commit is about to be applied.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public abstract class Transaction {
   /// Memory is reserved in steps of this size, and the first step is free.
   private static final long RESERVATION_STEP = 256 << 10;
 
-  private static final int VERSION_BYTES = 56;
+  private static final int VERSION_BYTES = 64;
 
   /// False while the transaction gives up on a lock instead of waiting for it.
   public boolean waits = true;
@@ -36,6 +37,25 @@ public abstract class Transaction {
   private long credit = RESERVATION_STEP;
   private long reserved;
 
+  /// The memory that a spill would free, and the part of it that the largest value takes.
+  private long held;
+
+  private long largest;
+  private long nextCheck = RESERVATION_STEP;
+
+  /// The numbers of writes and locks before those in memory.
+  private long firstWrite;
+
+  private long firstLock;
+  private @Nullable Spill spill;
+
+  /// The writes and locks before those, in sets that stay in memory.
+  private List<WriteSet.Node> keptWrites = List.of();
+
+  private List<KeptLock> keptLocks = List.of();
+
+  private record KeptLock(WriteSet.Node node, long position) {}
+
   /// Creates a transaction without writes or locks.
   protected Transaction(LockOwner session, LockWaits lockWaits) {
     this.session = session;
@@ -44,6 +64,12 @@ public abstract class Transaction {
 
   /// Takes memory from the budget, which may wait, or returns it if the number is negative.
   protected abstract void reserve(long bytes);
+
+  /// Returns whether writes and locks of this size should leave memory.
+  protected abstract boolean isSpillDue(long bytes);
+
+  /// Creates the transaction's spill.
+  protected abstract Spill newSpill();
 
   /// Called when the transaction gets its first write set.
   protected abstract void startedWriting();
@@ -69,36 +95,137 @@ public abstract class Transaction {
     return writes;
   }
 
+  /// Returns an empty write set that takes no locks and is no part of the commit.
+  public final WriteSet unshared(SharedSpace state) {
+    return new WriteSet(this, state);
+  }
+
   /// Returns whether the transaction has a write set.
   protected final boolean isWriter() {
     return !sets.isEmpty();
   }
 
   /// Sets the value of a key; null deletes it.
-  public final void write(WriteSet.Node node, byte @Nullable [] value, int rowDelta) {
-    charge(cost(node, value));
-    WriteSet.Version version = new WriteSet.Version(value, statement, rowDelta, node.version);
+  public final void write(WriteSet.Node locked, byte @Nullable [] value, int rowDelta) {
+    long cost = cost(locked, value);
+    makeSpace(cost);
+    WriteSet set = locked.set;
+    WriteSet.Node node =
+        locked.isSpilled() ? set.space.lock(set, locked.key, locked.locks) : locked;
+    WriteSet.Version older = set.replaced(node, statement);
+    charge(cost);
+    held += cost;
+    largest = Math.max(largest, cost);
+    WriteSet.Version version =
+        new WriteSet.Version(value, statement, rowDelta, writeCount(), older);
     written.add(node);
     node.version = version;
-    node.set.rowDelta += rowDelta;
+    set.rowDelta += rowDelta;
     if (rowDelta != 0) {
-      saveCounters(node.set);
+      saveCounters(set);
     }
   }
 
-  /// Returns the key of each write, in the order of the writes.
+  /// Pays for the nodes so far, and spills them if they and `more` bytes are too many. One large
+  /// value alone is no reason, because staging it would only copy it.
+  final void makeSpace(long more) {
+    if (held + more > nextCheck) {
+      nextCheck = held + RESERVATION_STEP;
+      if (isSpillDue(held + more - Math.max(largest, more))) {
+        spill();
+      }
+    }
+    charge(0);
+  }
+
+  /// Moves the writes and locks to the staging keyspace, except for those of the catalog.
+  protected final Spill spill() {
+    Spill target = spill == null ? newSpill() : spill;
+    spill = target;
+    List<WriteSet> staged = sets.values().stream().filter(set -> !set.space.isCatalog()).toList();
+    target.stage(staged, written, firstWrite, onlyRemoves());
+    keptWrites = new ArrayList<>(keptWrites);
+    written.stream().filter(node -> node.set.space.isCatalog()).forEach(keptWrites::add);
+    keptLocks = new ArrayList<>(keptLocks);
+    Map<WriteSet, Long> firstLocks = new HashMap<>();
+    for (int i = 0; i < locked.size(); i++) {
+      WriteSet.Node node = locked.get(i);
+      if (node.set.space.isCatalog()) {
+        keptLocks.add(new KeptLock(node, firstLock + i));
+      } else if (!firstLocks.containsKey(node.set)) {
+        firstLocks.put(node.set, firstLock + i);
+      }
+    }
+    for (WriteSet set : staged) {
+      set.space.spilled(set, target, firstWrite, firstLocks.getOrDefault(set, -1L));
+    }
+    firstWrite += written.size();
+    firstLock += locked.size();
+    forgetNodes();
+    credit += held;
+    held = 0;
+    largest = 0;
+    nextCheck = RESERVATION_STEP;
+    trimMemory();
+    return target;
+  }
+
+  /// Returns whether a commit must take writes from the staging keyspace.
+  public final boolean isStaged() {
+    return spill != null
+        && spill.hasWrites()
+        && sets.values().stream().anyMatch(WriteSet::hasStagedWrites);
+  }
+
+  /// Returns the spill, or null if there has been none.
+  public final @Nullable Spill spilled() {
+    return spill;
+  }
+
+  /// Returns whether the transaction has deleted rows, and added rows to no table.
+  public final boolean onlyRemoves() {
+    return counted.stream().anyMatch(set -> set.rowDelta < 0)
+        && counted.stream().noneMatch(set -> set.rowDelta > 0);
+  }
+
+  /// Returns whether a commit would write a key.
+  public final boolean hasWrites() {
+    return !written.isEmpty() || (spill != null && spill.hasWrites());
+  }
+
+  /// Returns the position of the next write.
+  protected final long writeCount() {
+    return firstWrite + written.size();
+  }
+
+  /// Returns all write sets.
+  public final Collection<WriteSet> writeSets() {
+    return sets.values();
+  }
+
+  /// Returns the key of each write since the last spill, in the order of the writes.
   public final List<WriteSet.Node> written() {
     return written;
   }
 
   /// Undoes the writes after the first `count`, and keeps their locks.
-  protected final void undoAfter(int count) {
-    while (written.size() > count) {
+  protected final void undoAfter(long count) {
+    while (!written.isEmpty() && writeCount() > count) {
       WriteSet.Node node = written.removeLast();
       WriteSet.Version version = requireNonNull(node.version);
       node.set.rowDelta -= version.rowDelta();
       node.version = version.older();
-      credit += cost(node, version.value());
+      long cost = cost(node, version.value());
+      credit += cost;
+      held -= cost;
+    }
+    if (spill != null && count < firstWrite) {
+      spill.undo(sets.values(), count, firstWrite);
+      sets.values().forEach(WriteSet::forgetUndone);
+      while (!keptWrites.isEmpty() && keptWrites.getLast().lastWrite() >= count) {
+        WriteSet.Node node = keptWrites.removeLast();
+        node.version = requireNonNull(node.version).older();
+      }
     }
   }
 
@@ -119,16 +246,24 @@ public abstract class Transaction {
   }
 
   /// Returns the number of key locks granted so far.
-  public final int lockCount() {
-    return locked.size();
+  public final long lockCount() {
+    return firstLock + locked.size();
   }
 
-  /// Releases the key locks after the first `count`, which must not cover any writes.
-  public final void unlockAfter(int count) {
-    if (locked.size() > count) {
-      while (locked.size() > count) {
+  /// Releases the key locks after the first `count`, which must not cover any writes. Staged locks
+  /// stay unless all of their set follow these.
+  public final void unlockAfter(long count) {
+    if (lockCount() > count) {
+      while (!locked.isEmpty() && lockCount() > count) {
         WriteSet.Node node = locked.removeLast();
         node.set.space.unlock(node);
+      }
+      if (count < firstLock) {
+        sets.values().forEach(set -> set.space.unlockStaged(set, count));
+        while (!keptLocks.isEmpty() && keptLocks.getLast().position >= count) {
+          WriteSet.Node node = keptLocks.removeLast().node;
+          node.set.space.unlock(node);
+        }
       }
       lockWaits.released(session);
     }
@@ -167,8 +302,9 @@ public abstract class Transaction {
     credit -= bytes;
   }
 
-  /// Notes memory that the next [#charge] pays for.
-  void owe(long bytes) {
+  /// Notes memory of a node, which the next [#charge] pays for.
+  void hold(long bytes) {
+    held += bytes;
     credit -= bytes;
   }
 
@@ -220,11 +356,15 @@ public abstract class Transaction {
 
   /// Frees the write sets of a transaction whose batch is about to be applied.
   protected final void discardWrites() {
+    forgetNodes();
+    sets.values().forEach(writes -> writes.space.discard(writes));
+  }
+
+  private void forgetNodes() {
     written.clear();
     written.trimToSize();
     locked.clear();
     locked.trimToSize();
-    sets.values().forEach(writes -> writes.space.discard(writes));
   }
 
   /// Releases all key locks and the memory.

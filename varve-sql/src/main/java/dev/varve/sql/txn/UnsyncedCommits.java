@@ -39,9 +39,9 @@ public final class UnsyncedCommits {
   }
 
   /// Records a commit before it becomes visible.
-  public void starting(long number, List<WriteSet.Node> written, boolean changesSchema) {
+  public void starting(long number, List<WriteSet.Node> written, boolean isBulk) {
     last = number;
-    if (changesSchema || written.size() > KEYS_MAX) {
+    if (isBulk || written.size() > KEYS_MAX) {
       lastBulk = number;
       return;
     }

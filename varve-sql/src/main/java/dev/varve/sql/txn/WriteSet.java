@@ -1,14 +1,18 @@
 package dev.varve.sql.txn;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.kv.KeyRange;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction's uncommitted writes and locks in one space, sorted by key.
 ///
-/// This is a skip list with constant-time appends. Nodes are never unlinked, so open scans survive
-/// later writes. Other transactions search it for locks, so nodes are added and their locks changed
-/// only under the monitor of [#space].
+/// This is a skip list with constant-time appends. A large transaction [spills][Spill] it and
+/// starts a new one, and a node then reads its key's earlier writes from the staging keyspace.
+/// Other transactions search the set for locks, so nodes are added and their locks changed only
+/// under the monitor of [#space].
 public final class WriteSet {
   /// Keeps others from writing the key.
   public static final int WRITE = 1;
@@ -28,8 +32,22 @@ public final class WriteSet {
   private static final Node[] NO_LINKS = {};
 
   /// A value, or null for a deletion, and the change it makes to the number of rows.
+  ///
+  /// @param position the number of the transaction's writes before this one
   public record Version(
-      byte @Nullable [] value, int statement, int rowDelta, @Nullable Version older) {}
+      byte @Nullable [] value,
+      int statement,
+      int rowDelta,
+      long position,
+      @Nullable Version older) {}
+
+  private enum State {
+    COMPLETE,
+    /// The key's staged writes have not been read.
+    UNREAD,
+    /// The node was spilled, and stands for whatever the set now holds for its key.
+    SPILLED
+  }
 
   /// A key with its versions and locks. Only this package changes it.
   public static final class Node {
@@ -38,8 +56,10 @@ public final class WriteSet {
     private final @Nullable Node[] links;
     public @Nullable Node next;
     public @Nullable Node previous;
-    public @Nullable Version version;
     public byte locks;
+    @Nullable Version version;
+    byte stagedLocks;
+    private State state = State.COMPLETE;
 
     /// The value of `locks` before each of its additions, the latest in the lowest bits.
     short earlierLocks;
@@ -50,9 +70,28 @@ public final class WriteSet {
       links = height == 0 ? NO_LINKS : new Node[height];
     }
 
+    /// Returns the last version, or null if the key is only locked.
+    public @Nullable Version version() {
+      return state == State.COMPLETE ? version : set.complete(this);
+    }
+
+    /// Returns the position of the last write, or -1.
+    public long lastWrite() {
+      Version last = version();
+      return last == null ? -1 : last.position();
+    }
+
+    /// Returns whether the node has left its set.
+    boolean isSpilled() {
+      return state == State.SPILLED;
+    }
+
     /// Returns the last version written before a statement.
     public @Nullable Version before(int statement) {
-      Version found = version;
+      Version found = version();
+      if (set.staged != null) {
+        return set.staged.before(found, statement);
+      }
       while (found != null && found.statement() >= statement) {
         found = found.older();
       }
@@ -76,6 +115,9 @@ public final class WriteSet {
   public final SharedSpace space;
   public long rowDelta;
 
+  @Nullable StagedPart staged;
+  int spills;
+
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
 
@@ -92,6 +134,10 @@ public final class WriteSet {
   /// Frees the nodes of a committing transaction. Every key of the space then counts as locked.
   void discard() {
     discardedChanges = changes();
+    unlink();
+  }
+
+  private void unlink() {
     for (int level = 0; level < LEVELS; level++) {
       head.link(level, null);
     }
@@ -99,14 +145,119 @@ public final class WriteSet {
     Arrays.fill(path, head);
   }
 
+  /// Frees the nodes that have been staged.
+  ///
+  /// @param firstWrite the position of the first write that was not staged before
+  void spilled(Spill spill, long firstWrite) {
+    Node node = first();
+    if (node == null) {
+      return;
+    }
+    StagedPart part = staged == null ? new StagedPart(spill, node.key) : staged;
+    staged = part;
+    part.add(node.key, tails[0].key);
+    while (node != null) {
+      for (Version each = node.version;
+          each != null && each.position() >= firstWrite;
+          each = each.older()) {
+        part.firstStatement = Math.min(part.firstStatement, each.statement());
+        part.writes++;
+        part.bytes += each.value() == null ? 0 : node.key.length + each.value().length;
+      }
+      // A caller may keep the node, which must not keep the others.
+      Node next = node.next;
+      node.next = null;
+      node.previous = null;
+      node.version = null;
+      node.state = State.SPILLED;
+      Arrays.fill(node.links, null);
+      node = next;
+    }
+    unlink();
+    spills++;
+  }
+
+  private @Nullable Version complete(Node node) {
+    if (node.isSpilled()) {
+      return version(node.key, Integer.MAX_VALUE);
+    }
+    StagedPart part = requireNonNull(staged);
+    byte[] entry = part.entry(node.key);
+    owner.hold(entry == null ? 0 : entry.length + 96L);
+    node.version = part.read(entry, Integer.MAX_VALUE);
+    node.stagedLocks = (byte) StagedWrites.locks(entry);
+    node.state = State.COMPLETE;
+    return node.version;
+  }
+
+  /// Returns the version that a write replaces. No statement or savepoint can return to one of the
+  /// same statement, so those need not be read unless the key has locks to keep.
+  @Nullable Version replaced(Node node, int statement) {
+    if (node.state == State.UNREAD
+        && node.locks == 0
+        && requireNonNull(staged).firstStatement >= statement) {
+      node.state = State.COMPLETE;
+    }
+    return node.version();
+  }
+
+  /// Drops the staged versions that a rollback has undone from the nodes that have read them.
+  void forgetUndone() {
+    for (Node node = first(); staged != null && node != null; node = node.next) {
+      node.version = staged.before(node.version, Integer.MAX_VALUE);
+    }
+  }
+
+  /// Returns the last write to a key before a statement, or null.
+  public @Nullable Version version(byte[] key, int statement) {
+    Node node = find(key);
+    if (node != null) {
+      return node.before(statement);
+    }
+    return staged == null || statement <= staged.firstStatement
+        ? null
+        : staged.read(staged.entry(key), statement);
+  }
+
+  /// Scans the keys in a bounded range, with their last writes before a statement.
+  public WriteScan scan(KeyRange range, boolean reverse, int statement) {
+    return new WriteSetScan(this, range, reverse, statement);
+  }
+
+  /// Returns the locks on a key. The caller holds the monitor of the space.
+  int locks(byte[] key) {
+    if (isDiscarded()) {
+      return WRITE | REFERENCE | REMOVE | SHARE;
+    }
+    Node node = find(key);
+    return (node == null ? 0 : node.locks) | (staged == null ? 0 : staged.locks(key));
+  }
+
+  /// Returns whether the set has no keys, in memory or staged.
+  public boolean isEmpty() {
+    return first() == null && staged == null;
+  }
+
+  /// Returns whether some writes are staged, so that the nodes are not all of them.
+  public boolean hasStagedWrites() {
+    return staged != null && staged.writes > 0;
+  }
+
+  /// Returns the size of the staged keys and values, at most.
+  public long stagedBytes() {
+    return staged == null ? 0 : staged.bytes;
+  }
+
   /// Returns whether the nodes have been freed.
   public boolean isDiscarded() {
     return discardedChanges >= 0;
   }
 
-  /// Returns the number of keys that were written.
+  /// Returns the number of keys that were written. It may be too high after a spill.
   public int changes() {
-    int changes = Math.max(0, discardedChanges);
+    int changes =
+        Math.max(0, discardedChanges)
+            + (staged == null ? 0 : (int) Math.min(staged.writes, 1 << 30));
     for (Node node = first(); node != null; node = node.next) {
       changes += node.version == null ? 0 : 1;
     }
@@ -121,13 +272,13 @@ public final class WriteSet {
         | ((locks & REMOVE) != 0 ? REFERENCE : 0);
   }
 
-  /// Returns the node with the least key, or null.
+  /// Returns the node with the least key in memory, or null.
   public @Nullable Node first() {
     return head.next;
   }
 
   /// Returns a key's node, or null.
-  public @Nullable Node find(byte[] key) {
+  @Nullable Node find(byte[] key) {
     Node node = atLeast(key);
     return node != null && Arrays.equals(node.key, key) ? node : null;
   }
@@ -138,7 +289,7 @@ public final class WriteSet {
   }
 
   /// Returns the last node before the key, or the head, whose empty key is in no range.
-  public Node below(byte[] key) {
+  Node below(byte[] key) {
     return isBefore(tails[0], key) ? tails[0] : search(key, false);
   }
 
@@ -171,11 +322,14 @@ public final class WriteSet {
   }
 
   private Node insert(byte[] key, Node[] before) {
-    owner.owe(key.length + 72L);
+    owner.hold(key.length + 72L);
     int height =
         Math.min(
             LEVELS - 1, Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2);
     Node node = new Node(this, key, height);
+    if (staged != null && staged.mayHold(key)) {
+      node.state = State.UNREAD;
+    }
     node.previous = before[0];
     for (int level = 0; level <= height; level++) {
       Node after = before[level].link(level);
@@ -191,8 +345,20 @@ public final class WriteSet {
     return node;
   }
 
+  /// Sets a key of an [unshared][Transaction#unshared] set.
+  public void put(byte[] key, byte @Nullable [] value) {
+    node(key).version = new Version(value, 0, 0, 0, null);
+  }
+
+  /// Returns the latest value of a locked key whose node is not at hand.
+  public byte @Nullable [] latest(byte[] key) {
+    Version version = version(key, Integer.MAX_VALUE);
+    return version != null ? version.value() : space.committed(key);
+  }
+
   /// Returns the latest value of a locked key, including this transaction's own writes.
   public byte @Nullable [] latest(Node node) {
-    return node.version != null ? node.version.value() : space.committed(node.key);
+    Version version = node.version();
+    return version != null ? version.value() : space.committed(node.key);
   }
 }

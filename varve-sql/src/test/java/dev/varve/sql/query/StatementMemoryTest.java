@@ -213,8 +213,7 @@ class StatementMemoryTest {
     assertThrows(
         SqlException.class,
         () ->
-            IntStream.range(0, 100)
-                .forEach(_ -> db.rows("INSERT INTO t VALUES (repeat('x', 30000))")));
+            IntStream.range(0, 1000).forEach(i -> db.rows("NOTIFY held, '" + "x".repeat(7000) + i + "'")));
     try (TestDatabase other = new TestDatabase(Database.on(db.database.store()))) {
       assertEquals("count 1", other.text("INSERT INTO t VALUES ('y')"));
       SqlException refused =

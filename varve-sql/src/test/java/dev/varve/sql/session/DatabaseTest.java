@@ -121,7 +121,7 @@ COMMIT
 """
 CREATE TABLE big (s TEXT)
 BEGIN
-INSERT INTO big SELECT repeat(a.s, 50000) FROM t a, t b, t c => !53200
+INSERT INTO big SELECT repeat('y', i * i * i * 50000) FROM generate_series(1, 7) i => !53200
 INSERT INTO big VALUES ('x')
 COMMIT
 SELECT * FROM big => x

@@ -1,0 +1,69 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.LockMode;
+import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.WriteSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The tables that one transaction changes or locks rows of.
+final class OpenTables {
+  private final SqlTransaction transaction;
+  private final Map<Integer, TableRows> tables = new HashMap<>();
+
+  OpenTables(SqlTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /// Locks a table against schema changes, and checks that `schema` still describes it.
+  TableRows rows(Table table, Schema schema, LockMode mode) {
+    transaction.requireOpen();
+    if (transaction.isReadOnly()
+        && (table.isVirtual() || !schema.isTemporary(schema.entry(table.id())))) {
+      transaction.requireWritable();
+    }
+    TransactionLocks locks = transaction.locks();
+    TableRows known = tables.get(table.id());
+    if (known != null && known.table == table) {
+      known.hold = locks.forStatement(SpaceState.of(known.writes), mode, known.hold);
+      return known;
+    }
+    SqlTransaction.requireStored(table);
+    SpaceState state = transaction.state(table.space());
+    ModeLock.Hold hold = locks.forStatement(state, mode, null);
+    WriteSet writes = transaction.writes(state);
+    Catalog latest = transaction.store.schema().catalog();
+    Catalog seen = schema.catalog().base();
+    if (latest != seen && !latest.hasSameTable(seen, table.id())) {
+      throw transaction.conflict();
+    }
+    TableRows rows = new TableRows(transaction, table, writes, schema);
+    rows.hold = hold;
+    tables.put(table.id(), rows);
+    return rows;
+  }
+
+  /// Adds the writes to time series, and returns whether retention may be due.
+  boolean writeSeries(WriteBatch batch, Schema schema) {
+    boolean due = false;
+    for (TableRows rows : tables.values()) {
+      Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
+      WriteSet writes = table == null ? null : transaction.findWrites(table.space());
+      if (table != null && writes != null) {
+        due |=
+            (writes.hasStagedWrites() && transaction.isStaged())
+                || new SeriesCommit(table, writes, batch).write(transaction.store);
+      }
+    }
+    return due;
+  }
+
+  /// Tells the tables' derived indexes of the commit.
+  void reportChanges() {
+    tables.values().forEach(TableRows::reportChanges);
+  }
+}

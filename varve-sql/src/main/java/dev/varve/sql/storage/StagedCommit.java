@@ -1,0 +1,205 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.Isolation;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.txn.StagedWrites;
+import dev.varve.sql.txn.WriteScan;
+import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that has committed while its writes are still in the staging keyspace.
+///
+/// Readers lay the staged writes over the stored ones. Each step moves some of them to their place
+/// in one batch, and a later writer of a key deletes its staged entry. Every state of the store
+/// therefore shows the whole transaction.
+///
+/// @threads safe
+final class StagedCommit {
+  private static final int FORMAT = 1;
+  private static final int STEP_KEYS_MAX = 16_384;
+
+  final StagedWrites writes;
+  final Keyspace staging;
+  final List<Space> spaces;
+  private final SqlStore store;
+
+  // Guarded by this.
+  private int finishedSpaces;
+  private byte @Nullable [] lastKey;
+  private int stepKeys = 1024;
+  private int stepKeysMax = STEP_KEYS_MAX;
+
+  StagedCommit(SqlStore store, Keyspace staging, StagedWrites writes, List<Space> spaces) {
+    this.store = store;
+    this.staging = staging;
+    this.writes = writes;
+    this.spaces = spaces;
+  }
+
+  /// Returns the record that commits the transaction.
+  byte[] encode() {
+    long[] undone = writes.undone();
+    ByteBuffer out = ByteBuffer.allocate(5 + 6 * spaces.size() + Long.BYTES * undone.length);
+    out.put((byte) FORMAT).putInt(spaces.size());
+    for (Space space : spaces) {
+      out.putInt(space.id())
+          .put((byte) space.engine().code())
+          .put((byte) (space.columnar() ? 1 : 0));
+    }
+    out.asLongBuffer().put(undone);
+    return out.array();
+  }
+
+  static StagedCommit decode(SqlStore store, Keyspace staging, int id, byte[] record) {
+    ByteBuffer in = ByteBuffer.wrap(record);
+    if (in.get() != FORMAT) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a staged transaction has format " + record[0] + "; upgrade Varve");
+    }
+    List<Space> spaces = new ArrayList<>();
+    for (int count = in.getInt(); count > 0; count--) {
+      spaces.add(new Space(in.getInt(), EngineKind.ofCode(in.get()), in.get() != 0));
+    }
+    long[] undone = new long[in.remaining() / Long.BYTES];
+    in.asLongBuffer().get(undone);
+    return new StagedCommit(store, staging, new StagedWrites(id, undone), spaces);
+  }
+
+  /// Adds the removal of a space's staged writes to a batch that drops it.
+  void supersede(WriteBatch batch, Space dropped) {
+    if (spaces.contains(dropped)) {
+      batch.deleteRange(staging, entries(dropped));
+    }
+  }
+
+  KeyRange entries(Space space) {
+    return writes.entries(Keys.all(space));
+  }
+
+  /// Adds the removal of a key's staged write to a batch that replaces it.
+  void supersede(WriteBatch batch, byte[] key) {
+    batch.delete(staging, writes.entry(key));
+  }
+
+  /// Moves the next writes to their place, and returns false if none was left.
+  synchronized boolean step() {
+    if (finishedSpaces == spaces.size()) {
+      return false;
+    }
+    SpaceState state = store.find(spaces.get(finishedSpaces));
+    try {
+      lastKey = state == null ? null : move(state);
+      stepKeys = Math.min(stepKeysMax, 2 * stepKeys);
+    } catch (LimitException e) {
+      // Scattered keys can change more leaves than memory holds.
+      if (stepKeys == 1) {
+        throw e;
+      }
+      stepKeys /= 2;
+      stepKeysMax = stepKeys;
+      return true;
+    }
+    if (lastKey == null) {
+      finishedSpaces++;
+      stepKeysMax = STEP_KEYS_MAX;
+    }
+    return true;
+  }
+
+  /// Returns the last key that was moved, or null if the space has no more.
+  private byte @Nullable [] move(SpaceState state) {
+    state.findCeiling();
+    long seen = store.commits();
+    Step step = new Step(state);
+    synchronized (store) {
+      // Another transaction may have replaced some of these writes.
+      return (state.lastCommit > seen ? new Step(state) : step).commit();
+    }
+  }
+
+  /// The writes of one batch.
+  private final class Step {
+    private final SpaceState state;
+    private final WriteBatch batch = new WriteBatch();
+    private boolean grows;
+    private @Nullable WriteSet series;
+    private byte @Nullable [] last;
+
+    Step(SpaceState state) {
+
+      this.state = state;
+      KeyRange all = Keys.all(state.space);
+      KeyRange rest = lastKey == null ? all : all.intersect(KeyRange.greaterThan(lastKey));
+      long bytes = StagedCommits.batchBytes(store);
+      try (WriteScan scan = writes.scan(staging, rest, false, Integer.MAX_VALUE)) {
+        for (int keys = 0; keys < stepKeys; keys++) {
+          byte[] key = scan.next();
+          if (key == null) {
+            break;
+          }
+          WriteSet.Version version = scan.version();
+          bytes -=
+              key.length
+                  + (version == null || version.value() == null ? 0 : version.value().length);
+          if (bytes < 0 && keys > 0) {
+            break;
+          }
+          if (version != null) {
+            add(key, version.value());
+          }
+          last = key;
+        }
+      }
+      if (last != null) {
+        batch.deleteRange(staging, writes.entries(rest.intersect(KeyRange.atMost(last))));
+      }
+    }
+
+    private void add(byte[] key, byte @Nullable [] value) {
+      grows |= value != null;
+      if (state.space.columnar()) {
+        if (series == null) {
+          series = store.begin(Isolation.READ_COMMITTED, false, new Interrupts()).unshared(state);
+        }
+        series.put(key, value);
+      } else if (value == null) {
+        batch.delete(state.keyspace, key);
+      } else {
+        batch.put(state.keyspace, key, value);
+      }
+    }
+
+    /// The caller holds the commit lock.
+    byte @Nullable [] commit() {
+      if (last != null) {
+        if (series != null) {
+          var _ = new SeriesCommit(table(), series, batch).write(store);
+        }
+        state.raiseCeiling(last);
+        store.commitAside(grows ? batch : batch.markFreesSpace());
+      }
+      return last;
+    }
+
+    private Table table() {
+      return store.schema().catalog().entries().stream()
+          .flatMap(entry -> entry.definition() instanceof Table table ? Stream.of(table) : null)
+          .filter(table -> table.space().equals(state.space))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+}

@@ -1,0 +1,320 @@
+package dev.varve.sql.storage;
+
+import static dev.varve.sql.session.Scripts.outcome;
+import static dev.varve.sql.session.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.LimitException;
+import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.testing.Samples;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// Runs transactions that spill in a small memory budget, and compares them with a database that
+/// holds them in memory.
+class LargeTransactionTest {
+  private static final String SCHEMA =
+      """
+      CREATE TABLE p (id INT PRIMARY KEY, u INT UNIQUE, n INT, s TEXT);
+      CREATE INDEX ON p (n);
+      CREATE TABLE c (id SERIAL PRIMARY KEY, p INT REFERENCES p ON DELETE CASCADE ON UPDATE CASCADE)
+        WITH (engine = lsm);
+      CREATE TABLE s (ts TIMESTAMP, n INT, s TEXT) TIMESERIES(ts);
+      CREATE TABLE log (n INT PRIMARY KEY, total BIGINT);
+      INSERT INTO log VALUES (0, 0);
+      CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN UPDATE log SET total = total + OLD.n + length(OLD.s); RETURN NULL; END';
+      CREATE TRIGGER noted AFTER DELETE ON p FOR EACH ROW EXECUTE FUNCTION note();
+      INSERT INTO p SELECT g, g * 7919 % 10007, g % 50, repeat('x', 200) FROM generate_series(1, 2000) g;
+      INSERT INTO c (p) SELECT id FROM p WHERE id % 2 = 0;
+      INSERT INTO s SELECT timestamp_secs(g), g % 9, repeat('y', 300) FROM generate_series(1, 2000) g\
+      """;
+  private static final List<String> STATEMENTS =
+      List.of(
+          "UPDATE p SET n = (n * 31 + #) % 1000",
+          "UPDATE p SET s = repeat('z', 150 + #) WHERE id % 20 <> #",
+          "UPDATE p SET id = id + 1",
+          "UPDATE p SET u = 20000 - u",
+          "UPDATE p SET n = n + 1, u = 1 / (id - (SELECT max(id) FROM p))  + u + 1",
+          "UPDATE p SET n = # WHERE id % 500 = #",
+          "DELETE FROM p WHERE id % 4 = # % 4",
+          "INSERT INTO p SELECT g, NULL, #, repeat('w', 200) FROM generate_series(1, 2200) g"
+              + " ON CONFLICT (id) DO UPDATE SET n = p.n + 1",
+          "INSERT INTO p SELECT -g, 50000 + g % 1999, #, repeat('v', 200) FROM generate_series(1,"
+              + " 2000) g",
+          "INSERT INTO s SELECT timestamp_secs(g * 3 + #), #, repeat('y', 300) FROM"
+              + " generate_series(1, 900) g",
+          "UPDATE s SET n = n + 1, ts = date_add(ts, #) WHERE n % 3 <> # % 3",
+          "DELETE FROM s WHERE n % 4 = # % 4",
+          "ALTER TABLE p ALTER n TYPE bigint USING n + #",
+          "SELECT count(*) FROM (SELECT id FROM p FOR UPDATE) locked",
+          "SELECT id, n FROM p ORDER BY id DESC LIMIT 3 OFFSET 700",
+          "SELECT count(*), sum(id) FROM p WHERE n BETWEEN # AND 40");
+  private static final String STATE =
+      """
+      SELECT (SELECT sum(hashtext(p::text)) FROM p), (SELECT count(*) FROM p),
+        (SELECT count(*) || ' ' || coalesce(sum(p), 0) FROM c), (SELECT total FROM log),
+        (SELECT sum(hashtext(ts || ' ' || n)) FROM s)\
+      """;
+
+  /// A store that counts staging, and can stop the steps after a decision.
+  private static final class Watched implements Storage {
+    final Store store;
+    final AtomicInteger staged = new AtomicInteger();
+    final AtomicInteger steps = new AtomicInteger(Integer.MAX_VALUE);
+    volatile int stagingFailsAt = -1;
+    volatile int batchKeysMax = Integer.MAX_VALUE;
+    volatile Runnable afterCommit = () -> {};
+
+    Watched(FileSystem files) {
+      store =
+          Varve.builder(Path.of("db"))
+              .fileSystem(files)
+              .options(StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(3)))
+              .open();
+    }
+
+    @Override
+    public Store store() {
+      return store;
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+      List<String> names = batch.keyspaces().stream().map(Keyspace::name).toList();
+      boolean stages = names.stream().anyMatch(name -> name.endsWith(":staging"));
+      boolean applies =
+          stages
+              && names.size() > 1
+              && names.stream().noneMatch(name -> name.endsWith(":catalog"))
+              && batch.changes().stream()
+                  .anyMatch(change -> change instanceof dev.varve.kv.Change.DeleteRange);
+      if (batch.size() > batchKeysMax && !(stages && names.size() == 1)) {
+        throw new LimitException("too many leaves");
+      }
+      if ((applies && steps.getAndUpdate(left -> Math.max(0, left - 1)) == 0)
+          || (stages && names.size() == 1 && staged.incrementAndGet() == stagingFailsAt)) {
+        throw new DiskFullException("full", new IOException("injected"));
+      }
+      CompletableFuture<Void> durable = Storage.super.commit(batch, alone);
+      afterCommit.run();
+      return durable;
+    }
+
+    long stagedEntries() {
+      return store.findLayerKeyspace(LAYER, "staging").orElseThrow().count();
+    }
+  }
+
+  private final MemoryFileSystem disk = new MemoryFileSystem();
+  private final Watched watched = new Watched(disk);
+  private final Database database = Database.through(watched);
+  private final Session session = database.session();
+  private final Database reference = Database.inMemory();
+  private final Session expected = reference.session();
+
+  @org.junit.jupiter.api.BeforeEach
+  void fill() {
+    for (String sql : SCHEMA.split(";\n", -1)) {
+      assertEquals("", both(sql));
+    }
+  }
+
+  @org.junit.jupiter.api.AfterEach
+  void close() {
+    try (reference;
+        Store _ = watched.store;
+        database) {
+      assertEquals(List.of(), database.verify().problems());
+    }
+  }
+
+  private String both(String sql) {
+    String result = outcome(expected, sql);
+    String actual = outcome(session, sql);
+    // Either of two violations may be found first.
+    assertEquals(
+        result.replaceAll("(?s)^(!.....).*", "$1"),
+        actual.replaceAll("(?s)^(!.....).*", "$1"),
+        sql + " " + actual);
+    return result;
+  }
+
+  private void randomStatement(Random random) {
+    both(STATEMENTS.get(random.nextInt(STATEMENTS.size())).replace("#", "" + random.nextInt(20)));
+  }
+
+  @Test
+  void random_transactions_equal_those_in_memory() {
+    Random random = new Random(Long.getLong("seed", 1));
+    for (int round = Samples.size(4, 150); round > 0; round--) {
+      both("BEGIN");
+      both("SAVEPOINT s0");
+      int savepoints = 1;
+      for (int step = 0; step < 10; step++) {
+        switch (random.nextInt(8)) {
+          case 0 -> both("SAVEPOINT s" + savepoints++);
+          case 1 -> {
+            savepoints = 1 + random.nextInt(savepoints);
+            both("ROLLBACK TO s" + (savepoints - 1));
+            both(STATE);
+          }
+          default -> randomStatement(random);
+        }
+      }
+      both(random.nextInt(4) == 0 ? "ROLLBACK" : "COMMIT");
+      both(STATE);
+      assertEquals(0, watched.stagedEntries());
+    }
+    assertTrue(watched.staged.get() > 20);
+  }
+
+  @Test
+  void a_commit_is_whole_and_can_be_overwritten_before_it_is_applied() {
+    Random random = new Random(Long.getLong("seed", 2));
+    watched.steps.set(1);
+    both("BEGIN");
+    both("UPDATE p SET n = n + 1, u = -u");
+    both("UPDATE s SET n = n + 1");
+    both("DELETE FROM p WHERE id % 5 = 0");
+    both("COMMIT");
+    assertTrue(watched.stagedEntries() > 2000);
+    for (int i = 0; i < 40; i++) {
+      int id = 1 + random.nextInt(2000);
+      both("UPDATE p SET n = n + 7, u = u - 20000 WHERE id = " + id);
+      both("INSERT INTO p VALUES (" + (id / 5 * 5) + ", " + -(id * 7919 % 10007) + ")");
+      both("DELETE FROM p WHERE id = " + (id + 1));
+      both("INSERT INTO c (p) VALUES (" + (id + 2) + ")");
+      both("DELETE FROM s WHERE ts = timestamp_secs(" + id + ")");
+    }
+    both(STATE);
+    assertEquals(List.of(), database.verify().problems());
+    both("TRUNCATE s");
+    watched.steps.set(Integer.MAX_VALUE);
+    both("UPDATE p SET n = n * 2, u = -u");
+    both(STATE);
+    assertEquals(0, watched.stagedEntries());
+  }
+
+  @Test
+  void a_power_cut_after_any_batch_keeps_all_or_nothing() {
+    List<MemoryFileSystem> images = new ArrayList<>();
+    Random random = new Random(3);
+    List<CrashImage.Mode> modes = List.of(CrashImage.Mode.values());
+    String before = both(STATE);
+    watched.afterCommit =
+        () -> {
+          watched.store.sync();
+          if (random.nextInt(Samples.size(5, 1)) == 0) {
+            images.add(
+                disk.crash(
+                    new CrashImage(random.nextLong(), modes.get(random.nextInt(modes.size())))));
+          }
+        };
+    both("BEGIN");
+    both("UPDATE p SET n = n + 1");
+    both("SAVEPOINT a");
+    both("UPDATE p SET n = -1, s = s || '!'");
+    both("ROLLBACK TO a");
+    both("UPDATE s SET n = n + 1");
+    both("COMMIT");
+    watched.afterCommit = () -> {};
+    String after = both(STATE);
+    List<String> states = new ArrayList<>();
+    for (MemoryFileSystem image : images) {
+      try (Database reader =
+          Database.owning(Varve.builder(Path.of("db")).fileSystem(image).readOnly().open())) {
+        states.add(run(reader.session(), STATE));
+      }
+      Watched again = new Watched(image);
+      try (Store _ = again.store;
+          Database recovered = Database.through(again)) {
+        while (again.stagedEntries() > 0) {
+          Thread.onSpinWait();
+        }
+        assertEquals(states.getLast(), run(recovered.session(), STATE));
+        assertEquals(List.of(), recovered.verify().problems());
+      }
+    }
+    assertEquals(List.of(before, after), states.stream().distinct().toList());
+    assertEquals(states.indexOf(after) - 1, states.lastIndexOf(before));
+  }
+
+  @Test
+  void staged_locks_block_only_their_rows() {
+    Session other = database.session();
+    run(other, "SET lock_timeout = 1");
+    run(session, "BEGIN");
+    run(session, "SAVEPOINT a");
+    run(session, "UPDATE p SET s = repeat('q', 600) WHERE id <> 10");
+    assertTrue(watched.staged.get() > 0);
+    assertTrue(outcome(other, "UPDATE p SET n = 0 WHERE id = 9").startsWith("!55P03"));
+    assertTrue(outcome(other, "DELETE FROM p WHERE id = 11").startsWith("!55P03"));
+    assertEquals("", outcome(other, "UPDATE p SET n = 0 WHERE id = 10"));
+    assertEquals("", outcome(other, "INSERT INTO c (p) VALUES (9)"));
+    assertEquals("200", run(other, "SELECT max(length(s)) FROM p"));
+    run(session, "ROLLBACK TO a");
+    assertEquals("", outcome(other, "UPDATE p SET n = 0 WHERE id = 9"));
+    run(session, "COMMIT");
+    assertEquals("2", run(session, "SELECT count(*) FROM p WHERE id IN (9, 10) AND n = 0"));
+  }
+
+  @Test
+  void a_failed_spill_fails_only_its_statement() {
+    for (int batch : new int[] {2, 9, 17}) {
+      both("BEGIN");
+      both("UPDATE p SET n = n + 1 WHERE id < 300");
+      watched.stagingFailsAt = watched.staged.get() + batch;
+      assertTrue(
+          outcome(session, "UPDATE p SET n = -n, s = repeat('q', 600)").startsWith("!53100"));
+      both(STATE);
+      both("UPDATE p SET s = repeat('r', 600) WHERE id > 500");
+      both("COMMIT");
+      both(STATE);
+    }
+  }
+
+  @Test
+  void a_batch_that_the_store_rejects_is_committed_in_steps() {
+    watched.batchKeysMax = 100;
+    assertEquals("", both("UPDATE p SET n = n + 1 WHERE id < 200"));
+    both(STATE);
+    assertEquals(0, watched.stagedEntries());
+  }
+
+  @Test
+  void an_open_result_reads_staged_writes_after_the_commit() {
+
+    run(session, "BEGIN");
+    run(session, "UPDATE p SET n = -1, s = repeat('q', 600)");
+    int count = 0;
+    try (SqlResult rows = session.execute("SELECT n FROM p")) {
+      Object[] row = rows.next();
+      run(session, "UPDATE p SET n = -2");
+      run(session, "COMMIT");
+      for (; row != null; row = rows.next()) {
+        count += ((Number) row[0]).intValue();
+      }
+    }
+    assertEquals(-2000, count);
+  }
+}
