@@ -148,17 +148,9 @@ public final class Casts {
 
   /// Builds a vector, rejecting NaN, infinity and an unsupported number of dimensions.
   public static float[] vector(int dimensions, IntToDoubleFunction element) {
-    if (dimensions < 1 || dimensions > SqlType.DIMENSIONS_MAX) {
-      throw new SqlException(
-          dimensions < 1 ? SqlState.DATA_EXCEPTION : SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "a vector has 1 to " + SqlType.DIMENSIONS_MAX + " dimensions, not " + dimensions);
-    }
-    float[] vector = new float[dimensions];
+    float[] vector = VectorType.allocate(dimensions);
     for (int i = 0; i < dimensions; i++) {
-      vector[i] = (float) element.applyAsDouble(i) + 0f;
-      if (!Float.isFinite(vector[i])) {
-        throw new SqlException(SqlState.DATA_EXCEPTION, "a vector cannot contain " + vector[i]);
-      }
+      vector[i] = VectorType.element((float) element.applyAsDouble(i));
     }
     return vector;
   }

@@ -7,8 +7,6 @@ import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `vector`, with values of the class `float[]` and pgvector's formats.
@@ -61,18 +59,12 @@ final class VectorType extends DataType {
   public Object parse(String text, TypeContext context) {
     String list = text.strip();
     expect(list.startsWith("[") && list.endsWith("]"));
-    String inner = list.substring(1, list.length() - 1);
-    String[] numbers =
-        inner.isBlank() ? new String[0] : inner.split(",", SqlType.DIMENSIONS_MAX + 1);
-    return Casts.vector(numbers.length, i -> NumberText.parseFloat(numbers[i], SqlType.REAL));
+    return VectorText.parse(list);
   }
 
   @Override
   public String text(Object value, TypeContext context) {
-    float[] vector = (float[]) value;
-    return IntStream.range(0, vector.length)
-        .mapToObj(i -> NumberText.ofFloat(vector[i], true, 1))
-        .collect(Collectors.joining(",", "[", "]"));
+    return VectorText.format((float[]) value);
   }
 
   @Override
@@ -108,7 +100,30 @@ final class VectorType extends DataType {
 
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
-    return Casts.vector(in.getInt() >>> 16, _ -> in.getFloat());
+    float[] vector = allocate(in.getInt() >>> 16);
+    in.asFloatBuffer().get(vector);
+    in.position(in.position() + 4 * vector.length);
+    for (int i = 0; i < vector.length; i++) {
+      vector[i] = element(vector[i]);
+    }
+    return vector;
+  }
+
+  static float[] allocate(int dimensions) {
+    if (dimensions < 1 || dimensions > SqlType.DIMENSIONS_MAX) {
+      throw new SqlException(
+          dimensions < 1 ? SqlState.DATA_EXCEPTION : SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "a vector has 1 to " + SqlType.DIMENSIONS_MAX + " dimensions, not " + dimensions);
+    }
+    return new float[dimensions];
+  }
+
+  /// Rejects NaN and infinity, and drops the sign of a zero.
+  static float element(float value) {
+    if (!Float.isFinite(value)) {
+      throw new SqlException(SqlState.DATA_EXCEPTION, "a vector cannot contain " + value);
+    }
+    return value + 0f;
   }
 
   @Override
