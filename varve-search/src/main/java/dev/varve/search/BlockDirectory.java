@@ -24,12 +24,6 @@ abstract class BlockDirectory extends BaseDirectory implements OpenFiles.Source 
 
   abstract Map<String, Manifest.File> files();
 
-  /// Returns whether vectors are copied to contiguous memory on first use, as building a graph
-  /// needs.
-  boolean copiesVectors() {
-    return false;
-  }
-
   final Manifest.File file(String name) throws NoSuchFileException {
     Manifest.File file = files().get(name);
     if (file == null) {

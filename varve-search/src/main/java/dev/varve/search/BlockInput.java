@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import org.apache.lucene.store.IndexInput;
-import org.apache.lucene.store.MemorySegmentAccessInput;
+import org.apache.lucene.store.RandomAccessInput;
 import org.jspecify.annotations.Nullable;
 
 /// Reads part of a stored file: from its contiguous copy if there is one, otherwise from its
-/// blocks. Lucene's SIMD scorers read the copy directly.
-final class BlockInput extends IndexInput implements MemorySegmentAccessInput {
+/// blocks.
+final class BlockInput extends IndexInput implements RandomAccessInput {
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfInt INT =
@@ -138,15 +138,6 @@ final class BlockInput extends IndexInput implements MemorySegmentAccessInput {
     byte[] bytes = new byte[count * Float.BYTES];
     readBytes(bytes, 0, bytes.length);
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(into, offset, count);
-  }
-
-  @Override
-  public @Nullable MemorySegment segmentSliceOrNull(long offset, long count) {
-    if (memory == null && count == length && directory.copiesVectors()) {
-      handle.copy(directory);
-      findMemory();
-    }
-    return memory == null ? null : memory.asSlice(offset, count);
   }
 
   @Override

@@ -6,26 +6,20 @@ import java.util.function.BooleanSupplier;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
-import org.apache.lucene.codecs.hnsw.FlatVectorScorerUtil;
 import org.apache.lucene.codecs.hnsw.FlatVectorsFormat;
 import org.apache.lucene.codecs.hnsw.FlatVectorsReader;
-import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
 import org.apache.lucene.codecs.hnsw.FlatVectorsWriter;
 import org.apache.lucene.codecs.lucene104.Lucene104HnswScalarQuantizedVectorsFormat;
-import org.apache.lucene.codecs.lucene104.Lucene104ScalarQuantizedVectorScorer;
 import org.apache.lucene.codecs.lucene104.Lucene104ScalarQuantizedVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104ScalarQuantizedVectorsReader;
 import org.apache.lucene.codecs.lucene104.Lucene104ScalarQuantizedVectorsWriter;
 import org.apache.lucene.codecs.lucene99.Lucene99FlatVectorsFormat;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsWriter;
-import org.apache.lucene.index.FloatVectorValues;
-import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
-import org.apache.lucene.index.VectorSimilarityFunction;
+import org.apache.lucene.search.TaskExecutor;
 import org.apache.lucene.store.IOContext;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.quantization.QuantizedByteVectorValues.ScalarEncoding;
 
 /// Writes the files of Lucene's HNSW formats, but with Varve's scores, without the limit of 1,024
@@ -34,8 +28,7 @@ final class GraphFormat extends KnnVectorsFormat {
   /// Segments that are small in relation to the threshold get no graph.
   private static final int NO_GRAPH = Integer.MAX_VALUE / 64;
 
-  private static final FlatVectorsScorer STANDARD =
-      FlatVectorScorerUtil.getLucene99FlatVectorsScorer();
+  private static final int THREADS_MAX = 16;
 
   private final VectorLayout layout;
   private final BooleanSupplier bulk;
@@ -47,27 +40,41 @@ final class GraphFormat extends KnnVectorsFormat {
   }
 
   private static KnnVectorsFormat standard(VectorLayout layout) {
-    return layout.quantized
+    return layout.options.quantized
         ? new Lucene104HnswScalarQuantizedVectorsFormat()
         : new Lucene99HnswVectorsFormat();
   }
 
   @Override
   public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
-    Scorer scorer = new Scorer(layout.space);
+    boolean merge = state.context.context() == IOContext.Context.MERGE;
+    boolean building = bulk.getAsBoolean();
+    GraphScorers scorers = new GraphScorers(layout, merge);
     FlatVectorsFormat flat =
-        layout.quantized ? new Quantized(scorer) : new Lucene99FlatVectorsFormat(scorer);
-    boolean rebuilt = bulk.getAsBoolean() && state.context.context() != IOContext.Context.MERGE;
+        layout.options.quantized ? new Quantized(scorers) : new Lucene99FlatVectorsFormat(scorers);
+    // Only a statement that creates an index takes several processors.
+    int threads = building ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : 1;
     return new RebuildingWriter(
         new Lucene99HnswVectorsWriter(
             state,
-            layout.links,
-            layout.efConstruction,
+            layout.options.links,
+            layout.options.efConstruction,
             flat,
             flat.fieldsWriter(state),
-            1,
-            null,
-            rebuilt ? NO_GRAPH : Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD));
+            threads,
+            threads == 1 ? null : new TaskExecutor(task -> start(task, scorers)),
+            building && !merge ? NO_GRAPH : Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD),
+        building,
+        scorers);
+  }
+
+  /// A task that runs at once adds all nodes in order, and leaves nothing for the others.
+  private static void start(Runnable task, GraphScorers scorers) {
+    if (scorers.needOrder()) {
+      task.run();
+    } else {
+      Thread.ofPlatform().daemon().name("varve-graph-builder").start(task);
+    }
   }
 
   @Override
@@ -80,31 +87,11 @@ final class GraphFormat extends KnnVectorsFormat {
     return SqlType.DIMENSIONS_MAX;
   }
 
-  /// The superclass passes vectors that are not quantized to the standard scorer.
-  private static final class Scorer extends Lucene104ScalarQuantizedVectorScorer {
-    private final VectorSpace space;
-
-    Scorer(VectorSpace space) {
-      super(STANDARD);
-      this.space = space;
-    }
-
-    @Override
-    public RandomVectorScorerSupplier getRandomVectorScorerSupplier(
-        VectorSimilarityFunction function, KnnVectorValues vectors) throws IOException {
-      return new RepeatScorers(
-          space.isNative()
-              ? super.getRandomVectorScorerSupplier(function, vectors)
-              : new SpaceScorer.Pairs(space, (FloatVectorValues) vectors),
-          vectors);
-    }
-  }
-
   private static final class Quantized extends Lucene104ScalarQuantizedVectorsFormat {
-    private final FlatVectorsFormat raw = new Lucene99FlatVectorsFormat(STANDARD);
-    private final Scorer scorer;
+    private final FlatVectorsFormat raw = new Lucene99FlatVectorsFormat(GraphScorers.STANDARD);
+    private final GraphScorers scorer;
 
-    Quantized(Scorer scorer) {
+    Quantized(GraphScorers scorer) {
       this.scorer = scorer;
     }
 

@@ -76,7 +76,7 @@ final class OpenFiles {
       return block;
     }
 
-    synchronized void copy(Source source) {
+    private synchronized void copy(Source source) {
       try {
         if (memory != null) {
           return;

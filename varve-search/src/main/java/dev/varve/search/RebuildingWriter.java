@@ -1,5 +1,6 @@
 package dev.varve.search;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;
@@ -14,24 +15,27 @@ import org.apache.lucene.search.AcceptDocs;
 import org.apache.lucene.search.KnnCollector;
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.IORunnable;
+import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a merge build a new graph if a vector has many copies. Lucene otherwise joins the old
-/// graphs, which adds the copies out of the order that [RepeatScorers] needs.
+/// graphs, which adds the copies out of the order that [Repeats] needs.
 final class RebuildingWriter extends KnnVectorsWriter {
-  /// A chain of this length is shorter than any useful beam, so no search gets lost in it.
-  private static final int COPIES_MAX = 4;
-
   private final KnnVectorsWriter writer;
+  private final boolean always;
+  private final Closeable scorers;
 
-  RebuildingWriter(KnnVectorsWriter writer) {
+  /// Wraps a writer, and closes its scorers with it. With `always`, no old graph is used.
+  RebuildingWriter(KnnVectorsWriter writer, boolean always, Closeable scorers) {
     this.writer = writer;
+    this.always = always;
+    this.scorers = scorers;
   }
 
   @Override
   public @Nullable IORunnable mergeOneField(FieldInfo field, MergeState merge) throws IOException {
     KnnVectorsReader[] readers = merge.knnVectorsReaders;
-    if (hasManyCopies(field, merge)) {
+    if (always || hasManyCopies(field, merge)) {
       Arrays.setAll(readers, i -> readers[i] == null ? null : new WithoutGraph(readers[i]));
     }
     return writer.mergeOneField(field, merge);
@@ -48,8 +52,8 @@ final class RebuildingWriter extends KnnVectorsWriter {
       }
     }
     Arrays.sort(fingerprints, 0, count);
-    for (int i = COPIES_MAX; i < count; i++) {
-      if (fingerprints[i] == fingerprints[i - COPIES_MAX]) {
+    for (int i = Repeats.UNORDERED_MAX; i < count; i++) {
+      if (fingerprints[i] == fingerprints[i - Repeats.UNORDERED_MAX]) {
         return true;
       }
     }
@@ -78,7 +82,7 @@ final class RebuildingWriter extends KnnVectorsWriter {
 
   @Override
   public void close() throws IOException {
-    writer.close();
+    IOUtils.close(writer, scorers);
   }
 
   /// Offers a segment's vectors, but not its graph.

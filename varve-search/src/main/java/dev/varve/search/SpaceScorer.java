@@ -2,15 +2,20 @@ package dev.varve.search;
 
 import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
-/// Scores a segment's vectors by a metric that Lucene does not have.
+/// Computes the true scores of a segment's vectors.
 final class SpaceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
   private final VectorSpace space;
   private final FloatVectorValues vectors;
-  private float[] target;
+  private final float[] target;
 
+  /// Creates a scorer whose target is set with [#setScoringOrdinal].
+  SpaceScorer(VectorSpace space, FloatVectorValues vectors) {
+    this(space, vectors, new float[space.width()]);
+  }
+
+  /// Creates a scorer for a query.
   SpaceScorer(VectorSpace space, FloatVectorValues vectors, float[] target) {
     super(vectors);
     this.space = space;
@@ -18,22 +23,9 @@ final class SpaceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableR
     this.target = target;
   }
 
-  /// Compares a segment's vectors with each other.
-  record Pairs(VectorSpace space, FloatVectorValues vectors) implements RandomVectorScorerSupplier {
-    @Override
-    public UpdateableRandomVectorScorer scorer() throws IOException {
-      return new SpaceScorer(space, vectors.copy(), new float[0]);
-    }
-
-    @Override
-    public RandomVectorScorerSupplier copy() {
-      return this;
-    }
-  }
-
   @Override
   public void setScoringOrdinal(int ordinal) throws IOException {
-    target = vectors.vectorValue(ordinal).clone();
+    System.arraycopy(vectors.vectorValue(ordinal), 0, target, 0, target.length);
   }
 
   @Override

@@ -19,7 +19,7 @@ record VectorKind(Resources resources) implements DerivedKind {
 
   @Override
   public void validate(Table table, Index index) {
-    var _ = new VectorLayout(table, index);
+    var _ = new VectorOptions(table, index);
   }
 
   @Override
@@ -56,6 +56,8 @@ record VectorKind(Resources resources) implements DerivedKind {
 
   @Override
   public DerivedIndex open(Table table, Index index, DerivedStorage storage) {
-    return new LuceneIndex<>(index.name(), new VectorLayout(table, index), storage, resources);
+    VectorLayout layout =
+        new VectorLayout(new VectorOptions(table, index), storage.store(), resources);
+    return new LuceneIndex<>(index.name(), layout, storage, resources);
   }
 }

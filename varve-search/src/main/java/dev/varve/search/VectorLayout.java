@@ -1,14 +1,7 @@
 package dev.varve.search;
 
-import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.setting.SettingTable;
+import dev.varve.kv.Store;
 import dev.varve.sql.storage.DerivedView;
-import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.lucene.codecs.KnnVectorsFormat;
@@ -19,58 +12,20 @@ import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.IndexableField;
 import org.jspecify.annotations.Nullable;
 
-/// The options of a vector index, and its form in Lucene.
+/// The form of a vector index in Lucene.
 final class VectorLayout implements Layout<float[]> {
-  /// A search of a graph compares about this many vectors for each candidate that it keeps.
-  private static final int COMPARISONS_PER_CANDIDATE = 16;
-
+  final VectorOptions options;
   final VectorSpace space;
-  final boolean quantized;
-  final int links;
-  final int efConstruction;
-  private final int efSearch;
+  final Store store;
+  final Resources resources;
+  final CodeCache codes;
 
-  /// The `lists` of an `ivfflat` index, and 0 for any other.
-  private final int lists;
-
-  VectorLayout(Table table, Index index) {
-    SqlType type = index.columns().size() == 1 ? index.type(table, 0) : SqlType.NULL;
-    space = new VectorSpace(type, Metric.of(index));
-    String operatorClass = index.shape().classes().get(0);
-    if (operatorClass != null
-        && !operatorClass.startsWith(type.definition().identity().name() + "_")) {
-      throw new SqlException(
-          SqlState.DATATYPE_MISMATCH,
-          "operator class " + Names.quote(operatorClass) + " does not accept data type " + type);
-    }
-    IndexOptions options = new IndexOptions(index);
-    boolean flat = index.method().equals("ivfflat");
-    if (flat) {
-      options.allowOnly("lists");
-    } else {
-      options.allowOnly("metric", "quantization", "m", "ef_construction", "ef_search");
-    }
-    quantized =
-        (space.isNative()
-                ? options.choice("quantization", "none", "int8")
-                : options.choice("quantization", "none"))
-            .equals("int8");
-    links = options.number("m", 16, 2, 128);
-    efConstruction = options.number("ef_construction", 100, 4, 3200);
-    efSearch = options.number("ef_search", 64, 1, 10_000);
-    lists = flat ? options.number("lists", 100, 1, 32_768) : 0;
-  }
-
-  /// Returns how many candidates a search of some rows keeps; `Integer.MAX_VALUE` for an exact one.
-  /// An `ivfflat` index compares about as many vectors as the probed lists would hold.
-  int effort(StatementContext statement, int rows) {
-    if (lists == 0) {
-      return statement.efSearch() > 0 ? statement.efSearch() : efSearch;
-    }
-    long probes = statement.settings().get(SettingTable.IVFFLAT_PROBES);
-    return probes >= lists
-        ? Integer.MAX_VALUE
-        : Math.clamp(rows * probes / lists / COMPARISONS_PER_CANDIDATE, efSearch, 10_000);
+  VectorLayout(VectorOptions options, Store store, Resources resources) {
+    this.options = options;
+    this.store = store;
+    this.resources = resources;
+    space = options.space;
+    codes = new CodeCache(space, store, resources);
   }
 
   @Override
@@ -94,7 +49,9 @@ final class VectorLayout implements Layout<float[]> {
   /// A merge holds the graph on the heap: per row, twice `m` neighbours with their scores.
   @Override
   public long segmentBytesMax(long heapBytes) {
-    return heapBytes / (16L * links + 180) * ((quantized ? 5L : 4L) * space.width() + 20);
+    return heapBytes
+        / (16L * options.links + 180)
+        * ((options.quantized ? 5L : 4L) * space.width() + 20);
   }
 
   @Override

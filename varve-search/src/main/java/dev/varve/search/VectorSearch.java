@@ -49,16 +49,16 @@ final class VectorSearch extends Search<float[]> {
   }
 
   private ScoreDoc[] searchGraphs(float[] target, int count) throws IOException {
-    int effort = layout.effort(view.statement(), reader.numDocs());
+    int effort = layout.options.effort(view.statement(), reader.numDocs());
     // The last results of a beam are the least reliable, so a wide search keeps a margin.
     int beam = Math.max(effort, count > 2L * effort / 3 && count > 32 ? count + count / 2 : count);
     List<ScoreDoc> found = new ArrayList<>();
     for (LeafReaderContext leaf : reader.leaves()) {
-      SegmentSearch search = new SegmentSearch(layout.space, leaf.reader(), target, count);
+      SegmentSearch search =
+          new SegmentSearch(
+              layout.space, leaf.reader(), target, count, view.statement()::checkCancelled);
       for (ScoreDoc document :
-          beam == Integer.MAX_VALUE
-              ? search.exact(view.statement()::checkCancelled)
-              : search.approximate(beam)) {
+          beam == Integer.MAX_VALUE ? search.exact() : search.approximate(beam, layout.codes)) {
         document.doc += leaf.docBase;
         found.add(document);
       }
@@ -70,7 +70,7 @@ final class VectorSearch extends Search<float[]> {
 
   @Override
   public int candidates(int rows) {
-    return layout.quantized ? rows + rows / 2 + 2 : rows;
+    return layout.options.quantized ? rows + rows / 2 + 2 : rows;
   }
 
   @Override
@@ -110,7 +110,7 @@ final class VectorSearch extends Search<float[]> {
     return best(query, candidates((int) count)).stream()
         .map(
             hit ->
-                layout.quantized
+                layout.options.quantized
                     ? new Hit(
                         hit.rowKey(),
                         layout.space.score(

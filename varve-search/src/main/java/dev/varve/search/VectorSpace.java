@@ -1,5 +1,6 @@
 package dev.varve.search;
 
+import dev.varve.sql.function.Distances;
 import dev.varve.sql.type.BitType;
 import dev.varve.sql.type.HalfVectorType;
 import dev.varve.sql.type.SparseVector;
@@ -54,7 +55,7 @@ final class VectorSpace {
         : pairs ? 2 * PAIRS_MAX : dimensions;
   }
 
-  /// Returns whether [#declared] gives the true scores, so that Lucene can search by itself.
+  /// Returns whether [#declared] gives the true scores, so that the vectors can be quantized.
   boolean isNative() {
     return !pairs && !metric.isBinary() && metric != Metric.L1;
   }
@@ -156,24 +157,26 @@ final class VectorSpace {
 
   /// Returns a score that is not negative, and higher for nearer vectors.
   float score(float[] a, float[] b) {
-    if (isNative()) {
-      return declared().compare(a, b);
-    }
     if (metric.isBinary()) {
-      return 1 / (1 + bitDistance(a, b));
+      return scoreOf(bitDistance(a, b));
     }
-    float sum = 0;
     if (pairs) {
-      sum = sumOfPairs(a, b);
-    } else {
-      for (int i = 0; i < a.length; i++) {
-        sum += Math.abs(a[i] - b[i]);
-      }
+      return scoreOf(sumOfPairs(a, b));
     }
+    return scoreOf(
+        switch (metric) {
+          case L2 -> Distances.squaredEuclidean(a, b);
+          case L1 -> Distances.taxicab(a, b);
+          default -> Distances.dot(a, b);
+        });
+  }
+
+  /// Returns the score of an inner product or a distance; for L2, of a squared distance.
+  float scoreOf(double sum) {
     return switch (metric) {
-      case COSINE -> Math.max(0, (1 + sum) / 2);
-      case DOT -> VectorUtil.scaleMaxInnerProductScore(sum);
-      default -> 1 / (1 + sum);
+      case COSINE -> (float) Math.max(0, (1 + sum) / 2);
+      case DOT -> VectorUtil.scaleMaxInnerProductScore((float) sum);
+      default -> (float) (1 / (1 + sum));
     };
   }
 
@@ -211,11 +214,14 @@ final class VectorSpace {
 
   /// Returns a hash by which equal stored vectors are recognized.
   static long fingerprint(float[] vector) {
-    long hash = 0;
-    for (float element : vector) {
-      hash = mix(hash, Float.floatToRawIntBits(element));
+    // Two hashes let the processor overlap the multiplications.
+    long even = vector.length % 2 == 0 ? 0 : mix(0, Float.floatToRawIntBits(vector[0]));
+    long odd = 0;
+    for (int i = vector.length % 2; i < vector.length - 1; i += 2) {
+      even = mix(even, Float.floatToRawIntBits(vector[i]));
+      odd = mix(odd, Float.floatToRawIntBits(vector[i + 1]));
     }
-    return hash;
+    return mix(even, 0) + odd;
   }
 
   static long mix(long hash, int next) {

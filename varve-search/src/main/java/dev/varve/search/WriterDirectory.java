@@ -94,11 +94,6 @@ final class WriterDirectory extends BlockDirectory {
   }
 
   @Override
-  boolean copiesVectors() {
-    return true;
-  }
-
-  @Override
   public byte @Nullable [] get(byte[] key) {
     return storage.get(key);
   }

@@ -4,22 +4,24 @@ import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.util.ArrayUtil;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
 
-/// The scores by which a graph is built when vectors repeat.
+/// The repeated vectors of a segment, and the scores by which its graph is built.
 ///
 /// With true scores, equal vectors fill the lists of candidates and prune each other's links. Here
 /// only the first of them is an ordinary node. The later copies are far from all other vectors and
 /// nearest to the copies before and after them, so they form a chain that hangs from the first.
 ///
-/// @threads one at a time, also for its copies
-final class RepeatScorers implements RandomVectorScorerSupplier {
+/// @threads one at a time; any after [#readAll]
+final class Repeats {
+  /// A chain of this length is shorter than any useful beam, so no search gets lost in it. A longer
+  /// one must be added to the graph in order.
+  static final int UNORDERED_MAX = 4;
+
   /// Lets a search that has reached a late copy return to the first.
   private static final float PENALTY_PER_COPY = 1e-6f;
 
-  private final RandomVectorScorerSupplier trueScores;
   private final KnnVectorValues vectors;
 
   /// For each ordinal below `known`, a hash of its vector and the number of earlier copies.
@@ -27,32 +29,51 @@ final class RepeatScorers implements RandomVectorScorerSupplier {
 
   private int[] copies = {};
   private int known;
+  private int copiesMax;
 
   /// An open hash table of the latest ordinal of each fingerprint, plus one.
   private int[] latest = {};
 
-  RepeatScorers(RandomVectorScorerSupplier trueScores, KnnVectorValues vectors) throws IOException {
-    this.trueScores = trueScores;
+  Repeats(KnnVectorValues vectors) throws IOException {
     this.vectors = vectors.copy();
   }
 
-  /// While a segment is being written, its vectors arrive one by one.
-  private int copies(int ordinal) throws IOException {
-    for (; known <= ordinal; known++) {
-      if (2 * known >= latest.length) {
-        latest = new int[Math.max(64, 2 * latest.length)];
-        for (int i = 0; i < known; i++) {
-          latest[slot(fingerprints[i])] = i + 1;
-        }
-      }
-      fingerprints = ArrayUtil.grow(fingerprints, known + 1);
-      copies = ArrayUtil.grow(copies, known + 1);
-      fingerprints[known] = fingerprint(known);
-      int slot = slot(fingerprints[known]);
-      copies[known] = latest[slot] == 0 ? 0 : copies[latest[slot] - 1] + 1;
-      latest[slot] = known + 1;
+  /// Notes a vector that the caller has read anyway, if it is the next one.
+  void offer(int ordinal, float[] vector) {
+    if (ordinal == known) {
+      add(VectorSpace.fingerprint(vector));
     }
-    return copies[ordinal];
+  }
+
+  void readAll() throws IOException {
+    readThrough(vectors.size() - 1);
+  }
+
+  boolean needsOrder() {
+    return copiesMax >= UNORDERED_MAX;
+  }
+
+  /// While a segment is being written, its vectors arrive one by one.
+  private void readThrough(int ordinal) throws IOException {
+    while (known <= ordinal) {
+      add(fingerprint(known));
+    }
+  }
+
+  private void add(long fingerprint) {
+    if (2 * known >= latest.length) {
+      latest = new int[Math.max(64, 2 * latest.length)];
+      for (int i = 0; i < known; i++) {
+        latest[slot(fingerprints[i])] = i + 1;
+      }
+    }
+    fingerprints = ArrayUtil.grow(fingerprints, known + 1);
+    copies = ArrayUtil.grow(copies, known + 1);
+    fingerprints[known] = fingerprint;
+    int slot = slot(fingerprint);
+    copies[known] = latest[slot] == 0 ? 0 : copies[latest[slot] - 1] + 1;
+    copiesMax = Math.max(copiesMax, copies[known]);
+    latest[slot] = ++known;
   }
 
   private int slot(long fingerprint) {
@@ -75,19 +96,17 @@ final class RepeatScorers implements RandomVectorScorerSupplier {
   }
 
   private float adjust(int a, int b, float score) throws IOException {
-    int first = copies(a);
-    int second = copies(b);
-    if (first + second == 0) {
+    readThrough(Math.max(a, b));
+    if (copiesMax == 0 || copies[a] + copies[b] == 0) {
       return score;
     }
     return fingerprints[a] == fingerprints[b]
-        ? Float.MAX_VALUE / (1 + PENALTY_PER_COPY * Math.abs(first - second))
-        : -(1 + PENALTY_PER_COPY * (first + second)) / Math.max(score, 1e-35f);
+        ? Float.MAX_VALUE / (1 + PENALTY_PER_COPY * Math.abs(copies[a] - copies[b]))
+        : -(1 + PENALTY_PER_COPY * (copies[a] + copies[b])) / Math.max(score, 1e-35f);
   }
 
-  @Override
-  public UpdateableRandomVectorScorer scorer() throws IOException {
-    UpdateableRandomVectorScorer scorer = trueScores.scorer();
+  /// Returns a scorer that changes the scores of copies.
+  UpdateableRandomVectorScorer adjusting(UpdateableRandomVectorScorer scorer) {
     return new UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer(vectors) {
       private int target;
 
@@ -113,10 +132,5 @@ final class RepeatScorers implements RandomVectorScorerSupplier {
         return best;
       }
     };
-  }
-
-  @Override
-  public RandomVectorScorerSupplier copy() {
-    return this;
   }
 }

@@ -1,0 +1,173 @@
+package dev.varve.search;
+
+import dev.varve.sql.function.Distances;
+import java.io.IOException;
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
+
+/// Estimates a segment's scores from its codes. Vectors that are too near each other for their
+/// codes to tell them apart get their true score.
+final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
+  private static final int EVEN_BYTES = 0x00ff_00ff;
+
+  /// A squared distance is estimated only if it is this many times the squared rounding error.
+  private static final double SIGNAL_MIN = 64;
+
+  /// How many standard deviations of its error [#ceiling] adds to an estimate.
+  private static final double DEVIATIONS = 4;
+
+  private final VectorSpace space;
+  private final Codes codes;
+  private final Quantizer quantizer;
+  private final SpaceScorer exact;
+  private final int words;
+  private final int[] code;
+
+  /// The target's even and odd bytes, each pair exchanged.
+  private final int[] even;
+
+  private final int[] odd;
+  private double step;
+  private int sum;
+  private double squares;
+  private double squaredLength;
+
+  /// The factor by which the target was scaled before it was encoded.
+  private double scale = 1;
+
+  /// The target, if it is a vector of the segment that `exact` has not read yet.
+  private int unread = -1;
+
+  @SuppressWarnings("unused")
+  private int prefetched;
+
+  /// Creates a scorer whose target is set with [#setScoringOrdinal].
+  CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes) {
+    this(space, vectors, codes, new SpaceScorer(space, vectors));
+  }
+
+  private CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes, SpaceScorer exact) {
+    super(vectors);
+    this.space = space;
+    this.codes = codes;
+    this.exact = exact;
+    quantizer = codes.quantizer();
+    words = quantizer.words;
+    code = new int[quantizer.codeLength()];
+    even = new int[words];
+    odd = new int[words];
+  }
+
+  /// Creates a scorer for a query.
+  CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes, float[] target) {
+    this(space, vectors, codes, new SpaceScorer(space, vectors, target));
+    float[] scaled = target;
+    // The order of inner products does not depend on the target's length, but their errors do.
+    double length = space.metric == Metric.DOT ? Math.sqrt(Distances.dot(target, target)) : 0;
+    if (length > 0) {
+      scale = quantizer.length / length;
+      scaled = new float[target.length];
+      for (int i = 0; i < scaled.length; i++) {
+        scaled[i] = (float) (target[i] * scale);
+      }
+    }
+    aim(quantizer.encode(scaled));
+  }
+
+  @Override
+  public void setScoringOrdinal(int ordinal) throws IOException {
+    codes.read(ordinal, code);
+    aim(code);
+    unread = ordinal;
+  }
+
+  private void aim(int[] target) {
+    exchange(target, 0, even);
+    exchange(target, 8, odd);
+    step = Float.intBitsToFloat(target[words + Quantizer.STEP]);
+    sum = target[words + Quantizer.SUM];
+    squares = step * step * target[words + Quantizer.SQUARES];
+    squaredLength = Float.intBitsToFloat(target[words + Quantizer.SQUARED_LENGTH]);
+  }
+
+  private static void exchange(int[] target, int shift, int[] pairs) {
+    for (int i = 0; i < pairs.length; i++) {
+      pairs[i] = Integer.rotateLeft((target[i] >>> shift) & EVEN_BYTES, 16);
+    }
+  }
+
+  /// Returns the sum of the products of all bytes. Each multiplication yields two of them, added up
+  /// in its upper half. The JIT compiler vectorizes this loop, but not a larger one.
+  private static int dot(int[] code, int[] even, int[] odd) {
+    int sum = 0;
+    for (int i = 0; i < even.length; i++) {
+      int word = code[i];
+      sum +=
+          (((word & EVEN_BYTES) * even[i]) >>> 16)
+              + ((((word >>> 8) & EVEN_BYTES) * odd[i]) >>> 16);
+    }
+    return sum;
+  }
+
+  @Override
+  public float score(int ordinal) throws IOException {
+    return estimate(ordinal, false);
+  }
+
+  /// Returns a score that the true one is very unlikely to exceed.
+  float ceiling(int ordinal) throws IOException {
+    return estimate(ordinal, true);
+  }
+
+  float trueScore(int ordinal) throws IOException {
+    if (unread >= 0) {
+      exact.setScoringOrdinal(unread);
+      unread = -1;
+    }
+    return exact.score(ordinal);
+  }
+
+  private float estimate(int ordinal, boolean optimistic) throws IOException {
+    codes.read(ordinal, code);
+    int elements = Integer.BYTES * words;
+    int products =
+        dot(code, even, odd)
+            - Quantizer.ZERO * (sum + code[words + Quantizer.SUM] + Quantizer.ZERO * elements);
+    double otherStep = Float.intBitsToFloat(code[words + Quantizer.STEP]);
+    double distance =
+        squares + otherStep * (otherStep * code[words + Quantizer.SQUARES] - 2 * step * products);
+    // Rounding to a step adds a twelfth of its square to the variance of each element.
+    double variance = (step * step + otherStep * otherStep) * (1.0 / 12);
+    if (distance <= SIGNAL_MIN * elements * variance) {
+      return trueScore(ordinal);
+    }
+    if (optimistic) {
+      distance -= elements * variance + 2 * DEVIATIONS * Math.sqrt(distance * variance);
+    }
+    return space.scoreOf(
+        switch (space.metric) {
+          case COSINE -> 1 - distance / 2;
+          case DOT -> {
+            float other = Float.intBitsToFloat(code[words + Quantizer.SQUARED_LENGTH]);
+            yield (squaredLength + other - distance) / (2 * scale);
+          }
+          default -> distance;
+        });
+  }
+
+  @Override
+  public float bulkScore(int[] ordinals, float[] scores, int count) throws IOException {
+    // These loads do not depend on each other, so their cache misses overlap.
+    int loaded = 0;
+    for (int i = 0; i < count; i++) {
+      loaded += codes.prefetch(ordinals[i]);
+    }
+    prefetched = loaded;
+    float best = Float.NEGATIVE_INFINITY;
+    for (int i = 0; i < count; i++) {
+      scores[i] = score(ordinals[i]);
+      best = Math.max(best, scores[i]);
+    }
+    return best;
+  }
+}
