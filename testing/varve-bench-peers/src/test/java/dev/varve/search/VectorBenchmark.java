@@ -38,12 +38,14 @@ final class VectorBenchmark {
 
   private VectorBenchmark() {}
 
+  /// Reads the images of the part `train` or `t10k`.
+  static List<float[]> images(String part) throws IOException {
+    return Datasets.vectors(DATA.resolve(part + "-images-idx3-ubyte.gz"), 16, 0, DIMENSIONS);
+  }
+
   static void run(Path directory) throws Exception {
-    List<float[]> base =
-        Datasets.vectors(DATA.resolve("train-images-idx3-ubyte.gz"), 16, 0, DIMENSIONS);
-    List<float[]> queries =
-        Datasets.vectors(DATA.resolve("t10k-images-idx3-ubyte.gz"), 16, 0, DIMENSIONS)
-            .subList(0, 1000);
+    List<float[]> base = images("train");
+    List<float[]> queries = images("t10k").subList(0, 1000);
     Path truth = directory.resolve("neighbours.txt");
     SearchBenchmark.once(
         directory,

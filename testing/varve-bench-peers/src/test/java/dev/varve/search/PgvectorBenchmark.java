@@ -1,0 +1,254 @@
+package dev.varve.search;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.varve.sql.function.Distances;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Values;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.postgresql.PGConnection;
+
+/// Loads, indexes and searches vectors in a Varve server and in PostgreSQL with pgvector, through
+/// the PostgreSQL JDBC driver, and prints a Markdown table.
+///
+/// The properties are `sets` (of `fashion`, `sift` and `embeddings`), `rows`, `rounds` for loads,
+/// `seconds` for each kind of query, `memory` for `maintenance_work_mem`, and `servers`, which can
+/// leave one server out.
+public final class PgvectorBenchmark {
+  private static final int ROWS = Integer.getInteger("rows", 30_000);
+  private static final int ROUNDS = Integer.getInteger("rounds", 3);
+  private static final double SECONDS = Double.parseDouble(System.getProperty("seconds", "1"));
+  private static final int QUERIES = 200;
+
+  /// pgvector's default, and a wider search.
+  private static final List<Integer> BEAMS = List.of(40, 100);
+
+  /// The brute-force search uses L2, so the vectors of a cosine set have length 1.
+  private record DataSet(
+      String name, List<float[]> base, List<float[]> queries, String operator, String opClass) {}
+
+  private final List<Connection> servers;
+  private final DataSet data;
+
+  private PgvectorBenchmark(List<Connection> servers, DataSet data) {
+    this.servers = servers;
+    this.data = data;
+  }
+
+  public static void main(String[] args) throws Exception {
+    try (ServerPair pair = new ServerPair()) {
+      List<Connection> servers = new ArrayList<>();
+      for (String name : System.getProperty("servers", "varve,pgvector").split(",", -1)) {
+        servers.add(name.equals("varve") ? pair.startVarve() : pair.startPostgres());
+        SearchBenchmark.execute(servers.getLast(), "CREATE EXTENSION vector");
+        SearchBenchmark.execute(servers.getLast(), "SET hnsw.iterative_scan = strict_order");
+        String memory = System.getProperty("memory");
+        if (memory != null) {
+          SearchBenchmark.execute(servers.getLast(), "SET maintenance_work_mem = '" + memory + "'");
+        }
+      }
+      System.out.println("| data | step | Varve | pgvector | speed-up |\n|---|---|--:|--:|--:|");
+      for (String name : System.getProperty("sets", "fashion,sift,embeddings").split(",", -1)) {
+        new PgvectorBenchmark(servers, read(name)).run();
+      }
+    }
+  }
+
+  private static DataSet read(String name) throws IOException {
+    return switch (name) {
+      case "fashion" ->
+          euclidean(
+              "Fashion-MNIST", VectorBenchmark.images("train"), VectorBenchmark.images("t10k"));
+      case "sift" ->
+          euclidean(
+              "SIFT",
+              Datasets.vectors(Datasets.shared("sift10k/base.bvecs"), 0, 4, 128),
+              Datasets.vectors(Datasets.shared("sift10k/query.bvecs"), 0, 4, 128));
+      case "embeddings" -> {
+        List<float[]> all = embeddings(ROWS + QUERIES);
+        yield new DataSet(
+            "embeddings", all.subList(0, ROWS), all.subList(ROWS, all.size()), "<=>", "cosine");
+      }
+      default -> throw new IllegalArgumentException("expected fashion, sift or embeddings");
+    };
+  }
+
+  private static DataSet euclidean(String name, List<float[]> base, List<float[]> queries) {
+    return new DataSet(
+        name,
+        List.copyOf(base.subList(0, Math.min(ROWS, base.size()))),
+        List.copyOf(queries.subList(0, Math.min(QUERIES, queries.size()))),
+        "<->",
+        "l2");
+  }
+
+  /// Simulates embeddings: 100 topics in 32 dimensions, projected to 384, with noise.
+  private static List<float[]> embeddings(int count) {
+    Random random = new Random(1);
+    List<float[]> topics = IntStream.range(0, 100).mapToObj(_ -> gaussian(random)).toList();
+    List<float[]> axes = IntStream.range(0, 384).mapToObj(_ -> gaussian(random)).toList();
+    List<float[]> vectors = new ArrayList<>();
+    while (vectors.size() < count) {
+      float[] topic = topics.get(random.nextInt(topics.size()));
+      float[] point = Casts.vector(topic.length, i -> topic[i] + random.nextGaussian());
+      float[] vector =
+          Casts.vector(
+              axes.size(), i -> Distances.dot(axes.get(i), point) + 2 * random.nextGaussian());
+      double length = Math.sqrt(Distances.dot(vector, vector));
+      vectors.add(Casts.vector(vector.length, i -> vector[i] / length));
+    }
+    return vectors;
+  }
+
+  private static float[] gaussian(Random random) {
+    return Datasets.gaussian(random, 32);
+  }
+
+  private interface Step {
+    void run(Connection server) throws Exception;
+  }
+
+  private void run() throws Exception {
+    load("text", text());
+    load("binary", binary());
+    time(
+        "`CREATE INDEX`",
+        1,
+        server -> SearchBenchmark.execute(server, "ANALYZE t"),
+        server ->
+            SearchBenchmark.execute(
+                server,
+                "CREATE INDEX t_v ON t USING hnsw (v vector_%s_ops) WITH (m = 16, ef_construction = 64)"
+                    .formatted(data.opClass())));
+    List<List<Long>> truth = nearest(_ -> true);
+    for (int beam : BEAMS) {
+      search("`ef_search` " + beam, beam, "", truth);
+    }
+    search(
+        "one row in five passes", BEAMS.getFirst(), "WHERE kind < 2", nearest(id -> id % 10 < 2));
+  }
+
+  private List<List<Long>> nearest(IntPredicate passes) {
+    return data.queries().parallelStream()
+        .map(query -> Datasets.nearest(data.base(), query, passes))
+        .toList();
+  }
+
+  private void load(String format, byte[] rows) throws Exception {
+    time(
+        "`COPY`, " + format,
+        ROUNDS,
+        server ->
+            SearchBenchmark.execute(
+                server,
+                "DROP TABLE IF EXISTS t; CREATE TABLE t (id int PRIMARY KEY, kind int, v vector(%d))"
+                    .formatted(data.base().getFirst().length)),
+        server ->
+            server
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyIn(
+                    "COPY t FROM STDIN (FORMAT " + format + ")", new ByteArrayInputStream(rows)));
+  }
+
+  private byte[] text() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (int id = 0; id < data.base().size(); id++) {
+      String row = id + "\t" + id % 10 + "\t" + Values.toText(data.base().get(id)) + "\n";
+      out.writeBytes(row.getBytes(US_ASCII));
+    }
+    return out.toByteArray();
+  }
+
+  private byte[] binary() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    out.writeBytes("PGCOPY\n\377\r\n\0");
+    out.writeLong(0);
+    for (int id = 0; id < data.base().size(); id++) {
+      float[] vector = data.base().get(id);
+      out.writeShort(3);
+      for (int field : new int[] {4, id, 4, id % 10, 4 + 4 * vector.length, vector.length << 16}) {
+        out.writeInt(field);
+      }
+      for (float element : vector) {
+        out.writeFloat(element);
+      }
+    }
+    out.writeShort(-1);
+    return bytes.toByteArray();
+  }
+
+  /// Prints the median time of a step. The servers take turns.
+  private void time(String label, int rounds, Step prepare, Step step) throws Exception {
+    double[][] seconds = new double[servers.size()][rounds];
+    for (int round = 0; round < rounds; round++) {
+      for (int i = 0; i < seconds.length; i++) {
+        prepare.run(servers.get(i));
+        long start = System.nanoTime();
+        step.run(servers.get(i));
+        seconds[i][round] = (System.nanoTime() - start) / 1e9;
+      }
+    }
+    System.err.println(label + ": " + Arrays.deepToString(seconds));
+    double[] medians =
+        Arrays.stream(seconds)
+            .mapToDouble(each -> Arrays.stream(each).sorted().toArray()[rounds / 2])
+            .toArray();
+    print(
+        label,
+        Arrays.stream(medians)
+            .mapToObj(each -> String.format(Locale.ROOT, "%.2f s", each))
+            .toList(),
+        medians[medians.length - 1] / medians[0]);
+  }
+
+  private void search(String label, int beam, String filter, List<List<Long>> truth)
+      throws Exception {
+    List<Function<String, List<Long>>> searches = new ArrayList<>();
+    for (Connection server : servers) {
+      SearchBenchmark.execute(server, "SET hnsw.ef_search = " + beam);
+      PreparedStatement query =
+          server.prepareStatement(
+              "SELECT id FROM t %s ORDER BY v %s ?::vector LIMIT 10"
+                  .formatted(filter, data.operator()));
+      searches.add(text -> SearchBenchmark.ids(query, text));
+    }
+    List<String> texts = data.queries().stream().map(Values::toText).toList();
+    SearchBenchmark.rates(texts, searches, beam == BEAMS.getFirst() ? 2 * SECONDS : 0.1);
+    double[] rates = SearchBenchmark.rates(texts, searches, SECONDS);
+    List<String> cells = new ArrayList<>();
+    for (int i = 0; i < rates.length; i++) {
+      double recall = 0;
+      for (int q = 0; q < texts.size(); q++) {
+        recall += Datasets.recall(searches.get(i).apply(texts.get(q)), truth.get(q));
+      }
+      cells.add(String.format(Locale.ROOT, "%,.0f/s at %.3f", rates[i], recall / texts.size()));
+    }
+    print(label, cells, rates[0] / rates[rates.length - 1]);
+  }
+
+  private void print(String label, List<String> cells, double ratio) {
+    System.out.println(
+        String.format(
+            Locale.ROOT,
+            "| %s | %s | %s | %.2f |",
+            data.name(),
+            label,
+            String.join(" | ", cells),
+            ratio));
+  }
+}
