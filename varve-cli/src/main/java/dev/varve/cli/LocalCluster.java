@@ -160,6 +160,17 @@ final class LocalCluster {
           Setting.HTTP_PORT.key(),
           "auto:" + ((first == 0 ? HttpListener.DEFAULT_PORT : first) + index(node)));
     }
+    Path socket = config.path(Setting.SOCKET);
+    if (socket != null) {
+      own.put(
+          Setting.SOCKET.key(),
+          socket.resolveSibling(node.getFileName() + "-" + socket.getFileName()).toString());
+    }
+    Path pgSockets = config.path(Setting.PG_SOCKET_DIR);
+    // With ports, the nodes' sockets have different names.
+    if (pgSockets != null && config.text(Setting.PG_PORT).equals("off")) {
+      own.put(Setting.PG_SOCKET_DIR.key(), pgSockets.resolve(node.getFileName()).toString());
+    }
     Path backups = config.path(Setting.BACKUP_DIR);
     if (backups != null) {
       own.put(Setting.BACKUP_DIR.key(), backups.resolve(node.getFileName()).toString());

@@ -50,6 +50,9 @@ final class NodeAddress {
     if (!bind.isLoopbackAddress() && config.text(Setting.PASSWORD).isEmpty()) {
       throw new UsageException("set VARVE_PASSWORD, to the same value on every node");
     }
+    if (config.text(Setting.PORT).equals("off")) {
+      throw new UsageException("port cannot be off in a cluster");
+    }
     int port = (int) config.number(Setting.PORT);
     int derived = port + (port + PEER_PORT_OFFSET > 65_535 ? -PEER_PORT_OFFSET : PEER_PORT_OFFSET);
     NodeFile settings =

@@ -76,13 +76,19 @@ final class ServeCommand implements Callable<Integer> {
       JsonLine line = new JsonLine().put("bind", bind).put("port", server.port()).put("tls", tls);
       server.httpPort().ifPresent(port -> line.put("httpPort", port));
       server.pgPort().ifPresent(port -> line.put("pgPort", port));
+      server.socket().ifPresent(file -> line.put("socket", file.toString()));
+      server.pgSocket().ifPresent(file -> line.put("pgSocket", file.toString()));
       console.json(line);
     } else {
-      console.line(
-          "serving " + directory + " on " + bind + ":" + server.port() + (tls ? " with TLS" : ""));
+      String serving = "serving " + directory + " on ";
+      if (server.port() != 0) {
+        console.line(serving + bind + ":" + server.port() + (tls ? " with TLS" : ""));
+      }
+      server.socket().ifPresent(file -> console.line(serving + file));
       String site = (tls ? "https://" : "http://") + (bind.contains(":") ? "[" + bind + "]" : bind);
       server.httpPort().ifPresent(port -> console.line("admin page: " + site + ":" + port + "/"));
       server.pgPort().ifPresent(port -> console.line("PostgreSQL protocol: " + bind + ":" + port));
+      server.pgSocket().ifPresent(file -> console.line("PostgreSQL protocol: " + file));
     }
     if (!tls && !config.bindAddress().isLoopbackAddress()) {
       console.note("passwords and data cross the network unencrypted; set tls-cert and tls-key");

@@ -23,7 +23,7 @@ final class ServerChoice {
   @Option(
       names = "--server",
       paramLabel = "HOST:PORT",
-      description = "Use a running server instead of -d.",
+      description = "Use a running server instead of -d. A value with a slash is a Unix socket.",
       scope = ScopeType.INHERIT)
   private @Nullable String address;
 
@@ -90,6 +90,24 @@ final class ServerChoice {
   }
 
   private RespClient connect(@Nullable String address) {
+    try {
+      return address != null && address.contains("/") && !address.contains("://")
+          ? connectSocket(address)
+          : connectTcp(address);
+    } catch (UncheckedIOException e) {
+      throw new StoreIoException(
+          "cannot connect to " + address, Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private RespClient connectSocket(String path) {
+    if (tls || trusted != null) {
+      throw new UsageException("a Unix socket is not encrypted; leave out --tls and --tls-ca");
+    }
+    return RespClient.connect(Path.of(path));
+  }
+
+  private RespClient connectTcp(@Nullable String address) {
     Matcher parts =
         Pattern.compile("([\\w.-]+|\\[[\\w:.%]+])(?::(\\d{1,5}))?")
             .matcher(String.valueOf(address));
@@ -98,13 +116,8 @@ final class ServerChoice {
     if (!valid || port > 65_535) {
       throw new UsageException("--server takes HOST:PORT, such as localhost:6379");
     }
-    try {
-      return tls || trusted != null
-          ? RespClient.connectTls(parts.group(1), port, trusted)
-          : RespClient.connect(parts.group(1), port);
-    } catch (UncheckedIOException e) {
-      throw new StoreIoException(
-          "cannot connect to " + address, Objects.requireNonNull(e.getCause()));
-    }
+    return tls || trusted != null
+        ? RespClient.connectTls(parts.group(1), port, trusted)
+        : RespClient.connect(parts.group(1), port);
   }
 }

@@ -31,7 +31,9 @@ final class ServerOptions {
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "The port of the Redis protocol. Default: 6379, or 7000 in a cluster.")
+      description =
+          "The port of the Redis protocol. Default: 6379, or 7000 in a cluster. With --socket, it"
+              + " can be 'off'.")
   void port(String value) {
     flags.put("port", value);
   }
@@ -50,6 +52,24 @@ final class ServerOptions {
       description = "The port of the PostgreSQL protocol, such as 5432. Default: off.")
   void pgPort(String value) {
     flags.put("pg-port", value);
+  }
+
+  @Option(
+      names = "--socket",
+      paramLabel = "FILE",
+      description = "A Unix socket for the Redis protocol. Default: none.")
+  void socket(String value) {
+    flags.put("socket", value);
+  }
+
+  @Option(
+      names = "--pg-socket-dir",
+      paramLabel = "DIR",
+      description =
+          "The directory of a Unix socket for the PostgreSQL protocol, as in psql -h DIR. Default:"
+              + " none.")
+  void pgSocketDirectory(String value) {
+    flags.put("pg-socket-dir", value);
   }
 
   @Option(

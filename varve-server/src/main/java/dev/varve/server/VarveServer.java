@@ -15,7 +15,7 @@ import dev.varve.server.session.Partitions;
 import dev.varve.server.session.Service;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.LocalCommitter;
-import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,9 +40,9 @@ public final class VarveServer implements AutoCloseable {
   private final Deque<Runnable> closers;
 
   private final Service service;
-  private final InetSocketAddress address;
+  private final RespListener resp;
+  private final @Nullable PgListener pg;
   private final OptionalInt httpPort;
-  private final OptionalInt pgPort;
 
   private VarveServer(
       Store store,
@@ -55,17 +55,18 @@ public final class VarveServer implements AutoCloseable {
     closers.push(service::close);
     service.sql().copier(CopyStreams::run);
     service.start();
-    RespListener resp = new RespListener(service);
+    resp = new RespListener(service);
     closers.push(resp::close);
-    address = resp.address();
-    pgPort = config.text(Setting.PG_PORT).equals("off") ? OptionalInt.empty() : startPg();
+    boolean noPg =
+        config.text(Setting.PG_PORT).equals("off") && config.path(Setting.PG_SOCKET_DIR) == null;
+    pg = noPg ? null : startPg();
     httpPort = config.text(Setting.HTTP_PORT).equals("off") ? OptionalInt.empty() : startHttp();
   }
 
-  private OptionalInt startPg() {
-    PgListener pg = new PgListener(service);
-    closers.push(pg::close);
-    return OptionalInt.of(pg.port());
+  private PgListener startPg() {
+    PgListener started = new PgListener(service);
+    closers.push(started::close);
+    return started;
   }
 
   private OptionalInt startHttp() {
@@ -98,6 +99,10 @@ public final class VarveServer implements AutoCloseable {
           "the 'store.' settings differ from the open store's; open it with"
               + " ServerConfig.storeOptions");
     }
+    if (config.text(Setting.PORT).equals("off")
+        && (cluster != null || config.path(Setting.SOCKET) == null)) {
+      throw new UsageException("port can be off only for a standalone server that has a socket");
+    }
     if (!SERVED.add(store)) {
       throw new UsageException("a server is already running on this store");
     }
@@ -117,9 +122,10 @@ public final class VarveServer implements AutoCloseable {
     }
   }
 
-  /// Returns the port of the Redis protocol, which is useful after setting `port` to 0.
+  /// Returns the port of the Redis protocol, which is useful after setting `port` to 0. Returns 0
+  /// if it is off.
   public int port() {
-    return address.getPort();
+    return resp.port();
   }
 
   /// Returns the port of the workbench, metrics and health checks, unless HTTP is off.
@@ -129,7 +135,17 @@ public final class VarveServer implements AutoCloseable {
 
   /// Returns the port of the PostgreSQL protocol, if `pg-port` is set.
   public OptionalInt pgPort() {
-    return pgPort;
+    return pg == null ? OptionalInt.empty() : pg.port();
+  }
+
+  /// Returns the Unix socket of the Redis protocol, if `socket` is set.
+  public Optional<Path> socket() {
+    return resp.socket();
+  }
+
+  /// Returns the Unix socket of the PostgreSQL protocol, if `pg-socket-dir` is set.
+  public Optional<Path> pgSocket() {
+    return pg == null ? Optional.empty() : pg.socket();
   }
 
   /// Returns false once the server has begun to stop.

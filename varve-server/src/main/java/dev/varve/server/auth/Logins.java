@@ -44,13 +44,15 @@ public final class Logins {
 
   /// Checks a password. This is slow unless it has been accepted before.
   ///
+  /// @param from null for a Unix socket, whose clients share one limit
   /// @param user null if there is no user called `name`
-  public Outcome attempt(InetAddress from, String name, @Nullable User user, byte[] password) {
+  public Outcome attempt(
+      @Nullable InetAddress from, String name, @Nullable User user, byte[] password) {
     return attempt(from, name, () -> accepts(user, PasswordHash.digest(password)));
   }
 
   /// Runs another check of a user's credentials under the same limits.
-  public Outcome attempt(InetAddress from, String name, BooleanSupplier check) {
+  public Outcome attempt(@Nullable InetAddress from, String name, BooleanSupplier check) {
     long now = nanos.getAsLong();
     while (!failures.isEmpty()
         && (failures.size() > TRACKED_MAX
@@ -58,7 +60,8 @@ public final class Logins {
       failures.pollFirstEntry();
     }
     // An IPv6 host usually controls a whole /64 network.
-    String address = HexFormat.of().formatHex(Arrays.copyOf(from.getAddress(), 8));
+    String address =
+        from == null ? "socket" : HexFormat.of().formatHex(Arrays.copyOf(from.getAddress(), 8));
     String account = address + PasswordHash.digest(name.getBytes(ISO_8859_1));
     if (count(account) >= attempts || count(address) >= attempts * USERS_PER_ADDRESS) {
       return Outcome.LIMITED;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.wire.ReplyEncoder;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -49,6 +50,15 @@ public final class RespClient implements AutoCloseable {
 
   public static RespClient connect(String host, int port) {
     return open(new Socket(), host, port);
+  }
+
+  /// Connects to a Unix socket.
+  public static RespClient connect(Path socket) {
+    try {
+      return new RespClient(UnixSocket.open(socket));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Connects with TLS 1.3 and verifies the server's certificate and host name.

@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 /// A server setting. `docs/server/server.md` describes each one.
 public enum Setting {
   BIND(Kind.TEXT, "127.0.0.1"),
-  PORT(Kind.PORT, "6379"),
+  PORT(Kind.PORT_OR_OFF, "6379"),
   HTTP_PORT(Kind.OPTIONAL_PORT, "auto"),
   HTTP_HOSTS(Kind.TEXT, ""),
   PG_PORT(Kind.PORT_OR_OFF, "off"),
+  SOCKET(Kind.TEXT, ""),
+  PG_SOCKET_DIR(Kind.TEXT, ""),
+  SOCKET_MODE(Kind.MODE, "600"),
   PASSWORD(Kind.TEXT, ""),
   PASSWORD_ITERATIONS(Kind.COUNT, "600000"),
   SCRAM_ITERATIONS(Kind.ITERATIONS, "16384"),
@@ -65,7 +68,7 @@ public enum Setting {
   private enum Kind {
     TEXT("text", 0, 0),
     BOOLEAN("true or false", 0, 1),
-    PORT("a port from 0 to 65535", 0, 65_535),
+    MODE("permissions in octal, such as 600 or 660", 0, 0777),
     OPTIONAL_PORT("auto, auto:PORT, off or a port from 0 to 65535", 0, 65_535),
     PORT_OR_OFF("off or a port from 0 to 65535", 0, 65_535),
     ITERATIONS("an integer from 0 to 9999999", 0, 9_999_999),
@@ -156,7 +159,8 @@ public enum Setting {
     return switch (kind) {
       case TEXT -> 0;
       case BOOLEAN -> typed(text).getBoolean(key()) ? 1 : 0;
-      case PORT, COUNT, LENGTH, INTEGER, ITERATIONS, NATURAL -> Long.parseLong(text);
+      case MODE -> Long.parseLong(text, 8);
+      case COUNT, LENGTH, INTEGER, ITERATIONS, NATURAL -> Long.parseLong(text);
       case PORT_OR_OFF -> text.equals("off") ? 0 : Long.parseLong(text);
       case OPTIONAL_PORT ->
           text.matches("auto|off") ? 0 : Long.parseLong(text.replaceFirst("^auto:", ""));

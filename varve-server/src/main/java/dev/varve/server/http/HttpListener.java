@@ -72,7 +72,8 @@ public final class HttpListener implements AutoCloseable {
   private int bind(ServerBootstrap bootstrap, ServerConfig config) {
     boolean automatic = config.text(Setting.HTTP_PORT).startsWith("auto");
     int wanted =
-        config.text(Setting.HTTP_PORT).equals("auto") && config.number(Setting.PORT) != 0
+        config.text(Setting.HTTP_PORT).equals("auto")
+                && (config.number(Setting.PORT) != 0 || config.text(Setting.PORT).equals("off"))
             ? DEFAULT_PORT
             : (int) config.number(Setting.HTTP_PORT);
     ChannelFuture bound = bootstrap.bind(config.bindAddress(), wanted).awaitUninterruptibly();

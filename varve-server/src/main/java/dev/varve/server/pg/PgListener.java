@@ -5,13 +5,18 @@ import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.session.Service;
+import dev.varve.server.socket.SocketListener;
+import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.sql.SqlService;
 import dev.varve.sql.type.SqlState;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class PgListener implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PgListener.class.getName());
   private static final int BACKLOG = 1024;
+  private static final int STANDARD_PORT = 5432;
   private static final int CHECK_MILLIS = 250;
 
   /// Connections beyond `max-sql-clients`, for logins in progress and cancel requests.
@@ -33,8 +39,9 @@ public final class PgListener implements AutoCloseable {
 
   private final Service service;
   private final @Nullable SSLSocketFactory tls;
-  private final ServerSocket listener;
-  private final Thread acceptor;
+  private @Nullable ServerSocket listener;
+  private @Nullable Thread acceptor;
+  private @Nullable SocketListener unixSocket;
   private final Map<Socket, PgConnection> connections = new ConcurrentHashMap<>();
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(
@@ -43,7 +50,7 @@ public final class PgListener implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-pg-timer").factory());
 
-  /// Binds the configured address, or throws [UsageException].
+  /// Binds the configured address and socket, or throws [UsageException].
   public PgListener(Service service) {
     this.service = service;
     ServerConfig config = service.config();
@@ -52,12 +59,16 @@ public final class PgListener implements AutoCloseable {
             ? context.context().getSocketFactory()
             : null;
     try {
-      listener =
-          new ServerSocket((int) config.number(Setting.PG_PORT), BACKLOG, config.bindAddress());
-    } catch (IOException e) {
-      throw new UsageException(
-          "cannot listen on %s:%s: %s; set pg-port to another port or to 'off'"
-              .formatted(config.text(Setting.BIND), config.text(Setting.PG_PORT), e.getMessage()));
+      if (!config.text(Setting.PG_PORT).equals("off")) {
+        listen(config);
+      }
+      Path directory = config.path(Setting.PG_SOCKET_DIR);
+      if (directory != null) {
+        listenIn(directory, (int) config.number(Setting.SOCKET_MODE));
+      }
+    } catch (RuntimeException e) {
+      close();
+      throw e;
     }
     service
         .vitals()
@@ -65,18 +76,49 @@ public final class PgListener implements AutoCloseable {
             "varve-pg-timer",
             timer.scheduleWithFixedDelay(
                 this::checkTimeouts, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS));
-    acceptor = Thread.ofPlatform().name("varve-pg").start(this::acceptAll);
-    service.vitals().watch("varve-pg", () -> !acceptor.isAlive() && !listener.isClosed());
   }
 
-  public int port() {
-    return listener.getLocalPort();
+  private void listen(ServerConfig config) {
+    ServerSocket bound;
+    try {
+      bound = new ServerSocket((int) config.number(Setting.PG_PORT), BACKLOG, config.bindAddress());
+    } catch (IOException e) {
+      throw new UsageException(
+          "cannot listen on %s:%s: %s; set pg-port to another port or to 'off'"
+              .formatted(config.text(Setting.BIND), config.text(Setting.PG_PORT), e.getMessage()));
+    }
+    Thread thread = Thread.ofPlatform().name("varve-pg").start(() -> acceptAll(bound));
+    service.vitals().watch("varve-pg", () -> !thread.isAlive() && !bound.isClosed());
+    listener = bound;
+    acceptor = thread;
   }
 
-  private void acceptAll() {
+  /// Clients derive the socket's name from the port that they are given.
+  private void listenIn(Path directory, int mode) {
+    int port = port().orElse(STANDARD_PORT);
+    unixSocket =
+        new SocketListener(
+            directory.resolve(".s.PGSQL." + port),
+            mode,
+            port,
+            (channel, address) -> start(new UnixSocket(channel, address), null));
+    service.vitals().watch("varve-socket", unixSocket::hasCrashed);
+  }
+
+  /// Returns the TCP port, unless it is off.
+  public OptionalInt port() {
+    return listener == null ? OptionalInt.empty() : OptionalInt.of(listener.getLocalPort());
+  }
+
+  /// Returns the path of the Unix socket, if there is one.
+  public Optional<Path> socket() {
+    return Optional.ofNullable(unixSocket).map(SocketListener::file);
+  }
+
+  private void acceptAll(ServerSocket listener) {
     while (!listener.isClosed()) {
       try {
-        start(listener.accept());
+        start(listener.accept(), tls);
       } catch (IOException | OutOfMemoryError e) {
         if (!listener.isClosed()) {
           LOG.log(System.Logger.Level.WARNING, "Cannot accept a PostgreSQL connection: " + e);
@@ -86,8 +128,7 @@ public final class PgListener implements AutoCloseable {
     }
   }
 
-  private void start(Socket socket) throws IOException {
-
+  private void start(Socket socket, @Nullable SSLSocketFactory tls) throws IOException {
     try {
       if (connections.size()
           >= service.config().number(Setting.MAX_SQL_CLIENTS) + SPARE_CONNECTIONS) {
@@ -128,9 +169,14 @@ public final class PgListener implements AutoCloseable {
   /// Stops accepting, cancels the running statements and waits for the connections to close.
   @Override
   public void close() {
+    if (unixSocket != null) {
+      unixSocket.close();
+    }
     try {
-      listener.close();
-      acceptor.join();
+      if (listener != null && acceptor != null) {
+        listener.close();
+        acceptor.join();
+      }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "Cannot close the PostgreSQL port", e);
     } catch (InterruptedException e) {

@@ -15,8 +15,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   /// The memory of a queued write besides its bytes.
   private static final int WRITE_OVERHEAD = 256;
 
-  private final SocketChannel channel;
+  private final DuplexChannel channel;
   private final ServerStats stats;
   private final RequestParser parser;
   private final byte[] scratch = SCRATCH.get();
@@ -53,12 +54,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private boolean endOfStream;
   private boolean ignoresInput;
 
-  Connection(Service service, SocketChannel channel) {
+  Connection(
+      Service service, DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local) {
     this.channel = channel;
     this.stats = service.stats();
     this.parser = new RequestParser(service.config().number(Setting.MAX_REQUEST));
     this.lastWrite = channel.newSucceededFuture();
-    this.session = service.open(this, channel.remoteAddress(), channel.localAddress());
+    this.session = service.open(this, remote, local);
     channel
         .closeFuture()
         .addListener(

@@ -8,6 +8,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.session.Service;
+import dev.varve.server.socket.SocketListener;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -19,12 +20,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +40,11 @@ public final class RespListener implements AutoCloseable {
   private final Service service;
   private final EventLoopGroup loops;
   private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
-  private final Channel listener;
+  private @Nullable Channel listener;
+  private @Nullable SocketListener socket;
   private volatile boolean stopping;
 
-  /// Binds the configured address, or throws [UsageException].
+  /// Binds the configured address and socket, or throws [UsageException].
   public RespListener(Service service) {
     this.service = service;
     ServerConfig config = service.config();
@@ -49,6 +55,23 @@ public final class RespListener implements AutoCloseable {
             threads,
             service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping),
             NioIoHandler.newFactory());
+    try {
+      if (!config.text(Setting.PORT).equals("off")) {
+        listen(config, tls);
+      }
+      Path file = config.path(Setting.SOCKET);
+      if (file != null) {
+        socket =
+            new SocketListener(file, (int) config.number(Setting.SOCKET_MODE), port(), this::adopt);
+        service.vitals().watch("varve-socket", socket::hasCrashed);
+      }
+    } catch (RuntimeException e) {
+      stopLoops();
+      throw e;
+    }
+  }
+
+  private void listen(ServerConfig config, @Nullable SslContext tls) {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -59,14 +82,13 @@ public final class RespListener implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel, tls);
+                    accept(channel, channel.remoteAddress(), channel.localAddress(), tls);
                   }
                 })
             .bind(config.bindAddress(), (int) config.number(Setting.PORT))
             .awaitUninterruptibly();
     listener = bound.channel();
     if (!bound.isSuccess()) {
-      stopLoops();
       throw new UsageException(
           "cannot listen on %s:%s: %s; choose another port or bind address"
               .formatted(
@@ -76,13 +98,33 @@ public final class RespListener implements AutoCloseable {
     }
   }
 
-  private void accept(SocketChannel channel, @Nullable SslContext tls) {
+  /// Hands a connection of the Unix socket to an event loop. It is never encrypted.
+  private void adopt(java.nio.channels.SocketChannel connection, InetSocketAddress address) {
+    NioDomainSocketChannel channel = new NioDomainSocketChannel(connection);
+    channel.config().setRecvByteBufAllocator(new HalfClosure(channel));
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInitializer<DuplexChannel>() {
+              @Override
+              protected void initChannel(DuplexChannel registered) {
+                accept(registered, address, address, null);
+              }
+            });
+    var _ = loops.register(channel);
+  }
+
+  private void accept(
+      DuplexChannel channel,
+      InetSocketAddress remote,
+      InetSocketAddress local,
+      @Nullable SslContext tls) {
     connections.add(channel);
     if (tls != null) {
       channel.pipeline().addLast(tls.newHandler(channel.alloc()));
     }
     try {
-      channel.pipeline().addLast(new Connection(service, channel));
+      channel.pipeline().addLast(new Connection(service, channel, remote, local));
     } catch (CommandException full) {
       if (tls == null) {
         var _ =
@@ -93,15 +135,26 @@ public final class RespListener implements AutoCloseable {
     }
   }
 
-  public InetSocketAddress address() {
-    return (InetSocketAddress) listener.localAddress();
+  /// Returns the TCP port, or 0 if it is off.
+  public int port() {
+    return listener == null ? 0 : ((InetSocketAddress) listener.localAddress()).getPort();
+  }
+
+  /// Returns the path of the Unix socket, if there is one.
+  public Optional<Path> socket() {
+    return Optional.ofNullable(socket).map(SocketListener::file);
   }
 
   /// Stops accepting, gives clients a few seconds to read their replies, and disconnects them.
   /// Every wait has a limit, because a dead event loop completes nothing.
   @Override
   public void close() {
-    listener.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+    if (socket != null) {
+      socket.close();
+    }
+    if (listener != null) {
+      listener.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+    }
     service.drain();
     connections.newCloseFuture().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
     connections.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);

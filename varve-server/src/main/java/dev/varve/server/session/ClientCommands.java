@@ -144,6 +144,7 @@ final class ClientCommands {
             + (session.subscriptions > 0 ? "P" : "")
             + (multi != null ? "x" : "")
             + (session.blocked != null ? "b" : "")
+            + (session.remote.isUnresolved() ? "U" : "")
             + (tracker != null ? "t" : "")
             + (tracker != null && tracker.redirectBroken ? "R" : "")
             + (tracker != null && tracker.mode == Tracker.Mode.BCAST ? "B" : "")

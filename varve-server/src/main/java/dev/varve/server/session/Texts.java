@@ -31,7 +31,11 @@ final class Texts {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
+  /// An unresolved address stands for a Unix socket.
   static String address(InetSocketAddress address) {
+    if (address.isUnresolved()) {
+      return address.getHostString() + ":0";
+    }
     String host = address.getAddress().getHostAddress();
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }

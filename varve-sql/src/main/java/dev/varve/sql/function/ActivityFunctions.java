@@ -100,14 +100,13 @@ public final class ActivityFunctions {
 
   private static void addEnd(
       Builtins table, String end, Function<Activity, @Nullable InetSocketAddress> address) {
-    table.add(
-        "inet_" + end + "_addr() inet",
-        a -> Optional.ofNullable(address.apply(self(a))).map(Inet::of).orElse(null),
-        STABLE);
+    // An unresolved address stands for a Unix socket.
+    Function<Arguments, Optional<InetSocketAddress>> tcp =
+        a -> Optional.ofNullable(address.apply(self(a))).filter(at -> !at.isUnresolved());
+    table.add("inet_" + end + "_addr() inet", a -> tcp.apply(a).map(Inet::of).orElse(null), STABLE);
     table.add(
         "inet_" + end + "_port() integer",
-        a ->
-            Optional.ofNullable(address.apply(self(a))).map(at -> (long) at.getPort()).orElse(null),
+        a -> tcp.apply(a).map(at -> (long) at.getPort()).orElse(null),
         STABLE);
   }
 

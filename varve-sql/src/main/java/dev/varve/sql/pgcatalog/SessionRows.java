@@ -68,8 +68,8 @@ final class SessionRows {
     }
     InetSocketAddress client = session.client();
     long transaction = session.transactionId();
-    row.set("client_addr", client == null ? null : Inet.of(client))
-        .set("client_port", client == null ? -1 : client.getPort())
+    row.set("client_addr", client == null || client.isUnresolved() ? null : Inet.of(client))
+        .set("client_port", client == null || client.isUnresolved() ? -1 : client.getPort())
         .set("backend_start", session.opened())
         .set("xact_start", session.transactionStart())
         .set("query_start", session.queryStart())
