@@ -45,11 +45,7 @@ public final class IndexBackfill implements AutoCloseable {
     if (rows.isDiscarded() || rows.hasStagedWrites()) {
       written.set(0, FILTER_BITS);
     }
-    for (WriteSet.Node node = rows.first(); node != null; node = node.next) {
-      if (node.version() != null) {
-        written.set(hash(node.key));
-      }
-    }
+    rows.forEachWritten(key -> written.set(hash(key)));
   }
 
   private synchronized boolean mayHaveChanged(byte[] rowKey) {

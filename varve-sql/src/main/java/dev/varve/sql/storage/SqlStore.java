@@ -349,7 +349,9 @@ public final class SqlStore {
 
   /// Forgets spaces that were dropped, or created by a transaction that rolled back.
   void forget(Set<Space> unused) {
-    unused.forEach(spaces::remove);
+    if (!unused.isEmpty()) {
+      unused.forEach(spaces::remove);
+    }
   }
 
   /// Validates a transaction and applies its batch, adding counters and catalog changes.

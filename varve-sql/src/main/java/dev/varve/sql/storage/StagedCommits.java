@@ -196,10 +196,8 @@ final class StagedCommits {
     }
     for (WriteSet set : sets) {
       StagedCommit earlier = pending.get(set.space.space);
-      for (WriteSet.Node node = set.first(); earlier != null && node != null; node = node.next) {
-        if (node.version() != null) {
-          earlier.supersede(batch, node.key);
-        }
+      if (earlier != null) {
+        set.forEachWritten(key -> earlier.supersede(batch, key));
       }
     }
     for (Space space : dropped) {

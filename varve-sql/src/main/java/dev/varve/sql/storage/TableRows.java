@@ -126,16 +126,19 @@ final class TableRows {
 
   /// @param existing whether a schema change copies the row, so that no check is deferred
   void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
-    // No other transaction can have changed a key that contains this row's id.
-    Node node =
-        seriesPrefix == null
-            ? lock(context, writes, key)
-            : writes.space.lock(writes, key, WriteSet.WRITE);
     Index primary = table.primaryKey();
-    if (primary != null && writes.latest(node) != null) {
-      throw duplicate(context, rules.keys(primary), row, existing);
+    byte[] stored = codec.encode(table, row);
+    if (seriesPrefix != null || !pack(context, writes, key, stored, primary != null)) {
+      // No other transaction can have changed a key that contains this row's id.
+      Node node =
+          seriesPrefix == null
+              ? lock(context, writes, key)
+              : writes.space.lock(writes, key, WriteSet.WRITE);
+      if (primary != null && writes.latest(node) != null) {
+        throw duplicate(context, rules.keys(primary), row, existing);
+      }
+      transaction.write(node, stored, 1);
     }
-    transaction.write(node, codec.encode(table, row), 1);
     lastKey = key;
     if (capture != null) {
       capture.added(key, row, existing);
@@ -143,6 +146,17 @@ final class TableRows {
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
     }
+  }
+
+  /// Writes a new row or index entry in packed form, if that is possible.
+  private boolean pack(
+      StatementContext context, WriteSet set, byte[] key, byte[] value, boolean unique) {
+    long lastSeen = transaction.hasFixedSnapshot() ? context.view.commit : Long.MAX_VALUE;
+    boolean packed = transaction.pack(set, key, value, unique, set == writes ? 1 : 0, lastSeen);
+    if (packed && unique) {
+      transaction.interrupts.observe(set.space.lastCommit);
+    }
+    return packed;
   }
 
   void remove(StatementContext context, Node node, @Nullable Object[] row) {
@@ -215,8 +229,11 @@ final class TableRows {
       recordChange(index, rowKey);
       return;
     }
+    // An online build may add an entry twice, and a deferrable key is read back at once.
+    WriteSet packable = index.ready() && !index.deferral().deferrable() ? writes(index) : null;
     for (byte[] key : keys.entries(context, row, rowKey)) {
-      if (!addEntry(context, index, key, rowKey)) {
+      if ((packable == null || !pack(context, packable, key, rowKey, index.unique()))
+          && !addEntry(context, index, key, rowKey)) {
         throw duplicate(context, keys, row, existing);
       }
     }

@@ -106,6 +106,7 @@ public abstract class SharedSpace {
 
   /// Takes a combination of the locks defined in [WriteSet].
   public WriteSet.Node lock(WriteSet own, byte[] key, int locks) {
+    own.unpackBefore(Integer.MAX_VALUE);
     own.owner.makeSpace(0); // Pays for the previous node, outside the monitor.
     WriteSet.Node node;
     LockQueues.Ticket ticket;
@@ -140,6 +141,7 @@ public abstract class SharedSpace {
 
   /// Like [#lock], but returns null instead of waiting.
   public WriteSet.@Nullable Node tryLock(WriteSet own, byte[] key, int locks) {
+    own.unpackBefore(Integer.MAX_VALUE);
     own.owner.makeSpace(0);
     synchronized (this) {
       if (!holders(own, key, locks).isEmpty()) {
@@ -148,6 +150,31 @@ public abstract class SharedSpace {
       WriteSet.Node node = own.node(key);
       return grant(node, locks & ~node.locks);
     }
+  }
+
+  /// Adds a packed write, and with it the lock of a unique key. Returns false if this or another
+  /// transaction has anything to do with the key.
+  synchronized boolean pack(
+      WriteSet own, PackedWrites packed, byte[] key, byte[] value, int statement, int lock) {
+    if (own.find(key) != null
+        || (own.staged != null && own.staged.entry(key) != null)
+        || (packed.unique
+            && writers.size() > 1
+            && (queues.has(key) || !holders(own, key, WriteSet.WRITE).isEmpty()))
+        || !packed.add(key, value, statement, lock)) {
+      return false;
+    }
+    own.packed = packed;
+    return true;
+  }
+
+  /// Removes the last packed write with its lock, and returns its cost.
+  synchronized long dropPacked(WriteSet own, PackedWrites packed) {
+    long cost = packed.removeLast();
+    if (packed.count() == 0) {
+      own.packed = null;
+    }
+    return cost;
   }
 
   /// Returns whether another transaction may be about to commit the deletion of a key.

@@ -81,6 +81,11 @@ public final class Spill {
         }
       }
     }
+    for (WriteSet set : sets) {
+      if (set.packed != null) {
+        stage(set.packed, written, first, counts);
+      }
+    }
     stageCounts(written, first, counts);
     flush();
     incomplete = false;
@@ -102,6 +107,27 @@ public final class Spill {
         || (node.locks & ~node.stagedLocks) != 0) {
       put(writes.entry(node.key), StagedWrites.encode(node.locks | node.stagedLocks, latest));
     }
+  }
+
+  private void stage(PackedWrites packed, List<WriteSet.Node> written, long first, byte[] counts) {
+    int[] places = new int[packed.count()];
+    for (int i = 0, entry = 0; entry < places.length; i++) {
+      if (written.get(i) == packed.marker) {
+        places[entry++] = i;
+        counts[i] = (byte) packed.rowDelta;
+      }
+    }
+    int locks = packed.unique ? WriteSet.WRITE : 0;
+    for (int entry : packed.order()) {
+      put(
+          writes.entry(packed.key(entry)),
+          StagedWrites.encode(locks, packed.version(entry, first + places[entry])));
+    }
+  }
+
+  /// Returns whether a failed attempt may have staged writes that are still in memory.
+  boolean isIncomplete() {
+    return incomplete;
   }
 
   /// Records how the writes changed the numbers of rows, for a rollback to a savepoint. A record

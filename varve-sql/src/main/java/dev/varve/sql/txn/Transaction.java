@@ -22,6 +22,9 @@ public abstract class Transaction {
 
   private static final int VERSION_BYTES = 64;
 
+  /// How much more memory a write takes as a node than packed.
+  private static final long UNPACKED_BYTES = 80;
+
   /// False while the transaction gives up on a lock instead of waiting for it.
   public boolean waits = true;
 
@@ -36,6 +39,7 @@ public abstract class Transaction {
   private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
   private long credit = RESERVATION_STEP;
   private long reserved;
+  private boolean left;
 
   /// The memory that a spill would free, and the part of it that the largest value takes.
   private long held;
@@ -126,6 +130,93 @@ public abstract class Transaction {
     }
   }
 
+  /// Locks and writes a new key without a node, if this is a bulk insert. Returns false if the key
+  /// needs the general path, for example because it is taken.
+  ///
+  /// @param unique whether another row could have the key; the same for all keys of a set
+  /// @param lastSeen the last commit to the space that cannot be a conflict
+  public final boolean pack(
+      WriteSet set, byte[] key, byte[] value, boolean unique, int rowDelta, long lastSeen) {
+    if (written.size() < UnsyncedCommits.KEYS_MAX
+        || set.wasUnpacked
+        || key.length + value.length > PackedWrites.ENTRY_BYTES_MAX
+        || (unique && set.space.lastCommit > lastSeen)) {
+      return false;
+    }
+    long cost = PackedWrites.cost(key.length + value.length);
+    makeSpace(cost);
+    charge(cost);
+    written.ensureCapacity(written.size() + 1);
+    locked.ensureCapacity(locked.size() + 1);
+    PackedWrites packed = set.packed != null ? set.packed : new PackedWrites(set, unique, rowDelta);
+    if (!set.space.pack(set, packed, key, value, statement, locked.size())) {
+      credit += cost;
+      return false;
+    }
+    held += cost;
+    written.add(packed.marker);
+    if (unique) {
+      locked.add(packed.marker);
+    }
+    set.rowDelta += rowDelta;
+    if (rowDelta != 0 && packed.count() == 1) {
+      saveCounters(set);
+    }
+    if (unique && (set.space.lastCommit > lastSeen || set.space.committed(key) != null)) {
+      undoAfter(writeCount() - 1);
+      return false;
+    }
+    return true;
+  }
+
+  /// Turns a set's packed writes into nodes, or spills if those would be too many.
+  final void unpack(WriteSet set) {
+    set.wasUnpacked = true;
+    PackedWrites packed = requireNonNull(set.packed);
+    long more = UNPACKED_BYTES * packed.count();
+    if (!left && isSpillDue(held + more)) {
+      spill();
+      return;
+    }
+    if (!left) {
+      charge(more);
+      credit += more;
+    }
+    for (int place = written.size() - 1; packed.count() > 0; place--) {
+      if (written.get(place) == packed.marker) {
+        unpackLast(set, packed, place);
+      }
+    }
+  }
+
+  private void unpackLast(WriteSet set, PackedWrites packed, int place) {
+    int entry = packed.count() - 1;
+    WriteSet.Version version = packed.version(entry, firstWrite + place);
+    synchronized (set.space) {
+      WriteSet.Node node = set.node(packed.key(entry));
+      var _ = node.version();
+      node.version = version;
+      written.set(place, node);
+      if (packed.unique) {
+        node.locks = WriteSet.WRITE;
+        locked.set(packed.lock(entry), node);
+      }
+      hold(cost(node, version.value()) - set.space.dropPacked(set, packed));
+    }
+  }
+
+  /// The lock goes with the write. Its marker stays in the list of locks, without any effect.
+  private void undoPacked(WriteSet set, PackedWrites packed) {
+    if (spill != null && spill.isIncomplete()) {
+      // The node makes the next spill replace what the failed one has staged.
+      synchronized (set.space) {
+        var _ = set.node(packed.key(packed.count() - 1));
+      }
+    }
+    set.rowDelta -= packed.rowDelta;
+    hold(-set.space.dropPacked(set, packed));
+  }
+
   /// Pays for the nodes so far, and spills them if they and `more` bytes are too many. One large
   /// value alone is no reason, because staging it would only copy it.
   final void makeSpace(long more) {
@@ -212,6 +303,11 @@ public abstract class Transaction {
   protected final void undoAfter(long count) {
     while (!written.isEmpty() && writeCount() > count) {
       WriteSet.Node node = written.removeLast();
+      PackedWrites packed = node.set.packed;
+      if (packed != null && node == packed.marker) {
+        undoPacked(node.set, packed);
+        continue;
+      }
       WriteSet.Version version = requireNonNull(node.version);
       node.set.rowDelta -= version.rowDelta();
       node.version = version.older();
@@ -327,6 +423,9 @@ public abstract class Transaction {
   /// Returns the greatest key written in each space.
   protected final List<WriteSet.Node> addWrites(WriteBatch batch) {
     List<WriteSet.Node> lastWrites = new ArrayList<>();
+    if (written.size() > UnsyncedCommits.KEYS_MAX) {
+      batch.reserve(batchBytes());
+    }
     for (WriteSet writes : sets.values()) {
       WriteSet.Node last = null;
       for (WriteSet.Node node = writes.first(); node != null; node = node.next) {
@@ -338,8 +437,29 @@ public abstract class Transaction {
       if (last != null) {
         lastWrites.add(last);
       }
+      PackedWrites packed = writes.packed;
+      if (packed != null) {
+        int[] order = packed.order();
+        for (int entry : order) {
+          batch.put(writes.space.keyspace, packed.key(entry), packed.value(entry));
+        }
+        lastWrites.add(new WriteSet.Node(writes, packed.key(order[order.length - 1]), 0));
+      }
     }
     return lastWrites;
+  }
+
+  /// Estimates the size of the batch, if most writes are packed.
+  private long batchBytes() {
+    long bytes = 0;
+    long packedCost = 0;
+    for (WriteSet writes : sets.values()) {
+      if (writes.packed != null) {
+        bytes += writes.packed.bytes() + 6L * writes.packed.count();
+        packedCost += 2 * writes.packed.bytes() + PackedWrites.cost(0) * writes.packed.count();
+      }
+    }
+    return bytes == 0 ? 0 : bytes + (held - packedCost) / 2 + 4096;
   }
 
   private static void add(
@@ -369,6 +489,7 @@ public abstract class Transaction {
 
   /// Releases all key locks and the memory.
   protected final void leave() {
+    left = true;
     if (!sets.isEmpty()) {
       sets.forEach((_, writes) -> writes.space.leave(writes));
       lockWaits.released(session);

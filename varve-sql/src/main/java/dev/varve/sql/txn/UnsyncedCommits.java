@@ -21,7 +21,7 @@ public final class UnsyncedCommits {
   private static final int SLOTS = 1 << 12;
 
   /// A commit with more writes counts as having written every key.
-  private static final int KEYS_MAX = 256;
+  static final int KEYS_MAX = 256;
 
   private record Commit(long number, CompletableFuture<Void> durable) {}
 

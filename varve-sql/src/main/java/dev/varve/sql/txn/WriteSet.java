@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.KeyRange;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction's uncommitted writes and locks in one space, sorted by key.
@@ -118,6 +119,12 @@ public final class WriteSet {
   @Nullable StagedPart staged;
   int spills;
 
+  /// The writes that have no nodes yet. It is null instead of empty.
+  @Nullable PackedWrites packed;
+
+  /// Whether packed writes had to be turned into nodes, so that packing more would be a waste.
+  boolean wasUnpacked;
+
   /// The number of keys that were written, once the nodes are [discarded][#discard]; -1 before.
   private int discardedChanges = -1;
 
@@ -134,6 +141,7 @@ public final class WriteSet {
   /// Frees the nodes of a committing transaction. Every key of the space then counts as locked.
   void discard() {
     discardedChanges = changes();
+    packed = null;
     unlink();
   }
 
@@ -149,6 +157,12 @@ public final class WriteSet {
   ///
   /// @param firstWrite the position of the first write that was not staged before
   void spilled(Spill spill, long firstWrite) {
+    if (packed != null) {
+      staged = staged == null ? new StagedPart(spill, packed.key(0)) : staged;
+      staged.add(packed);
+      packed = null;
+      spills++;
+    }
     Node node = first();
     if (node == null) {
       return;
@@ -210,6 +224,7 @@ public final class WriteSet {
 
   /// Returns the last write to a key before a statement, or null.
   public @Nullable Version version(byte[] key, int statement) {
+    unpackBefore(statement);
     Node node = find(key);
     if (node != null) {
       return node.before(statement);
@@ -221,7 +236,27 @@ public final class WriteSet {
 
   /// Scans the keys in a bounded range, with their last writes before a statement.
   public WriteScan scan(KeyRange range, boolean reverse, int statement) {
+    unpackBefore(statement);
     return new WriteSetScan(this, range, reverse, statement);
+  }
+
+  /// Makes the writes that a statement sees readable. The caller must hold no monitor.
+  void unpackBefore(int statement) {
+    if (packed != null && statement > packed.statement(0)) {
+      owner.unpack(this);
+    }
+  }
+
+  /// Passes each key with a write in memory to an action, in any order.
+  public void forEachWritten(Consumer<byte[]> action) {
+    for (Node node = first(); node != null; node = node.next) {
+      if (node.version() != null) {
+        action.accept(node.key);
+      }
+    }
+    for (int entry = 0; packed != null && entry < packed.count(); entry++) {
+      action.accept(packed.key(entry));
+    }
   }
 
   /// Returns the locks on a key. The caller holds the monitor of the space.
@@ -230,12 +265,14 @@ public final class WriteSet {
       return WRITE | REFERENCE | REMOVE | SHARE;
     }
     Node node = find(key);
-    return (node == null ? 0 : node.locks) | (staged == null ? 0 : staged.locks(key));
+    return (node == null ? 0 : node.locks)
+        | (staged == null ? 0 : staged.locks(key))
+        | (packed == null ? 0 : packed.locks(key));
   }
 
   /// Returns whether the set has no keys, in memory or staged.
   public boolean isEmpty() {
-    return first() == null && staged == null;
+    return first() == null && staged == null && packed == null;
   }
 
   /// Returns whether some writes are staged, so that the nodes are not all of them.
@@ -261,7 +298,7 @@ public final class WriteSet {
     for (Node node = first(); node != null; node = node.next) {
       changes += node.version == null ? 0 : 1;
     }
-    return changes;
+    return changes + (packed == null ? 0 : packed.count());
   }
 
   /// Returns the locks that exclude any of the given ones.

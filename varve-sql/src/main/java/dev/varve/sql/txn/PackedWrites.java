@@ -1,0 +1,335 @@
+package dev.varve.sql.txn;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// The new keys that a bulk insert has written to one space, packed in arrays in order of arrival.
+///
+/// Compared with the nodes of a [WriteSet], they need no search in a skip list and give the garbage
+/// collector nothing to trace. They can only be added, undone, staged and committed; the owner
+/// turns them into nodes before it reads or locks anything in the space.
+///
+/// @threads the owner's, under the monitor of the space for changes; others call [#locks] there
+final class PackedWrites {
+  /// The largest key and value, together, that are packed.
+  static final int ENTRY_BYTES_MAX = 16 << 10;
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  /// An entry starts with two lengths, its statement and its place among the locks.
+  private static final int HEADER_BYTES = 12;
+
+  private static final int CHUNK_BITS = 18;
+  private static final int CHUNKS_MAX = 1 << (31 - CHUNK_BITS);
+
+  /// Sorting packs an entry's number and some bytes of its key into one `long`.
+  private static final int NUMBER_BITS = 24;
+
+  private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
+  private static final int SORTED_BYTES = (Long.SIZE - NUMBER_BITS) / Byte.SIZE;
+
+  /// Stands for each entry in the transaction's lists of writes and locks.
+  final WriteSet.Node marker;
+
+  /// Whether the keys are locked, and so must be found.
+  final boolean unique;
+
+  final int rowDelta;
+  private final long seed = ThreadLocalRandom.current().nextLong();
+  private byte[][] chunks = {new byte[HEADER_BYTES + ENTRY_BYTES_MAX]};
+  private int chunk;
+  private int end;
+  private int[] addresses = new int[256];
+  private int count;
+  private long bytes;
+  private boolean ascending = true;
+
+  /// A hash and an entry's number plus one in each used slot. Ascending keys need no table.
+  private long @Nullable [] table;
+
+  PackedWrites(WriteSet set, boolean unique, int rowDelta) {
+    this.unique = unique;
+    this.rowDelta = rowDelta;
+    marker = new WriteSet.Node(set, new byte[0], 0);
+    marker.version = new WriteSet.Version(null, 0, rowDelta, 0, null);
+  }
+
+  /// Returns the memory of an entry, including its copy in the batch of the commit.
+  static long cost(int keyAndValueBytes) {
+    return 56 + 2L * keyAndValueBytes;
+  }
+
+  int count() {
+    return count;
+  }
+
+  /// Returns the size of the keys and values.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Adds an entry, unless its key is a duplicate or there is no address left.
+  boolean add(byte[] key, byte[] value, int statement, int lock) {
+    if (count == NUMBER_MASK || chunk == CHUNKS_MAX - 1) {
+      return false;
+    }
+    ascending = ascending && (count == 0 || compare(count - 1, key) < 0);
+    int size = HEADER_BYTES + key.length + value.length;
+    makeSpace(size);
+    if (unique && !ascending && !enter(key)) {
+      return false;
+    }
+    byte[] target = chunks[chunk];
+    INT.set(target, end, key.length << 16 | value.length);
+    INT.set(target, end + 4, statement);
+    INT.set(target, end + 8, lock);
+    System.arraycopy(key, 0, target, end + HEADER_BYTES, key.length);
+    System.arraycopy(value, 0, target, end + HEADER_BYTES + key.length, value.length);
+    addresses[count++] = chunk << CHUNK_BITS | end;
+    end += size;
+    bytes += key.length + value.length;
+    return true;
+  }
+
+  private void makeSpace(int size) {
+    if (count == addresses.length) {
+      addresses = Arrays.copyOf(addresses, 2 * count);
+    }
+    if (end + size > chunks[chunk].length) {
+      if (chunk + 1 == chunks.length) {
+        chunks = Arrays.copyOf(chunks, 2 * chunks.length);
+      }
+      chunks[chunk + 1] = new byte[Math.min(1 << CHUNK_BITS, 2 * chunks[chunk].length)];
+      chunk++;
+      end = 0;
+    }
+  }
+
+  /// Puts the key of the next entry in the table, unless it is there.
+  private boolean enter(byte[] key) {
+    long[] slots = table == null || 2 * count >= table.length ? rebuildTable() : table;
+    int hash = hash(key, 0, key.length);
+    int slot = slot(slots, hash, key);
+    if (slots[slot] != 0) {
+      return false;
+    }
+    slots[slot] = (long) hash << 32 | (count + 1);
+    return true;
+  }
+
+  /// Entries go in by number, so that removing the last one never breaks a chain of probes.
+  private long[] rebuildTable() {
+    long[] slots = new long[4 * Integer.highestOneBit(Math.max(count, 64))];
+    for (int entry = 0; entry < count; entry++) {
+      int hash = hash(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
+      int slot = hash & (slots.length - 1);
+      while (slots[slot] != 0) {
+        slot = (slot + 1) & (slots.length - 1);
+      }
+      slots[slot] = (long) hash << 32 | (entry + 1);
+    }
+    table = slots;
+    return slots;
+  }
+
+  /// Returns the slot of a key, or the free one where it belongs.
+  private int slot(long[] slots, int hash, byte[] key) {
+    int slot = hash & (slots.length - 1);
+    while (slots[slot] != 0
+        && ((int) (slots[slot] >> 32) != hash || compare((int) slots[slot] - 1, key) != 0)) {
+      slot = (slot + 1) & (slots.length - 1);
+    }
+    return slot;
+  }
+
+  private int hash(byte[] source, int from, int length) {
+    long hash = seed + length;
+    for (int at = 0; at < length; at += Long.BYTES) {
+      hash = (hash ^ word(source, from + at, length - at)) * 0x9E3779B97F4A7C15L;
+      hash ^= hash >>> 29;
+    }
+    return (int) ((hash * 0xBF58476D1CE4E5B9L) >>> 32);
+  }
+
+  /// Returns the first eight of `length` bytes, padded with zeros.
+  private static long word(byte[] source, int from, int length) {
+    if (length >= Long.BYTES) {
+      return (long) LONG.get(source, from);
+    }
+    long word = 0;
+    for (int i = 0; i < length; i++) {
+      word |= (source[from + i] & 0xffL) << (56 - 8 * i);
+    }
+    return word;
+  }
+
+  /// Returns the locks on a key.
+  int locks(byte[] key) {
+    if (!unique) {
+      return 0;
+    }
+    if (table != null) {
+      return table[slot(table, hash(key, 0, key.length), key)] == 0 ? 0 : WriteSet.WRITE;
+    }
+    for (int low = 0, high = count; low < high; ) {
+      int middle = (low + high) >>> 1;
+      int order = compare(middle, key);
+      if (order == 0) {
+        return WriteSet.WRITE;
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle;
+    }
+    return 0;
+  }
+
+  /// Removes the last entry, and returns its cost.
+  long removeLast() {
+    int last = count - 1;
+    if (table != null) {
+      byte[] key = key(last);
+      table[slot(table, hash(key, 0, key.length), key)] = 0;
+    }
+    int size = keyLength(last) + valueLength(last);
+    int holder = addresses[last] >>> CHUNK_BITS;
+    Arrays.fill(chunks, holder + 1, chunk + 1, null);
+    chunk = holder;
+    end = offset(last);
+    count = last;
+    bytes -= size;
+    return cost(size);
+  }
+
+  private byte[] chunk(int entry) {
+    return chunks[addresses[entry] >>> CHUNK_BITS];
+  }
+
+  private int offset(int entry) {
+    return addresses[entry] & ((1 << CHUNK_BITS) - 1);
+  }
+
+  private int keyLength(int entry) {
+    return (int) INT.get(chunk(entry), offset(entry)) >>> 16;
+  }
+
+  private int valueLength(int entry) {
+    return (int) INT.get(chunk(entry), offset(entry)) & 0xffff;
+  }
+
+  private int compare(int entry, byte[] key) {
+    int from = offset(entry) + HEADER_BYTES;
+    return Arrays.compareUnsigned(chunk(entry), from, from + keyLength(entry), key, 0, key.length);
+  }
+
+  byte[] key(int entry) {
+    int from = offset(entry) + HEADER_BYTES;
+    return Arrays.copyOfRange(chunk(entry), from, from + keyLength(entry));
+  }
+
+  byte[] value(int entry) {
+    int from = offset(entry) + HEADER_BYTES + keyLength(entry);
+    return Arrays.copyOfRange(chunk(entry), from, from + valueLength(entry));
+  }
+
+  int statement(int entry) {
+    return (int) INT.get(chunk(entry), offset(entry) + 4);
+  }
+
+  /// Returns the place of the entry's marker in the transaction's list of locks.
+  int lock(int entry) {
+    return (int) INT.get(chunk(entry), offset(entry) + 8);
+  }
+
+  /// Returns an entry as the write at a position.
+  WriteSet.Version version(int entry, long position) {
+    return new WriteSet.Version(value(entry), statement(entry), rowDelta, position, null);
+  }
+
+  /// Returns the numbers of the entries in the order of their keys.
+  int[] order() {
+    int[] order = new int[count];
+    if (ascending) {
+      Arrays.setAll(order, entry -> entry);
+    } else {
+      long[] items = new long[count];
+      Arrays.setAll(items, entry -> entry);
+      sort(items, 0, count, 0);
+      Arrays.setAll(order, rank -> (int) items[rank] & NUMBER_MASK);
+    }
+    return order;
+  }
+
+  /// Sorts items whose keys are equal up to `depth`, by a few bytes at a time. The largest group of
+  /// ties is taken by the loop, which bounds the recursion.
+  private void sort(long[] items, int start, int limit, int depth) {
+    for (int from = start, to = limit, known = depth; to - from > 1; ) {
+      known = firstDifference(items, from, to, known);
+      if (known < 0) {
+        sortByLength(items, from, to);
+        return;
+      }
+      for (int i = from; i < to; i++) {
+        int entry = (int) items[i] & NUMBER_MASK;
+        items[i] = ((word(entry, known) ^ Long.MIN_VALUE) & ~(long) NUMBER_MASK) | entry;
+      }
+      Arrays.sort(items, from, to);
+      known += SORTED_BYTES;
+      int half = (to - from) / 2;
+      int last = to;
+      int next = from;
+      to = from;
+      while (next < last) {
+        int first = next;
+        while (next < last && items[next] >> NUMBER_BITS == items[first] >> NUMBER_BITS) {
+          next++;
+        }
+        if (next - first > half) {
+          from = first;
+          to = next;
+        } else if (next - first > 1) {
+          sort(items, first, next, known);
+        }
+      }
+    }
+  }
+
+  private long word(int entry, int depth) {
+    return word(chunk(entry), offset(entry) + HEADER_BYTES + depth, keyLength(entry) - depth);
+  }
+
+  /// Returns the first offset from `depth` on at which keys differ, or -1 if only their numbers of
+  /// trailing zeros do.
+  private int firstDifference(long[] items, int from, int to, int depth) {
+    for (int at = depth; ; at += Long.BYTES) {
+      long first = word((int) items[from] & NUMBER_MASK, at);
+      long different = 0;
+      int longest = 0;
+      for (int i = from; i < to && different >>> 56 == 0; i++) {
+        int entry = (int) items[i] & NUMBER_MASK;
+        different |= word(entry, at) ^ first;
+        longest = Math.max(longest, keyLength(entry));
+      }
+      if (different != 0) {
+        return at + Long.numberOfLeadingZeros(different) / Byte.SIZE;
+      }
+      if (longest <= at + Long.BYTES) {
+        return -1;
+      }
+    }
+  }
+
+  private void sortByLength(long[] items, int from, int to) {
+    for (int i = from; i < to; i++) {
+      int entry = (int) items[i] & NUMBER_MASK;
+      items[i] = (long) keyLength(entry) << NUMBER_BITS | entry;
+    }
+    Arrays.sort(items, from, to);
+  }
+}

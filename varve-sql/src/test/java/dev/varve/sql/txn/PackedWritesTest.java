@@ -1,0 +1,57 @@
+package dev.varve.sql.txn;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class PackedWritesTest {
+  @Test
+  void agrees_with_a_sorted_map() {
+    for (int seed = 0; seed < 12; seed++) {
+      Random random = new Random(seed);
+      PackedWrites packed = new PackedWrites(null, true, 1);
+      TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+      List<byte[]> added = new ArrayList<>();
+      for (int step = 0; step < 2000; step++) {
+        byte[] key =
+            step < 100 * seed ? new byte[] {0, (byte) (step >> 8), (byte) step} : key(random);
+        byte[] value = new byte[random.nextInt(random.nextInt(50) == 0 ? 16_000 : 9)];
+        random.nextBytes(value);
+        assertEquals(model.containsKey(key) ? WriteSet.WRITE : 0, packed.locks(key));
+        boolean isNew = model.putIfAbsent(key, value) == null;
+        assertEquals(isNew, packed.add(key, value, step, step));
+        if (isNew) {
+          added.add(key);
+        }
+        assertEquals(WriteSet.WRITE, packed.locks(added.get(random.nextInt(added.size()))));
+        for (int undone = random.nextInt(100) == 0 ? 40 : 0;
+            undone > 0 && added.size() > 1;
+            undone--) {
+          packed.removeLast();
+          model.remove(added.removeLast());
+        }
+      }
+      assertEquals(model.size(), packed.count());
+      for (int entry : packed.order()) {
+        var expected = model.pollFirstEntry();
+        assertArrayEquals(expected.getKey(), packed.key(entry));
+        assertArrayEquals(expected.getValue(), packed.value(entry));
+      }
+    }
+  }
+
+  /// Keys share long prefixes, and some differ only in their numbers of trailing zeros.
+  private static byte[] key(Random random) {
+    byte[] key = new byte[1 + random.nextInt(30)];
+    for (int changes = random.nextInt(3); changes > 0; changes--) {
+      key[random.nextInt(key.length)] = (byte) (85 * random.nextInt(4));
+    }
+    return key;
+  }
+}
