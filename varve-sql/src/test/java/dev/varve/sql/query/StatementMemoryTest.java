@@ -209,11 +209,20 @@ class StatementMemoryTest {
 
   @Test
   void short_statements_run_while_a_transaction_holds_the_memory() {
-    db.run("CREATE TABLE t (s text); BEGIN");
+    // The rows of deferred triggers cannot spill.
+    db.run(
+        """
+        CREATE TABLE t (s text);
+        CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+        CREATE CONSTRAINT TRIGGER later AFTER INSERT ON t INITIALLY DEFERRED
+          FOR EACH ROW EXECUTE FUNCTION f();
+        BEGIN
+        """);
     assertThrows(
         SqlException.class,
         () ->
-            IntStream.range(0, 1000).forEach(i -> db.rows("NOTIFY held, '" + "x".repeat(7000) + i + "'")));
+            IntStream.range(0, 200)
+                .forEach(_ -> db.rows("INSERT INTO t VALUES (repeat('x', 30000))")));
     try (TestDatabase other = new TestDatabase(Database.on(db.database.store()))) {
       assertEquals("count 1", other.text("INSERT INTO t VALUES ('y')"));
       SqlException refused =
