@@ -55,6 +55,10 @@ public record Table(
 
   @Override
   public List<Dependency> dependencies() {
+    RollUp rollUp = RollUp.of(this);
+    if (rollUp != null) {
+      return List.of(new Dependency(rollUp.view(), Dependency.WHOLE, true));
+    }
     return columns.stream()
         .filter(column -> column.sequenceId() != 0)
         .map(column -> Dependency.on(column.sequenceId()))

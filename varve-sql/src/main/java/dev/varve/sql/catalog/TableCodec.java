@@ -53,7 +53,14 @@ public final class TableCodec {
         .record(
             9,
             table.series(),
-            (o, s) -> o.number(1, s.slot()).number(2, s.ttlSeconds()).number(3, s.maxBytes()));
+            (o, s) ->
+                o.number(1, s.slot())
+                    .number(2, s.ttlSeconds())
+                    .number(3, s.maxBytes())
+                    .record(
+                        4,
+                        s.rollUp(),
+                        (link, r) -> link.number(1, r.view()).number(2, r.source())));
   }
 
   /// Reads a table's fields.
@@ -67,7 +74,14 @@ public final class TableCodec {
         in.records(6, TableCodec::readIndex),
         in.records(7, c -> new Check(c.text(1), c.text(2), c.choice(3, Validity.VALID))),
         in.records(8, TableCodec::readForeignKey),
-        in.optionalRecord(9, s -> new TimeSeries(s.integer(1), s.number(2), s.number(3))));
+        in.optionalRecord(
+            9,
+            s ->
+                new TimeSeries(
+                    s.integer(1),
+                    s.number(2),
+                    s.number(3),
+                    s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2))))));
   }
 
   static void writeSpace(Writer out, Space space) {

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
@@ -169,6 +170,7 @@ record DdlContext(
   Table lock(Name name) {
     Table table = schema().table(name);
     requireKind(schema().relation(name), name, EntryKind.TABLE);
+    RollUp.requireOrdinary(table);
     return at(name.position(), () -> editor.lock(table));
   }
 

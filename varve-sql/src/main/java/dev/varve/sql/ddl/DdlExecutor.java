@@ -4,6 +4,8 @@ import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.View;
@@ -11,6 +13,7 @@ import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.SchemaEditor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
@@ -68,10 +71,27 @@ public final class DdlExecutor {
       case Ddl.Truncate truncate -> new Truncation(ddl).run(truncate);
       case Ddl.CreateSequence create -> new SequenceDefinitions(ddl).create(create);
       case Ddl.AlterSequence alter -> new SequenceDefinitions(ddl).alter(alter);
-      // Every commit updates the statistics, so only the names are left to check.
-      case Ddl.Analyze analyze -> analyze.tables().forEach(this::requireColumns);
+      case Ddl.Analyze analyze -> analyze(analyze);
     }
     return 0;
+  }
+
+  /// Without a list, the tables that the caller may not maintain are skipped.
+  private void analyze(Ddl.Analyze analyze) {
+    analyze.tables().forEach(this::requireColumns);
+    List<Table> tables =
+        analyze.tables().isEmpty()
+            ? ddl.schema().tables().stream()
+                .filter(
+                    t ->
+                        ddl.statement()
+                            .rights()
+                            .allows(ddl.schema().entry(t.id()), Privilege.MAINTAIN))
+                .toList()
+            : analyze.tables().keySet().stream().map(ddl.schema()::table).toList();
+    if (analyze.samples()) {
+      tables.forEach(table -> TableStatistics.analyze(ddl.statement(), table));
+    }
   }
 
   private void requireColumns(Name name, List<Name> columns) {
@@ -113,6 +133,12 @@ public final class DdlExecutor {
       ddl.skipExisting(SqlState.DUPLICATE_TABLE, "relation", create.name());
       return Optional.empty();
     }
+    if (!table.isVirtual()
+        && RollUp.stateOf(ddl.schema().catalog(), ddl.schema().entry(table.id())) != null) {
+      throw DdlContext.error(
+          SqlState.FEATURE_NOT_SUPPORTED, "roll-up", create.table(), "cannot have an index");
+    }
+    RollUp.requireOrdinary(table);
     TableDraft draft = new TableDraft(ddl, ddl.editor().lock(table));
     draft.indexes.add(new IndexDefinitions(draft).index(create).withReady(ready));
     return Optional.of(draft.save());

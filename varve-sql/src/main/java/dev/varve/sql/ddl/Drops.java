@@ -3,6 +3,7 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Dependency;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.Notice;
@@ -109,6 +110,12 @@ final class Drops {
 
   private void remove() {
     for (Entry entry : doomed) {
+      if (entry.definition() instanceof Table table) {
+        RollUp mark = RollUp.of(table);
+        if (mark != null && !ids.contains(mark.view())) {
+          RollUp.requireOrdinary(table);
+        }
+      }
       if (entry.definition() instanceof Trigger trigger
           && ddl.schema().entry(trigger.relation()).definition() instanceof Table table) {
         ddl.editor().lock(table);

@@ -6,18 +6,22 @@ import static dev.varve.sql.ddl.DdlContext.error;
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
+import dev.varve.sql.storage.RollUps;
 import dev.varve.sql.storage.TableWriter;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,28 +59,33 @@ record QueryTables(DdlContext ddl) {
           name,
           "cannot be temporary or read a temporary object");
     }
+    boolean rollsUp = stored != null && RollUpDefinitions.isRequested(create.options());
+    Map<String, String> options = rollsUp ? Map.of() : create.options();
     Space space =
         ddl.editor()
             .newSpace(
-                TableOptions.engine(create.options(), EngineKind.BTREE),
-                create.options().containsKey("timeseries"));
+                TableOptions.engine(options, EngineKind.BTREE), options.containsKey("timeseries"));
     TableDraft draft =
         new TableDraft(
             ddl,
             namespace,
             new Table(space.id(), text, space, List.of(), 0, List.of(), List.of(), List.of()));
-    TableOptions.applyAutoIncrement(draft, create.options());
+    TableOptions.applyAutoIncrement(draft, options);
     for (Column column : Views.columns(name, create.columns(), query.columns())) {
       draft.addColumn(new Name(column.name(), source.position()), column.type());
     }
-    draft.series = SeriesOptions.create(draft, create.options());
+    draft.series = SeriesOptions.create(draft, options);
     Table table = draft.save();
     if (stored != null) {
       ddl.put(
           ddl.schema()
               .entry(table.id())
               .withSource(stored)
-              .with(Entry.Flag.UNPOPULATED, !create.withData()));
+              .with(Entry.Flag.UNPOPULATED, !create.withData() && !rollsUp));
+    }
+    if (rollsUp) {
+      new RollUpDefinitions(ddl).create(ddl.schema().entry(table.id()), create.options());
+      return 0;
     }
     return create.withData() ? fill(table, query, values) : 0;
   }
@@ -85,6 +94,14 @@ record QueryTables(DdlContext ddl) {
   void refresh(CatalogCommand.Refresh refresh) {
     Name name = refresh.name();
     Entry entry = new Targets(ddl).owned(Ddl.ObjectKind.MATERIALIZED_VIEW, name);
+    Table state = RollUp.stateOf(ddl.schema().catalog(), entry);
+    if (state != null) {
+      if (!refresh.withData()) {
+        throw error(SqlState.FEATURE_NOT_SUPPORTED, "roll-up", name, "cannot be emptied; drop it");
+      }
+      RollUps.refreshNow(ddl.statement(), state);
+      return;
+    }
     Table table = ddl.editor().lock((Table) entry.definition());
     if (refresh.concurrently()) {
       checkConcurrently(refresh, entry, table);
@@ -109,7 +126,16 @@ record QueryTables(DdlContext ddl) {
         throw error(SqlState.WRONG_OBJECT_TYPE, "materialized view", name, "is not a table");
       }
     }
-    new AlterTable(ddl, ddl.editor().lock((Table) entry.definition()).id()).apply(changes);
+    List<Ddl.Change> own = new ArrayList<>();
+    for (Ddl.Change change : changes) {
+      Table state = RollUp.stateOf(ddl.schema().catalog(), entry);
+      if (state != null && change instanceof Ddl.SetOptions set) {
+        new RollUpDefinitions(ddl).setOptions(state, set.options());
+      } else {
+        own.add(change);
+      }
+    }
+    new AlterTable(ddl, ddl.editor().lock((Table) entry.definition()).id()).apply(own);
   }
 
   private static void checkConcurrently(CatalogCommand.Refresh refresh, Entry entry, Table table) {

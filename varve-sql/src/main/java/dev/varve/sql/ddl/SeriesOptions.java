@@ -54,7 +54,8 @@ final class SeriesOptions {
     return new TimeSeries(
         old.slot(),
         ttl == null ? old.ttlSeconds() : seconds(ttl),
-        size == null ? old.maxBytes() : bytes(size));
+        size == null ? old.maxBytes() : bytes(size),
+        old.rollUp());
   }
 
   private static long seconds(String text) {

@@ -17,6 +17,7 @@ import dev.varve.sql.plan.Write;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.optimize.Optimizer;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.Statement;
@@ -49,6 +50,7 @@ public final class Prepared {
   private record Size(Table table, long rows) {}
 
   private final long bytes;
+  private final int statistics;
   private final Schema schema;
   private final @Nullable String reader;
   private final Command command;
@@ -76,6 +78,7 @@ public final class Prepared {
   private Prepared(Statement statement, StatementContext context, Binder binder) {
     schema = context.schema();
     reader = reader(context);
+    statistics = TableStatistics.version(context);
     explain = statement instanceof Statement.Explain e ? e : null;
     Optimizer optimizer = new Optimizer(context, binder.functions());
     Statement inner =
@@ -231,7 +234,9 @@ public final class Prepared {
   /// Returns whether the schema and the reader are unchanged and the tables have about the sizes
   /// that the plan assumes.
   public boolean isCurrent(StatementContext context) {
-    if (context.schema() != schema || !Objects.equals(reader, reader(context))) {
+    if (context.schema() != schema
+        || statistics != TableStatistics.version(context)
+        || !Objects.equals(reader, reader(context))) {
       return false;
     }
     for (int i = 0; i < sizes.size(); i++) {

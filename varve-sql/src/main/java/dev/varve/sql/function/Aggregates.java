@@ -48,6 +48,7 @@ final class Aggregates {
     addWindowFunctions(table);
     Statistics.addTo(table);
     OrderedSets.addTo(table);
+    Endpoint.addTo(table);
   }
 
   private static void addWindowFunctions(Builtins table) {
@@ -77,7 +78,7 @@ final class Aggregates {
     return AggregateFunction.folding(() -> new Combination(operator));
   }
 
-  private static final class Combination implements State {
+  static final class Combination implements State {
     private final BinaryOperator<Object> operator;
     private @Nullable Object value;
 

@@ -7,6 +7,7 @@ import dev.varve.sql.function.AggregateFunction.State;
 import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.Decimals;
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,18 @@ final class Statistics {
         AggregateFunction.folding(() -> new Pairs(p -> p.n == 0 ? null : result.apply(p))));
   }
 
+  /// Returns a variance or standard deviation of floats that takes its argument twice.
+  static AggregateFunction.Fold spreadOfPairs(int lost, boolean root) {
+    return () ->
+        new Pairs(
+            p ->
+                p.n <= lost
+                    ? null
+                    : (Object) (root ? Math.sqrt(p.xx / (p.n - lost)) : p.xx / (p.n - lost)));
+  }
+
   /// The variance of exact numbers, from their sum and the sum of their squares.
-  private static final class ExactSpread implements State {
+  private static final class ExactSpread implements PartialStates.Storable {
     private final int lost;
     private final boolean root;
     private long count;
@@ -103,6 +114,19 @@ final class Statistics {
     }
 
     @Override
+    public List<Object> save() {
+      return List.of(count, special, sum, squares);
+    }
+
+    @Override
+    public void load(List<Object> fields) {
+      count = (Long) fields.get(0);
+      special = (Boolean) fields.get(1);
+      sum = (BigDecimal) fields.get(2);
+      squares = (BigDecimal) fields.get(3);
+    }
+
+    @Override
     public long bytes() {
       return 160;
     }
@@ -110,7 +134,7 @@ final class Statistics {
 
   /// The sums of pairs `(y, x)` and of their products about the means, by the method of Youngs and
   /// Cramer, which stays accurate for large means.
-  private static final class Pairs implements State {
+  private static final class Pairs implements PartialStates.Storable {
     private final Function<Pairs, @Nullable Object> result;
     long n;
     double sumX;
@@ -157,6 +181,21 @@ final class Statistics {
       xx += other.xx;
       yy += other.yy;
       xy += other.xy;
+    }
+
+    @Override
+    public List<Object> save() {
+      return List.of(n, sumX, sumY, xx, yy, xy);
+    }
+
+    @Override
+    public void load(List<Object> fields) {
+      n = (Long) fields.get(0);
+      sumX = (Double) fields.get(1);
+      sumY = (Double) fields.get(2);
+      xx = (Double) fields.get(3);
+      yy = (Double) fields.get(4);
+      xy = (Double) fields.get(5);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.varve.sql.function;
 
 import static dev.varve.sql.type.DateTimes.MICROS_PER_DAY;
 
-import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.CalendarUnit;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.Interval;
@@ -15,11 +14,8 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 
-/// The functions that round a time down: `date_trunc`, `date_bin` and `time_bucket`.
+/// The functions that round a time down: `date_trunc` and `date_bin`.
 final class Truncation {
-  /// Monday, 3 January 2000, so that weekly buckets start on Mondays.
-  private static final long BUCKET_ORIGIN = 10_959 * MICROS_PER_DAY;
-
   private Truncation() {}
 
   static void addTo(Builtins f) {
@@ -36,8 +32,8 @@ final class Truncation {
     f.add("date_trunc(text, interval) interval", a -> truncate(unit(a), (Interval) a.get(1)));
     for (String type : List.of("timestamp", "timestamptz")) {
       f.add("date_bin(interval, T, T) T".replace("T", type), Truncation::bin);
-      f.add("time_bucket(interval, T) T".replace("T", type), Truncation::bucket);
     }
+    Buckets.addTo(f);
   }
 
   private static CalendarUnit unit(Arguments a) {
@@ -114,25 +110,5 @@ final class Truncation {
     } catch (ArithmeticException _) {
       throw DateTimes.outOfRange("interval");
     }
-  }
-
-  /// Buckets are aligned in UTC whatever the session's zone is.
-  private static Object bucket(Arguments a) {
-    Interval width = (Interval) a.get(0);
-    long micros = DateTimes.micros(a.get(1));
-    long days = Arithmetic.integers('*', width.days(), MICROS_PER_DAY, SqlType.BIGINT);
-    long fixed = Arithmetic.integers('+', days, width.micros(), SqlType.BIGINT);
-    if (width.months() == 0 ? fixed <= 0 : width.months() < 0 || fixed != 0) {
-      throw Builtins.invalid(
-          "a bucket width must be positive and cannot mix months with smaller units");
-    }
-    if (!DateTimes.isFinite(micros)) {
-      return DateTimes.of(micros, a.resultType());
-    }
-    long start =
-        fixed > 0
-            ? micros - Math.floorMod(micros - BUCKET_ORIGIN, fixed)
-            : DateTimes.micros(startOfMonths(DateTimes.dateOf(micros), width.months(), 2000));
-    return DateTimes.of(DateTimes.checked(start), a.resultType());
   }
 }

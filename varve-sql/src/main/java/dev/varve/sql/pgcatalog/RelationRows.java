@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.SystemRow;
@@ -123,9 +124,14 @@ final class RelationRows {
         .set("relhasindex", !table.indexes().isEmpty())
         .set("relispopulated", !entry.flags().contains(Entry.Flag.UNPOPULATED));
     Map<String, String> options = new LinkedHashMap<>();
-    TimeSeries series = table.series();
+    Table state = RollUp.stateOf(rows.schema().catalog(), entry);
+    TimeSeries series = (state == null ? table : state).series();
     if (series != null) {
-      options.put("timeseries", table.columns().get(table.timeColumn()).name());
+      if (state == null) {
+        options.put("timeseries", table.columns().get(table.timeColumn()).name());
+      } else {
+        options.put("continuous", "true");
+      }
       if (series.ttlSeconds() != 0) {
         options.put("ttl", series.ttlSeconds() + " seconds");
       }

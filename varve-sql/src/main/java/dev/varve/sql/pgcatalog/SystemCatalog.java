@@ -52,6 +52,7 @@ public final class SystemCatalog implements SystemRows {
     PrivilegeRows.addTo(this);
     SessionRows.addTo(this);
     CounterRows.addTo(this);
+    StatisticsRows.addTo(this);
     perEntry("pg_depend", new GroupingKeyRows(functions)::add);
   }
 

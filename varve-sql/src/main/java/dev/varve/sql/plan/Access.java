@@ -8,6 +8,7 @@ import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.IndexSearch;
 import dev.varve.sql.table.InvertedSearch;
 import dev.varve.sql.table.KeyLookup;
+import dev.varve.sql.table.NewestRows;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.SystemScan;
 import dev.varve.sql.table.WholeTable;
@@ -124,6 +125,34 @@ public sealed interface Access {
         all.add(high.value());
       }
       return all;
+    }
+  }
+
+  /// Reads at least the newest row of each group of a time series.
+  record Newest(List<Integer> group) implements Access {
+    @Override
+    public RowSource source(Table table) {
+      return new NewestRows(table, group);
+    }
+  }
+
+  /// Skips through an index, and reads the first row of each group that passes a condition. If the
+  /// column after the group orders it, that is the first row with a value and the first without.
+  ///
+  /// @param range the values of leading columns, and the bounds and direction within each group
+  /// @param width the number of index columns that form a group
+  /// @param groupCondition reads only those columns
+  record Firsts(Range range, int width, boolean ordered, Scalar groupCondition, Scalar condition)
+      implements Access {
+    /// Returns all rows. The executor has an operator for this access.
+    @Override
+    public RowSource source(Table table) {
+      return new WholeTable(table);
+    }
+
+    @Override
+    public List<Scalar> operands() {
+      return Rels.concat(range.operands(), List.of(groupCondition, condition));
     }
   }
 

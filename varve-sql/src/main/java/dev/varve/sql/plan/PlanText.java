@@ -106,7 +106,8 @@ public final class PlanText {
               + r.type()
               + on(r.leftKeys(), r.rightKeys(), r.conditions());
       case Rel.LoopJoin r -> "Nested Loop Join " + r.type();
-      case Rel.Union _ -> "Append";
+      case Rel.Union r -> r.order().isEmpty() ? "Append" : "Merge Append";
+      case Rel.GapFill r -> "Gap Fill on " + r.bucket();
       case Rel.Recursive r -> "Recursive Union " + r.iteration();
     };
   }
@@ -128,6 +129,9 @@ public final class PlanText {
       case Access.Full _ -> "Table Scan" + table;
       case Access.Lookup a -> "Key Lookup" + table + " [" + list(a.operands(), ", ") + "]";
       case Access.Addresses a -> "Address Lookup" + table + " [" + list(a.operands(), ", ") + "]";
+      case Access.Newest _ -> "Latest Scan" + table;
+      case Access.Firsts a ->
+          "Skip Scan" + table + " using " + a.range().index().name() + bounds(a.range());
       case Access.Combined a -> "Index Search" + table + combined(a);
       case Access.Terms a ->
           "Index Search"

@@ -3,6 +3,7 @@ package dev.varve.sql.plan;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,40 @@ public sealed interface Rel {
   /// An end of a frame, as in [Expr.FrameBound].
   record FrameBound(int direction, @Nullable Scalar offset) {}
 
+  /// Adds a row for each missing bucket to groups that are sorted by `keys` and `bucket`.
+  ///
+  /// @param grid the arguments of `time_bucket`, with a null for the time
+  /// @param starts the range starts at the greatest of these bounds
+  /// @param ends the range ends at the least of these bounds
+  record GapFill(
+      Rel input,
+      List<Var> keys,
+      Var bucket,
+      List<Scalar> grid,
+      List<Access.Bound> starts,
+      List<Access.Bound> ends,
+      List<Fill> fills)
+      implements Unary {
+    /// Returns the same operator over another input.
+    public GapFill over(Rel other) {
+      return new GapFill(other, keys, bucket, grid, starts, ends, fills);
+    }
+
+    /// Returns everything that the operator evaluates.
+    public List<Scalar> expressions() {
+      List<Scalar> all = new ArrayList<>(grid);
+      Rels.concat(starts, ends).forEach(bound -> all.add(bound.value()));
+      fills.forEach(fill -> all.addAll(fill.options()));
+      return all;
+    }
+  }
+
+  /// A column that repeats `value` in gaps, or interpolates it.
+  ///
+  /// @param options for `locf`, the value before the range and whether nulls count as gaps; for
+  ///   `interpolate`, the points before and after the range
+  record Fill(Var result, Var value, boolean linear, List<Scalar> options) {}
+
   /// Sorts. Directly below a [Limit] it keeps only the first rows.
   record Sort(Rel input, List<SortKey> keys) implements Unary {}
 
@@ -121,8 +156,13 @@ public sealed interface Rel {
   /// A plan with the columns that its consumer reads, in order.
   record Branch(Rel plan, List<Var> columns) {}
 
-  /// Concatenates its branches.
-  record Union(List<Branch> branches, List<Var> columns) implements Rel {}
+  /// Concatenates its branches, or merges them if each is sorted in `order`.
+  record Union(List<Branch> branches, List<Var> columns, List<SortKey> order) implements Rel {
+    /// Creates a concatenation.
+    public Union(List<Branch> branches, List<Var> columns) {
+      this(branches, columns, List.of());
+    }
+  }
 
   /// Returns the seed, then runs the step on the latest rows until there are none.
   record Recursive(Branch seed, Branch step, Var iteration, boolean distinct, List<Var> columns)

@@ -26,6 +26,21 @@ public final class Rels {
     return conditions.isEmpty() ? input : new Rel.Filter(input, conditions);
   }
 
+  /// Replaces an operator below a chain of filters, computations, sorts and windows.
+  public static Rel replace(Rel plan, Rel old, Rel other) {
+    if (plan == old) {
+      return other;
+    }
+    return switch (plan) {
+      case Rel.Filter r -> new Rel.Filter(replace(r.input(), old, other), r.conditions());
+      case Rel.Compute r ->
+          new Rel.Compute(replace(r.input(), old, other), r.columns(), r.values());
+      case Rel.Sort r -> new Rel.Sort(replace(r.input(), old, other), r.keys());
+      case Rel.Window r -> new Rel.Window(replace(r.input(), old, other), r.spec(), r.calls());
+      default -> throw new IllegalArgumentException("not a chain");
+    };
+  }
+
   /// Returns the operators that feed this one.
   public static List<Rel> inputs(Rel rel) {
     return switch (rel) {
@@ -44,6 +59,7 @@ public final class Rels {
       case Rel.Filter r -> r.conditions();
       case Rel.Barrier r -> r.gate();
       case Rel.Lock r -> r.keys();
+      case Rel.GapFill r -> r.expressions();
       case Rel.Compute r -> r.values();
       case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
       case Rel.Rows r -> r.rows().stream().flatMap(List::stream).toList();
@@ -82,6 +98,7 @@ public final class Rels {
       case Rel.Recursive r -> concat(r.columns(), List.of(r.iteration()));
       case Rel.Aggregate r -> results(r.calls());
       case Rel.Window r -> results(r.calls());
+      case Rel.GapFill r -> r.fills().stream().map(Rel.Fill::result).toList();
       default -> List.of();
     };
   }

@@ -175,6 +175,28 @@ public final class Scalars {
                     && !subquery.correlation().isEmpty());
   }
 
+  /// Returns whether a condition only compares values, also in its subqueries, so that it may be
+  /// evaluated for rows that would not have reached it.
+  public static boolean cannotFail(Scalar condition) {
+    return !any(
+        condition,
+        part ->
+            switch (part) {
+              case Scalar.Call _ -> true;
+              case Scalar.Apply apply -> apply.op().compareTo(Op.IN) > 0;
+              case Subquery subquery ->
+                  subquery.kind() == Subquery.Kind.VALUE
+                      || subquery.kind() == Subquery.Kind.ROW
+                      || !cannotFail(subquery.logical());
+              default -> false;
+            });
+  }
+
+  private static boolean cannotFail(Rel rel) {
+    return Rels.expressions(rel).stream().allMatch(Scalars::cannotFail)
+        && Rels.inputs(rel).stream().allMatch(Scalars::cannotFail);
+  }
+
   /// Replaces subexpressions, outermost first. The plans of subqueries are not changed.
   public static Scalar replace(Scalar scalar, Map<Scalar, ? extends Scalar> replacements) {
     Scalar replacement = replacements.get(scalar);

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Role;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
+import dev.varve.sql.exec.RollUpWriter;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.routine.RoutineRunner;
@@ -61,6 +62,7 @@ public final class Database implements AutoCloseable {
       ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
           .forEach(extension -> extension.install(tables, functions));
       functions.addPlugins();
+      tables.rollUps().writeWith((context, state) -> new RollUpWriter(context, functions, state));
       tables.runRoutinesWith(() -> new RoutineRunner(functions, null));
       temporary = new TemporaryObjects(tables, functions);
       try {

@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import dev.varve.sql.catalog.Space;
+
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
@@ -12,6 +14,9 @@ import java.util.Map;
 
 /// The tables that one transaction changes or locks rows of.
 final class OpenTables {
+  /// The changed times of each time series.
+  Map<Space, SeriesChanges> seriesChanges = Map.of();
+
   private final SqlTransaction transaction;
   private final Map<Integer, TableRows> tables = new HashMap<>();
 
@@ -65,5 +70,12 @@ final class OpenTables {
   /// Tells the tables' derived indexes of the commit.
   void reportChanges() {
     tables.values().forEach(TableRows::reportChanges);
+  }
+
+  SeriesChanges changesOf(Space series) {
+    if (seriesChanges.isEmpty()) {
+      seriesChanges = new HashMap<>(2);
+    }
+    return seriesChanges.computeIfAbsent(series, _ -> new SeriesChanges());
   }
 }

@@ -79,7 +79,7 @@ final class Retention {
     announced.keySet().removeIf(space -> store.find(space) == null);
     spared.keySet().removeIf(space -> store.find(space) == null);
     try {
-      long horizon = checkedHorizon(table);
+      long horizon = store.rollUps.coarsen(table, checkedHorizon(table));
       SeriesView latest =
           new SeriesView(table.space(), store.keyspace(table.space().engine()), false);
       for (boolean more = true; more && !closed; ) {
@@ -88,7 +88,12 @@ final class Retention {
           transaction.waits = false;
           transaction.evicts = true;
           AtomicInteger attempts = new AtomicInteger();
-          more = transaction.run(0, context -> attempt(context, table, horizon, attempts));
+          more =
+              transaction.run(
+                  0,
+                  context ->
+                      store.rollUps.retiring(
+                          context, table, () -> attempt(context, table, horizon, attempts)));
           long before = transaction.hasWrites() ? latest.size() : 0;
           transaction.commit();
           if (before > 0) {

@@ -16,6 +16,7 @@ record SeriesKey(long time, long id) {
   static final int SEGMENT = 3;
   static final int SIZE = 4;
   static final int CLOCK = 5;
+  static final int COVERAGE = 15;
   private static final int BYTES = 2 * Long.BYTES;
 
   private static final VarHandle LONG =

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// A space with what its table, index or sequence keeps in memory.
 final class SpaceState extends SharedSpace {
   volatile @Nullable RowRules rules;
+  volatile @Nullable SoftReference<LatestRows> latest;
+  volatile @Nullable SoftReference<TableStatistics> statistics;
   volatile @Nullable SequenceCounter sequence;
   volatile @Nullable SyncedTable synced;
 

@@ -66,6 +66,10 @@ public final class SqlStore {
   final AtomicInteger writers = new AtomicInteger();
 
   final Map<Integer, SyncedTable> synced = new ConcurrentHashMap<>();
+
+  /// The number of tables that `ANALYZE` has read.
+  final AtomicInteger analyses = new AtomicInteger();
+
   final UpgradeGate gate;
   final StagedCommits staged;
   private final SqlMemory memory;
@@ -74,6 +78,7 @@ public final class SqlStore {
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   private final Retention retention = new Retention(this);
+  final RollUps rollUps = new RollUps(this, retention);
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
   private @Nullable Supplier<SystemRows> systemSources;
@@ -159,6 +164,11 @@ public final class SqlStore {
     return schema;
   }
 
+  /// Returns what maintains the roll-ups.
+  public RollUps rollUps() {
+    return rollUps;
+  }
+
   /// Returns the open sessions.
   public Activities activities() {
     return activities;
@@ -221,6 +231,7 @@ public final class SqlStore {
 
   /// Stops the background work of indexes. The store stays open.
   public void close() {
+    rollUps.close();
     staged.close();
     retention.close();
     derivedIndexes.close(true);
@@ -232,6 +243,7 @@ public final class SqlStore {
   /// Deletes the rows of time series that exceed a limit, now and until [#close].
   public void enforceRetention() {
     retention.enforce();
+    rollUps.start();
   }
 
   /// Applies a write to a derived index's own data.
@@ -374,6 +386,8 @@ public final class SqlStore {
     Set<Space> unused = changed == null ? Set.of() : unused(changes, transaction.obsolete);
     transaction.interrupts.zoneLags.write(this, batch, changed == null ? schema : changed);
     transaction.writeSeries(batch, changed == null ? schema : changed);
+    rollUps.committing(transaction, batch, changed == null ? schema : changed);
+    LatestRows.committing(transaction);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
     long number = commits + 1;
     for (WriteSet.Node last : lastWrites) {

@@ -93,7 +93,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private final Isolation isolation;
   private final boolean readOnly;
-  private final OpenTables tables = new OpenTables(this);
+  final OpenTables tables = new OpenTables(this);
   private @Nullable ReadView view;
   @Nullable Instant now;
 

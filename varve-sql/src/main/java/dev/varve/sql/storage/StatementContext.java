@@ -58,6 +58,9 @@ public final class StatementContext extends CallingContext implements AutoClosea
   long generatedId;
   @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
 
+  /// The stale buckets of the roll-ups that the statement has read, by their state tables.
+  Map<Integer, TimeRanges> staleBuckets = Map.of();
+
   private final long lastInsertId;
   private final List<RowCursor> cursors = new ArrayList<>();
   private final List<TableWriter> writers = new ArrayList<>();

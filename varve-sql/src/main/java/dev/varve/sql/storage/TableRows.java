@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// One transaction's access to a table: locks keys, and writes rows with their index entries.
 final class TableRows {
   final Table table;
+  private final @Nullable SeriesChanges times;
   final WriteSet writes;
   final RowRules rules;
   final IndexKeys[] secondary;
@@ -39,6 +40,7 @@ final class TableRows {
 
   TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
+    times = table.series() == null ? null : transaction.tables.changesOf(table.space());
     this.writes = writes;
     this.transaction = transaction;
     seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
@@ -139,6 +141,9 @@ final class TableRows {
       }
       transaction.write(node, stored, 1);
     }
+    if (times != null) {
+      times.inserted(key);
+    }
     lastKey = key;
     if (capture != null) {
       capture.added(key, row, existing);
@@ -167,6 +172,9 @@ final class TableRows {
       capture.removing(context, node);
     }
     transaction.write(node, null, -1);
+    if (times != null) {
+      times.deleted(node.key);
+    }
     for (IndexKeys keys : secondary) {
       removeEntries(context, keys, node.key, row);
     }
@@ -179,6 +187,9 @@ final class TableRows {
       capture.replacing(node, row);
     }
     transaction.write(node, codec.encode(table, row), 0);
+    if (times != null) {
+      times.updated(node.key);
+    }
     lastKey = node.key;
     for (IndexKeys keys : secondary) {
       if (keys.differ(context, old, row)) {

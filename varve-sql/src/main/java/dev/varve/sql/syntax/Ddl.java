@@ -188,7 +188,9 @@ public sealed interface Ddl extends Statement {
   record Truncate(List<Name> tables, boolean restartIdentity, boolean cascade) implements Ddl {}
 
   /// `ANALYZE` or `VACUUM`, with the listed columns of each table. No table stands for all.
-  record Analyze(String tag, Map<Name, List<Name>> tables) implements Ddl {}
+  ///
+  /// @param samples false for `VACUUM` without `ANALYZE`
+  record Analyze(String tag, Map<Name, List<Name>> tables, boolean samples) implements Ddl {}
 
   /// `ALTER`. An index or a view takes only [RenameTo], [SetOptions] and [Hint].
   record Alter(ObjectKind kind, Name name, boolean ifExists, List<Change> changes) implements Ddl {}

@@ -49,27 +49,31 @@ final class DdlParser {
     return in.at("vacuum") || in.at("analyze") || in.at("analyse") ? analyze() : null;
   }
 
-  /// The options only steer PostgreSQL's own maintenance.
+  /// The options other than `ANALYZE` only steer PostgreSQL's own maintenance.
   private Ddl analyze() {
     String tag = in.next().is("vacuum") ? "VACUUM" : "ANALYZE";
+    boolean samples = tag.equals("ANALYZE");
     if (in.at("(")) {
-      in.parenthesized(this::maintenanceOption);
+      samples |= in.parenthesized(this::maintenanceOption).contains(true);
     } else {
-      List.of("full", "freeze", "verbose", "analyze", "analyse").forEach(in::accept);
+      List.of("full", "freeze", "verbose").forEach(in::accept);
+      samples |= in.acceptAny("analyze", "analyse");
     }
     Map<Name, List<Name>> targets = new LinkedHashMap<>();
     for (boolean more = in.atName(); more; more = in.accept(",")) {
       targets.put(tables.relation(), in.optionalNames());
     }
-    return new Ddl.Analyze(tag, targets);
+    return new Ddl.Analyze(tag, targets, samples);
   }
 
-  private String maintenanceOption() {
+  /// Returns whether the option turns `ANALYZE` on.
+  private boolean maintenanceOption() {
     if (!MAINTENANCE_OPTIONS.contains(in.peek().text())) {
       throw in.expected("an option of VACUUM or ANALYZE");
     }
-    in.next();
-    return in.at(",") || in.at(")") ? "" : in.optionValue();
+    boolean analyzes = in.next().is("analyze");
+    String value = in.at(",") || in.at(")") ? "" : in.optionValue();
+    return analyzes && !value.matches("(?i)false|off|0");
   }
 
   /// Parses what follows `CREATE`.

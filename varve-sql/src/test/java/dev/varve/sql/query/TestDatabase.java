@@ -1,9 +1,12 @@
 package dev.varve.sql.query;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// A database with one session, whose results are text.
@@ -53,6 +58,21 @@ final class TestDatabase implements AutoCloseable {
 
   String text(String sql, Object... parameters) {
     return String.join(" | ", rows(sql, parameters));
+  }
+
+  /// Runs a query, and returns the number of rows that its scans yield.
+  long rowsRead(String sql) {
+    long read = 0;
+    for (String line : rows("EXPLAIN ANALYZE " + sql)) {
+      Matcher scan = Pattern.compile("(Scan|Lookup) on .*actual rows=(\\d+)").matcher(line);
+      read += scan.find() ? Long.parseLong(scan.group(2)) : 0;
+    }
+    return read;
+  }
+
+  /// Returns the SQLSTATE with which a statement fails.
+  String failure(String sql) {
+    return assertThrows(SqlException.class, () -> rows(sql), sql).state().code();
   }
 
   @Override

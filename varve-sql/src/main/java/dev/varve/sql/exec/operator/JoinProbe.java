@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Joins a stream of left rows with one hash table of right rows.
 final class JoinProbe implements Source {
+  private static final int FIRST_BURST = 16;
+
   private final Environment environment;
   private final JoinType type;
   private final int keyCount;
@@ -35,6 +37,9 @@ final class JoinProbe implements Source {
 
   private int leftRow;
   private int rightRow;
+
+  /// How many pairs of one row a semi or anti join tests at a time. It grows until a pair passes.
+  private int burst = FIRST_BURST;
 
   /// The next right row to try for each row of the batch.
   private int[] candidates = {};
@@ -140,15 +145,17 @@ final class JoinProbe implements Source {
     boolean leftOnly = !type.returnsPairs() && tracksLeft;
     boolean rightOnly = !type.returnsPairs() && tracksRight && condition == null;
     int count = 0;
-    for (; leftRow < size; leftRow++) {
+    for (; leftRow < size; leftRow++, burst = FIRST_BURST) {
       int match = candidates[leftRow];
       if (match < 0
           || (leftOnly && leftMatched.get(base + leftRow))
           || (rightOnly && rightMatched.get(match))) {
         continue;
       }
+      int limit = leftOnly ? Math.min(lefts.length, count + burst) : lefts.length;
       for (; match >= 0; match = leftOnly && condition == null ? -1 : rows.next(match)) {
-        if (count == lefts.length) {
+        if (count == limit) {
+          burst = Math.min(Batch.MAX_ROWS, 4 * burst);
           candidates[leftRow] = match;
           return count;
         }

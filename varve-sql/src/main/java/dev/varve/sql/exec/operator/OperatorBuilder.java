@@ -124,6 +124,11 @@ public final class OperatorBuilder {
               new Node(
                   new CombinedScan(environment, this, r, among(r.columns(), needed)),
                   among(r.columns(), needed));
+          case Rel.Scan r when r.access() instanceof Access.Firsts a -> {
+            List<Var> key = a.range().index().columns().stream().map(r.columns()::get).toList();
+            List<Var> layout = among(r.columns(), plus(plus(needed, key), a.operands()));
+            yield new Node(new SkipScan(environment, this, r, layout), layout);
+          }
           case Rel.Scan r -> scan(r, among(r.columns(), needed));
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);
@@ -141,6 +146,7 @@ public final class OperatorBuilder {
           case Rel.Sort r -> sort(r, needed, false);
           case Rel.Limit r -> limit(r, needed);
           case Rel.Window r -> window(r, needed);
+          case Rel.GapFill r -> gapFill(r, needed);
           case Rel.HashJoin r -> hashJoin(r, needed);
           case Rel.LoopJoin r -> loopJoin(r, needed);
           case Rel.HashLookup r -> hashLookup(r, needed);
@@ -253,8 +259,9 @@ public final class OperatorBuilder {
         filter.conditions().stream()
             .filter(
                 c ->
-                    !Scalars.any(c, part -> part instanceof Var || part instanceof Subquery)
-                        && !Scalars.isVolatile(c))
+                    Scalars.any(c, part -> part instanceof Var || part instanceof Subquery)
+                        ? Scalars.cannotFail(c) && !Scalars.reads(c, input.layout)
+                        : !Scalars.isVolatile(c))
             .toList();
     Operator rows =
         fixed.isEmpty()
@@ -345,6 +352,17 @@ public final class OperatorBuilder {
         Rels.concat(input.layout, Rels.results(window.calls())));
   }
 
+  private Node gapFill(Rel.GapFill fill, Set<Var> needed) {
+    List<Var> leading = Rels.concat(fill.keys(), List.of(fill.bucket()));
+    List<Var> values = fill.fills().stream().map(Rel.Fill::value).toList();
+    Node node =
+        build(fill.input(), plus(plus(needed, leading), Rels.concat(values, fill.expressions())));
+    List<Var> layout = Stream.concat(leading.stream(), node.layout.stream()).distinct().toList();
+    return new Node(
+        new GapFill(environment, this, new Node(project(node, layout), layout), fill),
+        Rels.concat(layout, fill.fills().stream().map(Rel.Fill::result).toList()));
+  }
+
   private Node hashJoin(Rel.HashJoin join, Set<Var> needed) {
     Set<Var> carried = plus(needed, join.conditions());
     Node left = keyed(join.left(), join.leftKeys(), carried);
@@ -387,7 +405,7 @@ public final class OperatorBuilder {
   }
 
   private Node union(Rel.Union union, Set<Var> needed) {
-    List<Var> layout = among(union.columns(), needed);
+    List<Var> layout = among(union.columns(), plus(needed, SortKey.columns(union.order())));
     List<Operator> inputs = new ArrayList<>();
     for (Rel.Branch branch : union.branches()) {
       inputs.add(
@@ -397,7 +415,11 @@ public final class OperatorBuilder {
                   .mapToObj(branch.columns()::get)
                   .toList()));
     }
-    return new Node(new Sources.Append(types(layout), inputs), layout);
+    return new Node(
+        union.order().isEmpty()
+            ? new Sources.Append(types(layout), inputs)
+            : new MergeAppend(types(layout), inputs, RowOrder.of(union.order(), layout)),
+        layout);
   }
 
   private StoredTable stored(CommonTable table) {

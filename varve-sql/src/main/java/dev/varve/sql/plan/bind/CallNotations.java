@@ -57,6 +57,10 @@ record CallNotations(Binder binder, Scope scope) {
           Map.entry("regexp_matches", "string pattern flags"),
           Map.entry("array_sort", "array descending=false nulls_first"),
           Map.entry("random", "min max"),
+          Map.entry("time_bucket_gapfill", "bucket_width ts timezone=NULL start=NULL finish"),
+          Map.entry("locf", "value prev=NULL treat_null_as_missing"),
+          Map.entry("interpolate", "value prev=NULL next"),
+          Map.entry("time_bucket", "bucket_width ts timezone=NULL origin=NULL offset"),
           Map.entry("random_normal", "mean=0 stddev=1"),
           Map.entry("uuidv7", "shift"));
 

@@ -408,6 +408,9 @@ final class ExprBinder {
                       .filter(binder.functions::isAggregate)
                       .toList()));
     }
+    if (builtIn && GapFilling.handles(name)) {
+      return GapFilling.bind(scope, this, name, arguments);
+    }
     if (builtIn
         && SEQUENCE_FUNCTIONS.contains(name)
         && !arguments.isEmpty()

@@ -50,6 +50,10 @@ final class Grouping {
     return sets.isEmpty() && calls.isEmpty() && masks.isEmpty();
   }
 
+  boolean hasSeveralSets() {
+    return sets.size() > 1;
+  }
+
   Var input(Scalar value) {
     return inputs.add(value);
   }

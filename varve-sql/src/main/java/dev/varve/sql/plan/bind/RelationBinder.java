@@ -1,10 +1,13 @@
 package dev.varve.sql.plan.bind;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.CounterSequence;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Oids;
+import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.StoredQuery.Form;
@@ -49,6 +52,8 @@ record RelationBinder(Binder binder) {
           case View view -> view(entry, view, name.position());
           case Table table when table.isVirtual() ->
               new SystemViews(binder).read(SystemTable.of(table), from.alias().text());
+          case Table table when RollUp.stateOf(binder.schema().catalog(), entry) != null ->
+              rollUp(entry, table);
           case Table table -> scan(table, from.alias().text());
           case Sequence sequence -> position(Oids.of(sequence.id()));
           default -> throw wrongKind(entry, name, "read");
@@ -75,6 +80,7 @@ record RelationBinder(Binder binder) {
     if (entry.kind() != EntryKind.TABLE) {
       throw wrongKind(entry, from.name(), "changed");
     }
+    RollUp.requireOrdinary((Table) entry.definition());
     return scan((Table) entry.definition(), from.alias().text());
   }
 
@@ -141,6 +147,28 @@ record RelationBinder(Binder binder) {
     } catch (SqlException e) {
       // The error's own position is in the view's text.
       throw new SqlException(e.state(), e.reason()).at(position);
+    } finally {
+      binder.view = enclosing;
+    }
+  }
+
+  /// A roll-up is expanded like a view, and reads its source with its owner's privileges.
+  private Relation rollUp(Entry entry, Table table) {
+    int enclosing = binder.view;
+    binder.view = entry.id();
+    try {
+      Relation rows =
+          new RollUpPlan(binder, query(requireNonNull(entry.source())))
+              .read(requireNonNull(RollUp.stateOf(binder.schema().catalog(), entry)));
+      binder.columnUses.settle(entry.id());
+      boolean foreign = binder.reader != null && !binder.reader.equals(entry.grants().owner());
+      Rel plan =
+          foreign || (enclosing != 0 && binder.reader != null)
+              ? new Rel.Barrier(rows.plan(), entry.name(), foreign, List.of())
+              : rows.plan();
+      binder.expanded.add(Map.entry(entry.id(), plan));
+      return new Relation(
+          plan, rows.columns(), table.columns().stream().map(Column::name).toList());
     } finally {
       binder.view = enclosing;
     }

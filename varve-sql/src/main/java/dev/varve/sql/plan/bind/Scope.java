@@ -80,6 +80,8 @@ final class Scope {
   /// Collects window functions; null while binding a clause that allows none.
   @Nullable Windows windows;
 
+  @Nullable GapFilling gaps;
+
   /// Collects set-returning functions; null while binding a clause that allows none.
   @Nullable SetReturning sets;
 

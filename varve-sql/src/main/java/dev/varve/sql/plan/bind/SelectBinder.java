@@ -25,6 +25,7 @@ final class SelectBinder {
   private final Rel rows;
   private final Grouping grouping;
   private final Windows windows;
+  private final GapFilling gaps;
   private final SetReturning sets = new SetReturning();
 
   /// The select list. Sort keys that it lacks are appended as values without names.
@@ -40,7 +41,10 @@ final class SelectBinder {
     scope = new Scope(outer, from.fields());
     scope.hasFrom = select.from() != null;
     exprs = new ExprBinder(binder, scope);
-    rows = latest(Rels.filter(from.plan(), exprs.conditions(select.where())));
+    List<Scalar> where = exprs.conditions(select.where());
+    rows = latest(Rels.filter(from.plan(), where));
+    gaps = new GapFilling(binder, rows, where);
+    scope.gaps = gaps;
     grouping = new Grouping(rows, scope);
     windows = new Windows(rows, select.windows());
     scope.grouping = grouping;
@@ -57,7 +61,7 @@ final class SelectBinder {
     List<Integer> distinctEntries = select.distinctOn().stream().map(this::entry).toList();
     scope.windows = null;
     list.values().forEach(sets::check);
-    Rel grouped = group();
+    Rel grouped = gaps.over(group(), grouping, list.values(), windows);
     Rel plan = sets.over(windows.over(sets.over(grouped, windows.reads())));
     Projection projection = new Projection(plan);
     List<Var> columns = list.values().stream().map(projection::add).toList();

@@ -32,6 +32,9 @@ final class BarrierPlanner {
     this.estimates = estimates;
     this.barrier = barrier;
     columns = Rels.columns(barrier);
+    if (barrier.opaque()) {
+      estimates.hide(columns);
+    }
   }
 
   Candidate plan(List<Scalar> filters, Goal goal) {

@@ -74,7 +74,7 @@ final class Conditions {
   }
 
   /// Returns `b = 1` for the equality `a = b` and the known condition `a = 1`, where `b` is one of
-  /// the columns. `IN` lists and parameters carry over too.
+  /// the columns. Inequalities, `IN` lists and parameters carry over too.
   static List<Scalar> carriedOver(Scalar equality, List<Scalar> known, Set<Var> columns) {
     if (!equality.is(Op.EQ)
         || !(equality.arg(0) instanceof Var a && equality.arg(1) instanceof Var b)
@@ -87,7 +87,8 @@ final class Conditions {
         .filter(
             c ->
                 columns.contains(to)
-                    && (c.is(Op.EQ) || c.is(Op.IN))
+                    && c instanceof Scalar.Apply test
+                    && (test.op().isComparison() || test.is(Op.IN))
                     && c.args().contains(from)
                     && Scalars.columns(List.of(c)).size() == 1
                     && c.args().stream().allMatch(arg -> arg == from || isFixed(arg)))
@@ -95,7 +96,7 @@ final class Conditions {
         .toList();
   }
 
-  private static boolean isFixed(Scalar value) {
+  static boolean isFixed(Scalar value) {
     return !Scalars.isVolatile(value)
         && !Scalars.any(value, part -> part instanceof Var || part instanceof Subquery);
   }

@@ -1,24 +1,44 @@
 package dev.varve.sql.plan.optimize;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.ColumnStatistics;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableStatistics;
+import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NameType;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Estimates row counts from table sizes, indexes and the shape of conditions.
+/// Estimates row counts from table sizes and statistics, or else from indexes and the shape of
+/// conditions.
 final class Estimates {
+  /// Planning gathers no statistics for a smaller table, on which every plan is fast.
+  static final long MIN_SAMPLED_ROWS = 1000;
+
   private static final double DEFAULT_DISTINCT = 100;
   private static final double ROWS_PER_INDEX_KEY = 10;
+
+  /// A range beyond the sample may still hold the newest rows.
+  private static final double MIN_RANGE_SHARE = 0.0005;
 
   /// A small table is planned as if it had this many rows, so that its indexes are used: a full
   /// scan would conflict with every concurrent write in a serializable transaction.
@@ -31,6 +51,9 @@ final class Estimates {
   final IdentityHashMap<Rel, Double> planRows = new IdentityHashMap<>();
   final ComputedIndexes computed;
   private final StatementContext context;
+
+  /// The columns below a barrier, whose frequent values an estimate must not reveal.
+  private final Set<Var> hidden = new HashSet<>();
 
   Estimates(StatementContext context, ComputedIndexes computed) {
     this.computed = computed;
@@ -76,6 +99,91 @@ final class Estimates {
     return (double) Math.max(MIN_TABLE_ROWS, storedRows(table));
   }
 
+  /// Makes sure that a large table has statistics.
+  void gather(Table table) {
+    if (!table.isVirtual() && storedRows(table) >= MIN_SAMPLED_ROWS) {
+      var _ = TableStatistics.current(context, table);
+    }
+  }
+
+  /// Gathers statistics for the tables of a join.
+  void gatherBelow(Rel join) {
+    Rels.visit(
+        join,
+        rel -> {
+          if (rel instanceof Rel.Scan scan) {
+            gather(scan.table());
+          }
+        });
+  }
+
+  void hide(Set<Var> columns) {
+    hidden.addAll(columns);
+  }
+
+  private @Nullable ColumnStatistics statistics(Scalar value) {
+    if (!(value instanceof Var column) || column.table() == null || column.ordinal() < 0) {
+      return null;
+    }
+    TableStatistics all = TableStatistics.known(context, column.table());
+    return all == null ? null : all.of(column.table().columns().get(column.ordinal()));
+  }
+
+  /// Removes the restrictions that statistics can judge, and returns the share of rows that pass
+  /// them. Two bounds on a column count as one range, which needs the values of both.
+  double takeMeasured(List<Restriction> restrictions) {
+    Map<Var, double[]> ranges = new LinkedHashMap<>();
+    Set<Var> unknown = new HashSet<>();
+    for (Restriction r : restrictions) {
+      if (r.values().stream().anyMatch(value -> constant(value, r.column()) == null)) {
+        unknown.add(r.column());
+      }
+    }
+    double share = 1;
+    for (Iterator<Restriction> each = restrictions.iterator(); each.hasNext(); ) {
+      Restriction r = each.next();
+      ColumnStatistics known = hidden.contains(r.column()) ? null : statistics(r.column());
+      if (known == null || unknown.contains(r.column()) || r.column().isPadded()) {
+        continue;
+      }
+      each.remove();
+      List<Object> values =
+          r.values().stream().map(v -> requireNonNull(constant(v, r.column()))).toList();
+      long rows = storedRows(requireNonNull(r.column().table()));
+      if (r.op() == Op.IS_NULL) {
+        share *= known.nullShare();
+      } else if (r.op() == Op.EQ) {
+        share *= Math.min(1, values.stream().mapToDouble(v -> known.shareOf(v, rows)).sum());
+      } else {
+        double[] range =
+            ranges.computeIfAbsent(r.column(), _ -> new double[] {0, 1 - known.nullShare()});
+        double below = known.shareBelow(values.getFirst(), r.op() == Op.LE || r.op() == Op.GT);
+        boolean upper = r.op() == Op.LT || r.op() == Op.LE;
+        range[upper ? 1 : 0] = upper ? Math.min(range[1], below) : Math.max(range[0], below);
+      }
+    }
+    for (double[] range : ranges.values()) {
+      share *= Math.max(MIN_RANGE_SHARE, range[1] - range[0]);
+    }
+    return share;
+  }
+
+  /// Returns the value of a literal that can be compared with a column, or null.
+  private @Nullable Object constant(Scalar value, Var column) {
+    Scalar literal = value.is(Op.CAST) && value.type().domain() == null ? value.arg(0) : value;
+    if (!(literal instanceof Scalar.Constant(Object found, SqlType type))
+        || found == null
+        || !(value.type().isSame(column.type())
+            || (value.type().isNumeric() && column.type().isNumeric()))) {
+      return null;
+    }
+    try {
+      return literal == value ? found : Casts.convert(found, type, value.type(), false, context);
+    } catch (SqlException _) {
+      return null; // The statement reports it if it evaluates the cast.
+    }
+  }
+
   /// Returns whether the rows of a system table can be looked up by a column.
   static boolean isSystemKey(Var column) {
     Table table = column.table();
@@ -107,6 +215,10 @@ final class Estimates {
     if (isUnique(column)) {
       return rows;
     }
+    ColumnStatistics known = statistics(column);
+    if (known != null) {
+      return known.distinctIn(storedRows(table));
+    }
     // A system table has few kinds of object, and most databases have few schemas.
     if (table.isVirtual()
         && column.ordinal() >= 0
@@ -121,9 +233,10 @@ final class Estimates {
     return Math.max(Math.min(rows, DEFAULT_DISTINCT), indexed ? rows / ROWS_PER_INDEX_KEY : 1);
   }
 
-  /// Estimates the share of pairs with `a = b`. A column joined with a key is taken to refer to it.
+  /// Estimates the share of pairs with `a = b`. Without statistics, a column joined with a key is
+  /// taken to refer to it.
   double joinSelectivity(Scalar a, Scalar b) {
-    if (isUnique(a) != isUnique(b)) {
+    if (isUnique(a) != isUnique(b) && statistics(isUnique(a) ? b : a) == null) {
       return 1 / distinct(isUnique(a) ? a : b);
     }
     return 1 / Math.max(distinct(a), distinct(b));
@@ -131,34 +244,62 @@ final class Estimates {
 
   double selectivity(List<Scalar> conditions) {
     double share = 1;
+    List<Restriction> restrictions = new ArrayList<>();
     for (Scalar condition : conditions) {
-      share *= selectivity(condition);
+      List<Var> columns = List.copyOf(Scalars.columns(List.of(condition)));
+      List<Restriction> own =
+          columns.size() == 1 && statistics(columns.getFirst()) != null
+              ? Restriction.of(condition, columns)
+              : List.of();
+      if (own.size() == 1) {
+        restrictions.addAll(own);
+      } else {
+        share *= guess(condition);
+      }
+    }
+    share *= takeMeasured(restrictions);
+    for (Restriction rest : restrictions) {
+      share *= guess(requireNonNull(rest.source()));
     }
     return share;
   }
 
   double selectivity(Scalar condition) {
+    return selectivity(List.of(condition));
+  }
+
+  private double guess(Scalar condition) {
     if (!(condition instanceof Scalar.Apply apply)) {
       return 0.5;
     }
     return switch (apply.op()) {
       case AND -> selectivity(apply.args());
       case OR -> Math.min(1, apply.args().stream().mapToDouble(this::selectivity).sum());
-      case NOT -> Math.max(0.1, 1 - selectivity(apply.arg(0)));
+      case NOT ->
+          Math.max(isMeasured(apply.arg(0)) ? MIN_RANGE_SHARE : 0.1, 1 - selectivity(apply.arg(0)));
       case EQ, SAME ->
           apply.arg(0) instanceof Var && apply.arg(1) instanceof Var
               ? joinSelectivity(apply.arg(0), apply.arg(1))
               : oneValue(apply.arg(apply.arg(1) instanceof Var ? 1 : 0));
       case IN -> Math.min(0.5, (apply.args().size() - 1) * oneValue(apply.arg(0)));
-      case NE -> 0.9;
+      case NE ->
+          isMeasured(apply) ? Math.max(MIN_RANGE_SHARE, 1 - selectivity(Scalars.not(apply))) : 0.9;
       case IS_NULL, LIKE, ILIKE -> 0.1;
       default -> 0.33;
     };
   }
 
+  private boolean isMeasured(Scalar condition) {
+    Set<Var> columns = Scalars.columns(List.of(condition));
+    return columns.size() == 1 && statistics(columns.iterator().next()) != null;
+  }
+
   /// Without information the guess is cautious, because too low an estimate leads to many lookups.
   private double oneValue(Scalar value) {
     double distinct = distinct(value);
-    return 1 / (distinct == DEFAULT_DISTINCT && !isUnique(value) ? 10 : distinct);
+    return 1
+        / (distinct == DEFAULT_DISTINCT && !isUnique(value) && statistics(value) == null
+            ? 10
+            : distinct);
   }
 }

@@ -146,11 +146,10 @@ final class JoinOrder {
     }
   }
 
-  /// Gives a view or subquery, which no index join can probe, the values that the other side of an
-  /// equality is limited to.
+  /// Gives a view or subquery the values that the other side of an equality is limited to.
   private void carryOver(Scalar condition) {
     for (Leaf leaf : leaves) {
-      if (!JoinPlanner.canProbe(leaf.plan)
+      if (!JoinPlanner.isPlain(leaf.plan)
           && leaf.filters.addAll(Conditions.carriedOver(condition, conditions, leaf.columns))) {
         carried.add(condition);
       }

@@ -1,12 +1,14 @@
 package dev.varve.sql.plan.optimize;
 
 import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +19,9 @@ final class JoinPlanner {
   private static final double BUILD_COST = 1.5;
   private static final double PROBE_COST = 0.4;
   private static final int MAX_PROBED_SOURCES = 5;
+  private static final int MAX_PROBED_JOIN = 3;
+  private static final int MANY_MATCHES = 32;
+  private static final Scalar NO_MATCH = new Scalar.Constant(null, SqlType.BOOLEAN);
 
   /// Below this size, reading a system view whole is faster than planning to probe it.
   private static final int MANY_SYSTEM_ROWS = 5000;
@@ -30,6 +35,7 @@ final class JoinPlanner {
   }
 
   Candidate plan(Rel.Join join, List<Scalar> filters, Goal goal) {
+    estimates.gatherBelow(join);
     JoinType type = join.type();
     Set<Var> rightColumns = Rels.columns(join.right());
     List<Scalar> on = Conditions.simplify(join.conditions());
@@ -47,7 +53,7 @@ final class JoinPlanner {
     Candidate loopSide = full ? null : probe(join.right(), on, leftColumns);
     List<Scalar> rightFilters =
         Conditions.take(on, c -> !full && !Scalars.reads(c, leftColumns) && !Scalars.isVolatile(c));
-    for (int i = 0; !full && loopSide == null && i < on.size(); i++) {
+    for (int i = 0; !full && (loopSide == null || !isPlain(join.right())) && i < on.size(); i++) {
       rightFilters.addAll(Conditions.carriedOver(on.get(i), leftFilters, rightColumns));
     }
     Goal leftGoal = loopSide != null && goal.isLimited() ? goal.within(leftColumns) : Goal.NONE;
@@ -56,7 +62,12 @@ final class JoinPlanner {
     double rows =
         left.rows()
             * (type.returnsPairs() ? Math.max(1, right.rows() * estimates.selectivity(on)) : 0.5);
-    Candidate best = hash(type, left, right, Conditions.keys(on, leftColumns, rightColumns), rows);
+    Conditions.Keys keys = Conditions.keys(on, leftColumns, rightColumns);
+    double cost = hashCost(left, right, !keys.left().isEmpty(), rows);
+    guard(keys.rest(), rightColumns, keys.left(), keys.right());
+    guard(keys.rest(), leftColumns, keys.right(), keys.left());
+    Candidate best =
+        estimates.candidate(hash(type, left, right, keys, rows).plan(), rows, cost, false);
     if (loopSide != null) {
       Candidate loop = loop(type, left, loopSide, rows);
       best =
@@ -68,6 +79,25 @@ final class JoinPlanner {
               : goal.cheaper(best, loop);
     }
     return estimates.filter(best, after);
+  }
+
+  /// Turns the conditions on one side alone into a key that is null if they fail. They are then
+  /// tested once for each row, and not for each pair.
+  private static void guard(
+      List<Scalar> conditions, Set<Var> other, List<Scalar> ownKeys, List<Scalar> otherKeys) {
+    List<Scalar> own =
+        Conditions.take(conditions, c -> !Scalars.reads(c, other) && Scalars.cannotFail(c));
+    if (!own.isEmpty()) {
+      ownKeys.add(Scalars.when(Scalars.join(Op.AND, own), Scalars.TRUE, NO_MATCH));
+      otherKeys.add(Scalars.TRUE);
+    }
+  }
+
+  /// A semi or anti join stops at the first match only if it probes with its left rows.
+  private boolean needsEarlyExit(JoinType type, Candidate right, Conditions.Keys keys) {
+    double groups =
+        keys.right().stream().mapToDouble(estimates::distinct).reduce(1, (a, b) -> a * b);
+    return !type.returnsPairs() && !keys.rest().isEmpty() && right.rows() > MANY_MATCHES * groups;
   }
 
   static double hashCost(Candidate left, Candidate right, boolean keyed, double rows) {
@@ -85,6 +115,7 @@ final class JoinPlanner {
       JoinType type, Candidate first, Candidate second, Conditions.Keys keys, double rows) {
     Rel plan =
         first.rows() < second.rows()
+                && !(first.rows() > MANY_MATCHES && needsEarlyExit(type, second, keys))
             ? new Rel.HashJoin(
                 type.mirrored(),
                 second.plan(),
@@ -108,6 +139,9 @@ final class JoinPlanner {
 
   /// Plans the inner side of an index join, or returns null if no index applies.
   @Nullable Candidate probe(Rel inner, List<Scalar> conditions, Set<Var> outer) {
+    if (inner instanceof Rel.CommonScan scan && scan.table().canInline()) {
+      return probe(scan.table().query().logical(), conditions, outer);
+    }
     if (!(canProbe(inner) || (largestSystemTable(inner) > MANY_SYSTEM_ROWS && isSmall(inner)))
         || Rels.isVolatile(inner)
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
@@ -117,7 +151,32 @@ final class JoinPlanner {
     return seeksBy(candidate.plan(), outer) ? candidate : null;
   }
 
+  /// Returns whether a join key can reach a scan: directly, or through the keys of a grouping or a
+  /// window, or in each branch of a union.
   static boolean canProbe(Rel inner) {
+    return isPlain(inner) || (isSmall(inner) && passesKeys(inner, false));
+  }
+
+  private static boolean passesKeys(Rel rel, boolean nested) {
+    if (!Scalars.subqueries(Rels.expressions(rel)).isEmpty()) {
+      return false;
+    }
+    return switch (rel) {
+      case Rel.Scan scan -> !scan.table().isVirtual();
+      case Rel.Filter _, Rel.Compute _, Rel.Sort _ -> passesKeys(((Rel.Unary) rel).input(), nested);
+      case Rel.Aggregate r -> !r.keys().isEmpty() && passesKeys(r.input(), true);
+      case Rel.Window r -> !r.spec().partition().isEmpty() && passesKeys(r.input(), true);
+      case Rel.Union _ -> Rels.inputs(rel).stream().allMatch(input -> passesKeys(input, true));
+      case Rel.Join _ ->
+          nested
+              && sources(rel) <= MAX_PROBED_JOIN
+              && Rels.inputs(rel).stream().allMatch(JoinPlanner::isPlain);
+      default -> false;
+    };
+  }
+
+  /// Returns whether a plan only reads a table or a small view that hides rows.
+  static boolean isPlain(Rel inner) {
     Rel base = inner;
     while ((base instanceof Rel.Filter || base instanceof Rel.Compute)
         && Scalars.subqueries(Rels.expressions(base)).isEmpty()) {

@@ -33,7 +33,6 @@ public final class Optimizer {
   private static final double UNKNOWN_ROWS = 1000;
   private static final double UNKNOWN_LIMIT = 100;
   private static final int MAX_UNNESTED = 32;
-  private static final int MAX_PUSHED_SIZE = 32;
 
   private final StatementContext context;
   private final Estimates estimates;
@@ -99,7 +98,8 @@ public final class Optimizer {
           case Rel.Window r -> window(r, filters);
           case Rel.Sort r -> sort(r, filters, goal);
           case Rel.Limit r -> estimates.filter(limit(r), filters);
-          case Rel.Union r -> union(r, filters);
+          case Rel.Union r -> new UnionPlanner(this, estimates, r).plan(filters, goal);
+          case Rel.GapFill r -> gapFill(r, filters);
           case Rel.CommonScan r ->
               r.table().canInline()
                   ? plan(r.table().query().logical(), filters, goal)
@@ -211,6 +211,7 @@ public final class Optimizer {
   private Candidate filter(Rel.Filter filter, List<Scalar> filters, Goal goal) {
     List<Scalar> conditions = Conditions.simplify(filter.conditions());
     List<Scalar> last = Conditions.take(conditions, Scalars::isVolatile);
+    conditions.replaceAll(KeyLists::asSubquery);
     List<Scalar> pushed = new ArrayList<>();
     Rel input = filter.input();
     int unnested = 0;
@@ -280,6 +281,7 @@ public final class Optimizer {
                     && !Scalars.isCorrelated(f));
     Candidate input =
         Goal.NONE.cheaper(plan(aggregate.input(), before, Goal.NONE), extremes(aggregate));
+    input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
     double groups = 1;
     for (Var key : aggregate.keys()) {
       groups *= Math.max(estimates.distinct(key), key.table() == null ? input.rows() / 10 : 1);
@@ -301,10 +303,12 @@ public final class Optimizer {
     }
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
-        || !(base instanceof Rel.Scan scan)
+        || !(base instanceof Rel.Scan || (base instanceof Rel.Union && JoinPlanner.canProbe(base)))
         || Rels.isVolatile(input)) {
       return null;
     }
+    List<Var> columns =
+        base instanceof Rel.Union union ? union.columns() : ((Rel.Scan) base).columns();
     List<Rel.Branch> branches = new ArrayList<>();
     double cost = 0;
     for (SetCall call : aggregate.calls()) {
@@ -326,10 +330,10 @@ public final class Optimizer {
       }
       cost += first.cost(ordered);
       branches.add(
-          new Rel.Branch(new Rel.Limit(ordered.plan(), Scalars.ONE, Scalars.NULL), scan.columns()));
+          new Rel.Branch(new Rel.Limit(ordered.plan(), Scalars.ONE, Scalars.NULL), columns));
     }
     return estimates.candidate(
-        branches.size() == 1 ? branches.getFirst().plan() : new Rel.Union(branches, scan.columns()),
+        branches.size() == 1 ? branches.getFirst().plan() : new Rel.Union(branches, columns),
         branches.size(),
         cost,
         false);
@@ -339,8 +343,11 @@ public final class Optimizer {
     Set<Var> varying = Rels.columns(window);
     window.spec().partition().forEach(varying::remove);
     List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, varying));
     Candidate input =
-        plan(window.input(), Conditions.take(after, f -> !Scalars.reads(f, varying)), Goal.NONE);
+        Goal.NONE.cheaper(
+            plan(window.input(), before, Goal.NONE),
+            FirstsPlanner.ofWindow(this, estimates, window, after, before));
     Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());
     return estimates.filter(
         estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false), after);
@@ -403,32 +410,17 @@ public final class Optimizer {
         false);
   }
 
-  private Candidate union(Rel.Union union, List<Scalar> filters) {
+  /// A condition on the keys removes whole groups, so it can apply before their gaps are filled.
+  private Candidate gapFill(Rel.GapFill fill, List<Scalar> filters) {
+    Set<Var> varying = Rels.columns(fill);
+    fill.keys().forEach(varying::remove);
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
-        Conditions.take(
-            after,
-            f ->
-                !Scalars.any(
-                    f, part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
-    List<Rel.Branch> branches = new ArrayList<>();
-    double rows = 0;
-    double cost = 0;
-    for (Rel.Branch branch : union.branches()) {
-      IdentityHashMap<Scalar, Scalar> renamed = new IdentityHashMap<>();
-      for (int i = 0; i < union.columns().size(); i++) {
-        renamed.put(union.columns().get(i), branch.columns().get(i));
-      }
-      Candidate part =
-          plan(
-              branch.plan(),
-              before.stream().map(f -> Scalars.replace(f, renamed)).toList(),
-              Goal.NONE);
-      branches.add(new Rel.Branch(part.plan(), branch.columns()));
-      rows += part.rows();
-      cost += part.cost();
-    }
+        Conditions.take(after, f -> !fill.keys().isEmpty() && !Scalars.reads(f, varying));
+    Candidate input = plan(fill.input(), before, Goal.NONE);
     return estimates.filter(
-        estimates.candidate(new Rel.Union(branches, union.columns()), rows, cost, false), after);
+        estimates.candidate(
+            fill.over(input.plan()), input.rows(), input.cost() + input.rows(), false),
+        after);
   }
 }

@@ -35,7 +35,8 @@ final class ScanPlanner {
 
   private static final double SEARCH_SELECTIVITY = 0.01;
   private static final double ZONE_SELECTIVITY = 0.5;
-  private static final int MAX_OR_BRANCHES = 8;
+  private static final int MAX_OR_BRANCHES = 64;
+  private static final int MAX_DISJUNCTIONS = 8;
   private static final int MAX_COMBINED_RANGES = 10_000;
 
   private final StatementContext context;
@@ -62,9 +63,34 @@ final class ScanPlanner {
     this.conditions = conditions;
     this.goal = goal;
     conditions.forEach(condition -> restrictions.addAll(Restriction.of(condition, scan.columns())));
+    conditions.stream()
+        .filter(KeyLists::isLong)
+        .forEach(or -> restrictions.addAll(KeyLists.implied(or, scan.columns())));
     restrictions.sort(Comparator.comparingInt(restriction -> restriction.values().size()));
+    if (hasChoice()) {
+      estimates.gather(scan.table());
+    }
     tableRows = estimates.rows(scan.table());
     resultRows = estimates.storedRows(scan.table()) * estimates.selectivity(conditions);
+  }
+
+  /// Returns whether several indexes compete, none of which finds a single row. A range that is the
+  /// only candidate needs no statistics, because it gives up when it turns out to be large.
+  private boolean hasChoice() {
+    int usable = 0;
+    for (Index index : scan.table().accessPaths()) {
+      if (index.isOrdered()) {
+        if (index.unique() && equalities(index).size() == index.columns().size()) {
+          return false;
+        }
+        Var first = column(index, 0);
+        usable +=
+            restrictions.stream().anyMatch(r -> r.column() == first) || direction(index) != 0
+                ? 1
+                : 0;
+      }
+    }
+    return usable > 1;
   }
 
   Candidate best() {
@@ -72,7 +98,7 @@ final class ScanPlanner {
     List<Scalar> choices =
         conditions.stream()
             .filter(c -> c.is(Op.OR) && c.args().size() <= MAX_OR_BRANCHES)
-            .limit(MAX_OR_BRANCHES)
+            .limit(MAX_DISJUNCTIONS)
             .toList();
     for (Scalar choice : choices) {
       best = goal.cheaper(best, union(choice, best.cost()));
@@ -397,7 +423,11 @@ final class ScanPlanner {
 
   private double scannedRows(List<Restriction> used) {
     double rows = tableRows;
-    for (Restriction restriction : used) {
+    List<Restriction> guessed = new ArrayList<>(used);
+    if (tableRows >= Estimates.MIN_SAMPLED_ROWS) {
+      rows *= estimates.takeMeasured(guessed);
+    }
+    for (Restriction restriction : guessed) {
       Scalar first = restriction.op() == Op.EQ ? restriction.values().getFirst() : null;
       double share =
           first instanceof Var

@@ -51,9 +51,15 @@ final class Unnesting {
           on);
     }
     Rel inner = liftCorrelation(subquery.logical(), outer, on);
-    return Collections.disjoint(Rels.correlation(inner), outer)
-        ? new Rel.Join(negated ? JoinType.ANTI : JoinType.SEMI, input, inner, on)
-        : null;
+    if (!Collections.disjoint(Rels.correlation(inner), outer)) {
+      return null;
+    }
+    // A condition on the outer row alone is tested once for that row, not for each pair.
+    Set<Var> own = Rels.columns(inner);
+    List<Scalar> outerOnly =
+        Conditions.take(on, c -> !negated && !Scalars.reads(c, own) && Scalars.cannotFail(c));
+    return new Rel.Join(
+        negated ? JoinType.ANTI : JoinType.SEMI, Rels.filter(input, outerOnly), inner, on);
   }
 
   /// `x NOT IN (rows)` holds if there are no rows, or if there is no match and nothing is null. The

@@ -1,0 +1,101 @@
+package dev.varve.sql.ddl;
+
+import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.RollUp;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.exec.RollUpWriter;
+import dev.varve.sql.plan.bind.RollUpPlan;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Creates and alters roll-ups: materialized views with the option `continuous`.
+record RollUpDefinitions(DdlContext ddl) {
+  private static final Pattern TRUE = Pattern.compile("(?i)true|on|1");
+
+  /// Returns whether the options ask for a roll-up.
+  static boolean isRequested(Map<String, String> options) {
+    return TRUE.matcher(
+            options.getOrDefault("timescaledb.continuous", options.getOrDefault("continuous", "")))
+        .matches();
+  }
+
+  /// Returns the options of the state table, and rejects those that a roll-up cannot have.
+  private static Map<String, String> retention(Map<String, String> options) {
+    Map<String, String> rest = TableOptions.withoutHints(options);
+    rest.remove("timescaledb.materialized_only", "false");
+    rest.remove("timescaledb.create_group_indexes");
+    for (String option : rest.keySet()) {
+      if (!option.equals("ttl") && !option.equals("max_size")) {
+        throw new SqlException(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "a roll-up takes the options ttl and max_size, not " + Names.quote(option));
+      }
+    }
+    return rest;
+  }
+
+  /// Adds the state table to a new view. All its buckets start as stale.
+  void create(Entry view, Map<String, String> options) {
+    RollUpPlan plan = RollUpPlan.of(ddl.schema(), ddl.functions(), view);
+    RollUp.requireOrdinary(plan.source());
+    Privileges.requireOwner(ddl.statement(), ddl.schema().entry(plan.source().id()));
+    // Retention must not delete rows between this snapshot and the commit without seeing the view.
+    ddl.editor().lock(plan.source());
+    Space space = ddl.editor().newSpace(EngineKind.BTREE, true);
+    TableDraft draft =
+        new TableDraft(
+            ddl,
+            view.namespace(),
+            new Table(
+                space.id(), freeName(view), space, List.of(), 0, List.of(), List.of(), List.of()));
+    for (int i = 0; i < plan.columns().size(); i++) {
+      String name =
+          i == 0 ? "bucket" : i < plan.keyCount() ? "key" + i : "part" + (i - plan.keyCount() + 1);
+      draft.addColumn(new Name(name, -1), plan.columns().get(i).type());
+    }
+    draft.addColumn(new Name("total", -1), SqlType.BOOLEAN);
+    draft.addColumn(new Name("retired", -1), SqlType.BOOLEAN);
+    draft.requireNotNull(0);
+    Map<String, String> rest = new HashMap<>(options);
+    rest.keySet().removeAll(List.of("continuous", "timescaledb.continuous"));
+    draft.series =
+        new TimeSeries(
+            draft.columns.getFirst().slot(), 0, 0, new RollUp(view.id(), plan.source().id()));
+    draft.series = SeriesOptions.alter(draft, retention(rest));
+    var _ = new RollUpWriter(ddl.statement(), ddl.functions(), draft.save()).buckets();
+  }
+
+  /// The suffix is random, because a restored dump has both the old state table and a new one.
+  private String freeName(Entry view) {
+    String stem =
+        view.name()
+            .codePoints()
+            .limit(12)
+            .mapToObj(Character::toString)
+            .collect(Collectors.joining());
+    while (true) {
+      String name = "%s_state_%04x".formatted(stem, ThreadLocalRandom.current().nextInt(1 << 16));
+      if (!ddl.isTaken(view.namespace(), name)) {
+        return name;
+      }
+    }
+  }
+
+  void setOptions(Table state, Map<String, String> options) {
+    TableDraft draft = new TableDraft(ddl, ddl.editor().lock(state));
+    draft.series = SeriesOptions.alter(draft, retention(options));
+    draft.save();
+  }
+}

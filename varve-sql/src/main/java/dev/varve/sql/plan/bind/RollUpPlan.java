@@ -1,0 +1,277 @@
+package dev.varve.sql.plan.bind;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.Arguments;
+import dev.varve.sql.function.Buckets;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.plan.Immutability;
+import dev.varve.sql.plan.JoinType;
+import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.PlanText;
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.TableCall;
+import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.RollUps;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TimeRanges;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.Query;
+import dev.varve.sql.type.RowType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The plans that read and maintain a roll-up, derived from its query.
+///
+/// A row of the state table has a group's keys, its [parts][PartialAggregates], and two flags. A
+/// *total* covers all rows of the group, and counts unless its bucket is stale. A *retired* row
+/// covers the rows that retention has deleted, and is merged with the remaining ones if the bucket
+/// is stale. One row is both once no others remain.
+public final class RollUpPlan {
+  private static final ScalarFunction.Trait[] TRAITS = {
+    ScalarFunction.Trait.STABLE, ScalarFunction.Trait.ACCEPTS_NULL
+  };
+
+  private final Relation query;
+  private final Rel.Aggregate aggregate;
+  private final Rel.Scan source;
+  private final Var time;
+  private final Scalar.Call bucketCall;
+
+  /// The bucket, then the other keys.
+  private final List<Var> keys = new ArrayList<>();
+
+  private final PartialAggregates steps;
+
+  RollUpPlan(Binder binder, Relation query) {
+    this.query = query;
+    Rel rel = query.plan();
+    while (rel instanceof Rel.Compute
+        || rel instanceof Rel.Filter
+        || rel instanceof Rel.Sort
+        || rel instanceof Rel.Window) {
+      rel = ((Rel.Unary) rel).input();
+    }
+    if (!(rel instanceof Rel.Aggregate grouping)) {
+      throw invalid("needs a plain GROUP BY, and cannot have LIMIT, UNION or gap filling");
+    }
+    aggregate = grouping;
+    Map<Var, Scalar> computed = new HashMap<>();
+    for (rel = grouping.input();
+        rel instanceof Rel.Compute || rel instanceof Rel.Filter;
+        rel = ((Rel.Unary) rel).input()) {
+      Rels.expressions(rel).forEach(RollUpPlan::requireImmutable);
+      for (int i = 0; rel instanceof Rel.Compute c && i < c.columns().size(); i++) {
+        computed.put(c.columns().get(i), c.values().get(i));
+      }
+    }
+    if (!(rel instanceof Rel.Scan scan) || scan.table().series() == null) {
+      throw invalid("must group the rows of one TIMESERIES table, without joins or DISTINCT");
+    }
+    source = scan;
+    time = scan.columns().get(scan.table().timeColumn());
+    Var bucket =
+        grouping.keys().stream()
+            .filter(key -> isBucket(computed.get(key)))
+            .findFirst()
+            .orElseThrow(
+                () -> invalid("must group by time_bucket of " + time + ", with constants"));
+    bucketCall = (Scalar.Call) requireNonNull(computed.get(bucket));
+    keys.add(bucket);
+    grouping.keys().stream().filter(key -> key != bucket).forEach(keys::add);
+    steps = new PartialAggregates(binder, grouping.calls());
+  }
+
+  /// Binds the query of a materialized view. Throws if it cannot be a roll-up.
+  public static RollUpPlan of(Schema schema, FunctionRegistry functions, Entry view) {
+    Binder binder = new Binder(schema, functions, List.of());
+    binder.enter(view);
+    Query tree = (Query) Parser.parse(requireNonNull(view.source()).sql()).statement();
+    RollUpPlan plan = new RollUpPlan(binder, binder.queries().bind(tree, Scope.empty()));
+    if (!binder.expanded.isEmpty()) {
+      throw invalid("cannot read a view");
+    }
+    return plan;
+  }
+
+  static SqlException invalid(String problem) {
+    return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a roll-up " + problem);
+  }
+
+  /// Stored literals mean the same in every session, although they are bound as conversions.
+  private static void requireImmutable(Scalar value) {
+    Map<Scalar, Scalar> literals = new HashMap<>();
+    Scalars.visit(
+        value,
+        part -> {
+          if (part.is(Op.CAST) && part.arg(0) instanceof Scalar.Constant(String _, SqlType _)) {
+            literals.put(part, new Scalar.Constant(null, part.type()));
+          }
+        });
+    if (!Immutability.holds(Scalars.replace(value, literals))
+        || Scalars.any(
+            value, part -> part instanceof Scalar.Call c && c.function().routine() != 0)) {
+      throw invalid(
+          "cannot aggregate or filter by "
+              + PlanText.label(value)
+              + ", which has a subquery or a user's function, or depends on the session");
+    }
+  }
+
+  private boolean isBucket(@Nullable Scalar key) {
+    return key instanceof Scalar.Call call
+        && call.name().equals("time_bucket")
+        && call.args().size() > 1
+        && call.arg(1) == time
+        && call.type().isSame(time.type())
+        && call.args().stream().filter(arg -> Scalars.reads(arg, source.columns())).count() == 1;
+  }
+
+  /// Returns the time series that is summarized.
+  public Table source() {
+    return source.table();
+  }
+
+  /// Returns the columns of [#merged]: the keys, then the merged parts.
+  public List<Var> columns() {
+    return Rels.concat(keys, Rels.results(steps.merges));
+  }
+
+  /// Returns the number of keys.
+  public int keyCount() {
+    return keys.size();
+  }
+
+  /// Returns the arguments of `time_bucket`, with a null for the time.
+  public List<Scalar> grid() {
+    return GapFilling.grid(bucketCall);
+  }
+
+  /// Returns the view's query with its groups taken from the state and from the stale buckets.
+  Relation read(Table state) {
+    SqlType type = time.type();
+    Function<Arguments, TimeRanges> stale =
+        a ->
+            RollUps.stale(
+                (StatementContext) a.context(), state, () -> Buckets.of(a.values(), type));
+    TableFunction list =
+        TableFunction.records((a, _) -> rows(stale.apply(a), type)).estimating(_ -> 1);
+    List<Var> ends = List.of(new Var("first", type), new Var("last", type));
+    TableCall ranges =
+        new TableCall(
+            Composites.call("stale_buckets", RowType.RECORD, grid(), list, TRAITS),
+            ends.stream().map(end -> new TableFunction.Field(end.toString(), type)).toList(),
+            ends);
+    Rel live =
+        new Rel.LoopJoin(
+            JoinType.INNER,
+            new Rel.Functions(List.of(ranges), null),
+            new Rel.Filter(source, between(time, ends.getFirst(), ends.getLast())));
+    Rel.Scan stored = scan(state);
+    List<Scalar> args = new ArrayList<>(grid());
+    args.set(1, stored.columns().getFirst());
+    Scalar isStale =
+        Composites.call(
+            "is_stale",
+            SqlType.BOOLEAN,
+            args,
+            a -> stale.apply(a).covers(type.toLong(a.get(1)), type.toLong(a.get(1))),
+            TRAITS);
+    Rel groups =
+        merged(
+            List.of(
+                stored(stored, List.of(Scalars.when(isStale, retired(stored), total(stored)))),
+                parts(live)));
+    Rel finished = new Rel.Compute(groups, Rels.results(aggregate.calls()), steps.finals);
+    return query.withPlan(Rels.replace(query.plan(), aggregate, finished));
+  }
+
+  private static Iterator<Object[]> rows(TimeRanges ranges, SqlType type) {
+    return IntStream.range(0, ranges.size())
+        .mapToObj(i -> new Object[] {type.fromLong(ranges.low(i)), type.fromLong(ranges.high(i))})
+        .iterator();
+  }
+
+  /// Returns a scan of the state table.
+  public static Rel.Scan scan(Table state) {
+    return (Rel.Scan) RelationBinder.scan(state, state.name()).plan();
+  }
+
+  /// Returns the flag of a state row that covers its whole group.
+  public static Var total(Rel.Scan state) {
+    return state.columns().get(state.table().columns().size() - 2);
+  }
+
+  /// Returns the flag of a state row that covers its group's deleted rows.
+  public static Var retired(Rel.Scan state) {
+    return state.columns().get(state.table().columns().size() - 1);
+  }
+
+  /// Returns the conditions for a time series' rows from one time to another.
+  public static List<Scalar> between(Rel.Scan series, long first, long last) {
+    Var column = series.columns().get(series.table().timeColumn());
+    return between(
+        column,
+        new Scalar.Constant(column.type().fromLong(first), column.type()),
+        new Scalar.Constant(column.type().fromLong(last), column.type()));
+  }
+
+  private static List<Scalar> between(Var column, Scalar first, Scalar last) {
+    return List.of(Scalars.test(Op.GE, column, first), Scalars.test(Op.LE, column, last));
+  }
+
+  /// Returns the parts in the state rows that pass some conditions.
+  public Rel.Branch stored(Rel.Scan state, List<Scalar> conditions) {
+    List<SqlType> types = columns().stream().map(Var::type).toList();
+    return new Relation(
+            new Rel.Filter(state, conditions), state.columns().subList(0, types.size()), List.of())
+        .cast(types)
+        .branch();
+  }
+
+  /// Returns the parts of the source's rows in a range of times.
+  ///
+  /// @param keep selects rows by their keys, or is null for all
+  public Rel.Branch parts(long first, long last, @Nullable Predicate<byte[]> keep) {
+    List<Scalar> conditions = new ArrayList<>(between(source, first, last));
+    if (keep != null) {
+      conditions.add(
+          Composites.call(
+              "is_deleted",
+              SqlType.BOOLEAN,
+              List.of(source.columns().getLast()),
+              a -> keep.test((byte[]) a.get(0))));
+    }
+    return parts(new Rel.Filter(source, conditions));
+  }
+
+  private Rel.Branch parts(Rel rows) {
+    return new Rel.Branch(
+        new Rel.Aggregate(Rels.replace(aggregate.input(), source, rows), keys, steps.parts),
+        Rels.concat(keys, Rels.results(steps.parts)));
+  }
+
+  /// Merges the parts of each group.
+  public Rel merged(List<Rel.Branch> parts) {
+    return new Rel.Aggregate(
+        new Rel.Union(parts, Rels.concat(keys, Rels.results(steps.parts))), keys, steps.merges);
+  }
+}

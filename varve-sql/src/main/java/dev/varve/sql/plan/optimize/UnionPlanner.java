@@ -1,0 +1,86 @@
+package dev.varve.sql.plan.optimize;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.Var;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Plans `UNION ALL`. Filters enter each branch, and so does the wanted order if merging sorted
+/// branches is cheaper than sorting all rows.
+record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union) {
+  private static final int MAX_PUSHED_SIZE = 32;
+
+  /// A merge keeps all its branches open.
+  private static final int MAX_MERGED = 64;
+
+  Candidate plan(List<Scalar> filters, Goal goal) {
+    List<Scalar> after = new ArrayList<>(filters);
+    List<Scalar> before =
+        Conditions.take(
+            after,
+            f ->
+                !Scalars.any(
+                    f, part -> part instanceof Subquery || part.args().size() > MAX_PUSHED_SIZE));
+    boolean mayMerge =
+        !goal.order().isEmpty()
+            && goal.within(union.columns()) == goal
+            && union.branches().size() <= MAX_MERGED;
+    List<Rel.Branch> appended = new ArrayList<>();
+    List<Rel.Branch> merged = new ArrayList<>();
+    boolean anyOrdered = false;
+    double rows = 0;
+    double cost = 0;
+    double mergeCost = 0;
+    for (Rel.Branch branch : union.branches()) {
+      IdentityHashMap<Scalar, Var> renamed = new IdentityHashMap<>();
+      for (int i = 0; i < union.columns().size(); i++) {
+        renamed.put(union.columns().get(i), branch.columns().get(i));
+      }
+      Goal own = mayMerge ? renamed(goal, renamed) : Goal.NONE;
+      Candidate part =
+          optimizer.plan(
+              branch.plan(), before.stream().map(f -> Scalars.replace(f, renamed)).toList(), own);
+      appended.add(new Rel.Branch(part.plan(), branch.columns()));
+      Rel sorted =
+          part.ordered() || !mayMerge
+              ? part.plan()
+              : estimates
+                  .candidate(new Rel.Sort(part.plan(), own.order()), part.rows(), 0, true)
+                  .plan();
+      merged.add(new Rel.Branch(sorted, branch.columns()));
+      anyOrdered |= part.ordered();
+      rows += part.rows();
+      cost += part.cost();
+      mergeCost += part.ordered() ? own.cost(part) : part.cost() + 4 * part.rows();
+    }
+    Candidate best =
+        estimates.candidate(new Rel.Union(appended, union.columns()), rows, cost, false);
+    if (mayMerge && anyOrdered && mergeCost < goal.cost(best)) {
+      best =
+          estimates.candidate(
+              new Rel.Union(merged, union.columns(), goal.order()), rows, cost, true);
+    }
+    return estimates.filter(best, after);
+  }
+
+  private static Goal renamed(Goal goal, Map<Scalar, Var> columns) {
+    return new Goal(
+        goal.order().stream()
+            .map(
+                key ->
+                    new SortKey(
+                        requireNonNull(columns.get(key.column())),
+                        key.descending(),
+                        key.nullsFirst()))
+            .toList(),
+        goal.limit());
+  }
+}

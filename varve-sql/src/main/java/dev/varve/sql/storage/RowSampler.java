@@ -1,0 +1,144 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Cursor;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.KeyspaceView;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Visits a sample of a table's committed rows in storage order. It reads a bounded number of rows,
+/// whatever the table's size.
+///
+/// A large table is sampled in *runs* of adjacent rows. The key range is halved repeatedly, and
+/// each half gets runs in proportion to the engine's estimate of its size.
+final class RowSampler {
+  private static final int RUN_ROWS = 8;
+
+  /// A run of a time series is spread over one segment, which is decoded as a whole.
+  private static final int SEGMENT_RUN_ROWS = 64;
+
+  private static final int SEGMENT_STRIDE = 16;
+
+  /// Scanning is cheaper than seeking while a range has at most this many rows for each one wanted.
+  private static final int SCANNED_SHARE = 8;
+
+  private static final int DEPTH_MAX = 64;
+
+  /// Receives the sampled rows.
+  interface Visitor {
+    /// Takes a row, with the number of its run.
+    void visit(@Nullable Object[] row, int run);
+  }
+
+  private final StatementContext context;
+  private final Table table;
+  private final int[] columns;
+  private final Visitor visitor;
+
+  /// The seed is fixed, so that equal tables get equal plans.
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private int run;
+
+  RowSampler(StatementContext context, Table table, int[] columns, Visitor visitor) {
+    this.context = context;
+    this.table = table;
+    this.columns = columns;
+    this.visitor = visitor;
+  }
+
+  /// Visits about `wanted` of the table's `rows`. A table that this transaction created has no
+  /// committed rows, and no other reader, so its uncommitted rows are used.
+  void sample(long rows, int wanted) {
+    Space space = table.space();
+    if (rows <= (long) wanted * SCANNED_SHARE || context.transaction.obsolete.contains(space)) {
+      Entries all =
+          context.transaction.obsolete.contains(space)
+              ? context.untrackedEntries(space, Keys.all(space), false)
+              : context.view.entries(space, Keys.all(space), false);
+      read(all, (double) wanted / (double) rows, Integer.MAX_VALUE, true);
+    } else if (space.columnar()) {
+      split(
+          KeyRange.prefix(context.view.series(space).segmentPrefix),
+          (double) wanted / SEGMENT_RUN_ROWS,
+          0);
+    } else {
+      split(Keys.all(space), (double) wanted / RUN_ROWS, 0);
+    }
+  }
+
+  private void split(KeyRange range, double runs, int depth) {
+    context.checkCancelled();
+    KeyspaceView stored = context.view.of(table.space());
+    byte[] first;
+    byte[] last;
+    try (Cursor cursor = stored.cursor(range)) {
+      if (!cursor.seekToFirst()) {
+        return;
+      }
+      first = cursor.key();
+      last = cursor.seekToLast() ? cursor.key() : first;
+    }
+    if (runs <= 1 || depth == DEPTH_MAX || Arrays.equals(first, last)) {
+      if (random.nextDouble() < runs) {
+        readRun(first);
+      }
+      return;
+    }
+    byte[] middle = middle(first, last);
+    KeyRange low = KeyRange.of(first, middle);
+    KeyRange high = KeyRange.closed(middle, last);
+    double lowSize = (double) Math.max(1, stored.estimate(low).count());
+    double share = lowSize / (lowSize + (double) Math.max(1, stored.estimate(high).count()));
+    split(low, runs * share, depth + 1);
+    split(high, runs * (1 - share), depth + 1);
+  }
+
+  /// Returns a key that is greater than `first` and at most `last`.
+  private static byte[] middle(byte[] first, byte[] last) {
+    int at = Arrays.mismatch(first, last);
+    byte[] middle = Arrays.copyOf(last, at + 1);
+    int low = at < first.length ? first[at] & 0xFF : -1;
+    middle[at] = (byte) ((low + (last[at] & 0xFF) + 1) / 2);
+    return middle;
+  }
+
+  private void readRun(byte[] key) {
+    Space space = table.space();
+    run++;
+    if (space.columnar()) {
+      byte[] prefix = context.view.series(space).rowPrefix;
+      KeyRange rows = KeyRange.closed(prefix, SeriesKey.of(key).bytes(prefix));
+      List<@Nullable Object[]> found = new ArrayList<>();
+      try (RowCursor cursor =
+          new RowCursor(context, table, context.view.entries(space, rows, true), columns)) {
+        for (int i = 0; i < SEGMENT_RUN_ROWS * SEGMENT_STRIDE && cursor.next(); i++) {
+          if (random.nextInt(SEGMENT_STRIDE) == 0) {
+            found.add(cursor.row());
+          }
+        }
+      }
+      found.reversed().forEach(row -> visitor.visit(row, run));
+    } else {
+      // Skipping rows at random keeps a run from matching a period in the data.
+      KeyRange rows = Keys.all(space).intersect(KeyRange.atLeast(key));
+      read(context.view.entries(space, rows, false), 0.25, 4 * RUN_ROWS, false);
+    }
+  }
+
+  /// Visits each of up to `limit` rows with a probability.
+  private void read(Entries entries, double probability, int limit, boolean independent) {
+    try (RowCursor cursor = new RowCursor(context, table, entries, columns)) {
+      for (int i = 0; i < limit && cursor.next(); i++) {
+        if (random.nextDouble() < probability) {
+          visitor.visit(cursor.row(), independent ? ++run : run);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.varve.sql.storage;
+
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/// The times at which rows of a time series were changed. A rollback to a savepoint leaves them.
+final class SeriesChanges {
+  /// The times of inserted, updated and deleted rows.
+  final TimeRanges written = new TimeRanges();
+
+  /// The times of updated and deleted rows.
+  final TimeRanges removed = new TimeRanges();
+
+  /// The keys that retention has deleted, if the table has roll-ups. They are not in [#written].
+  @Nullable NavigableSet<byte[]> retired;
+
+  void inserted(byte[] key) {
+    long time = SeriesKey.of(key).time();
+    written.add(time, time);
+  }
+
+  void updated(byte[] key) {
+    long time = SeriesKey.of(key).time();
+    written.add(time, time);
+    removed.add(time, time);
+  }
+
+  void deleted(byte[] key) {
+    if (retired == null) {
+      updated(key);
+    } else {
+      long time = SeriesKey.of(key).time();
+      removed.add(time, time);
+      retired.add(key);
+    }
+  }
+
+  /// Adds other changes, and returns these.
+  SeriesChanges addAll(@Nullable SeriesChanges other) {
+    if (other != null) {
+      written.addAll(other.written);
+      removed.addAll(other.removed);
+    }
+    return this;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.varve.sql.table;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.IndexRange;
+import dev.varve.sql.storage.LatestRows;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a time series at the times at which some group has its newest row.
+///
+/// @param group the positions of the grouping columns
+public record NewestRows(Table table, List<Integer> group) implements RowSource {
+  @Override
+  public Rows open(Request request) {
+    StatementContext statement = request.statement();
+    NavigableSet<Long> times =
+        LatestRows.times(statement, table, group.stream().mapToInt(i -> i).toArray());
+    if (times == null) {
+      return new WholeTable(table).open(request);
+    }
+    Index byTime = table.accessPaths().getFirst();
+    SqlType type = table.columns().get(table.timeColumn()).type();
+    CursorRows rows =
+        new CursorRows(null) {
+          @Override
+          @Nullable RowCursor following() {
+            Long time = times.pollFirst();
+            return time == null
+                ? null
+                : statement.scan(
+                    table,
+                    byTime,
+                    IndexRange.equalTo(type.fromLong(time)),
+                    false,
+                    request.columns());
+          }
+        };
+    rows.continueWith(rows::following);
+    return rows;
+  }
+}

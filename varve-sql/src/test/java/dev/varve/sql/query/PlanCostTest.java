@@ -1,0 +1,196 @@
+package dev.varve.sql.query;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Queries whose work must not grow with the table, or with its square.
+class PlanCostTest {
+  private static TestDatabase db;
+
+  @BeforeAll
+  static void fill() {
+    db = new TestDatabase();
+    db.run(
+        """
+        CREATE TABLE t (id int PRIMARY KEY, g int, k int, skew int);
+        INSERT INTO t SELECT i, i % 10, i / 10, CASE WHEN i % 1000 = 0 THEN i ELSE 0 END
+          FROM generate_series(1, 20000) i;
+        CREATE INDEX t_k ON t (k);
+        CREATE INDEX t_g ON t (g, id);
+        CREATE INDEX t_skew ON t (skew)
+        """);
+  }
+
+  @AfterAll
+  static void close() {
+    db.close();
+  }
+
+  private static void assertReads(String expected, long most, String sql) {
+    assertEquals(expected, db.text(sql), sql);
+    assertTrue(
+        db.rowsRead(sql) <= most, () -> String.join("\n", db.rows("EXPLAIN ANALYZE " + sql)));
+  }
+
+  @Test
+  void a_condition_on_the_outer_row_is_not_tested_for_each_pair() {
+    String inner = "FROM t b WHERE b.g = a.g AND NOT EXISTS (SELECT FROM t c WHERE c.id = a.id)";
+    assertReads("0", 80_000, "SELECT count(*) FROM t a WHERE EXISTS (SELECT " + inner + ")");
+    assertReads("0", 80_000, "SELECT sum((SELECT count(*) " + inner + ")) FROM t a");
+    for (String sql :
+        List.of(
+            "SELECT count(*) FROM t a WHERE NOT EXISTS (SELECT " + inner + ")",
+            "SELECT count(*) FROM t a LEFT JOIN t b ON b.g = a.g AND a.k < 0")) {
+      assertReads("20000", 80_000, sql);
+      assertTrue(db.text("EXPLAIN " + sql).contains("CASE("), sql);
+    }
+  }
+
+  @Test
+  void a_sorted_union_reads_only_its_first_rows() {
+    String union = "(SELECT id, g FROM t UNION ALL SELECT id, g FROM t) u";
+    assertReads("1 | 1 | 2", 100, "SELECT id FROM " + union + " ORDER BY id LIMIT 3");
+    assertReads(
+        "19993 | 19983",
+        200,
+        "SELECT id FROM " + union + " WHERE g = 3 ORDER BY id DESC LIMIT 2 OFFSET 1");
+    assertReads("1,20000", 100, "SELECT min(id), max(id) FROM " + union);
+    assertReads("1 | 1", 100, "SELECT id FROM t UNION ALL SELECT 1 ORDER BY 1 LIMIT 2");
+  }
+
+  @Test
+  void join_keys_enter_groupings_windows_and_unions() {
+    for (String join : List.of("JOIN", "LEFT JOIN")) {
+      for (String inner :
+          List.of(
+              "SELECT k, count(*) n FROM t GROUP BY k",
+              "SELECT x.k, count(*) n FROM t x JOIN t y ON y.id = x.id GROUP BY x.k",
+              "SELECT k, 1 n FROM t UNION ALL SELECT id, 0 FROM t",
+              "SELECT k, sign(row_number() OVER (PARTITION BY k)) n FROM t")) {
+        String sql =
+            "SELECT sum(n)::int FROM t a " + join + " (" + inner + ") s ON s.k = a.id WHERE ";
+        assertReads("10", 100, sql + "a.id = 7");
+        assertReads("100", 500, sql + "a.k = 7");
+      }
+    }
+  }
+
+  private static String list(String format, String separator, int count) {
+    return IntStream.range(1, count + 1)
+        .mapToObj(i -> format.formatted(i % 10, i * 11))
+        .collect(Collectors.joining(separator));
+  }
+
+  @Test
+  void long_disjunctions_use_an_index() {
+    String count = "SELECT count(k) FROM t WHERE ";
+    assertReads("200", 200, count + "(g, id) IN (" + list("(%d, %d)", ", ", 200) + ", (1, 11))");
+    assertReads("200", 200, count + list("g <= %d AND id = %d", " OR ", 200));
+    assertReads("60", 100, count + list("id BETWEEN %2$d AND %2$d + 1", " OR ", 30));
+  }
+
+  @Test
+  void the_rarer_value_decides_between_indexes() {
+    assertReads("10", 20, "SELECT count(*) FROM t WHERE skew = 0 AND k = 7");
+    assertReads("1", 20, "SELECT count(*) FROM t WHERE skew = 5000 AND g = 0");
+    assertReads("3", 50, "SELECT count(*) FROM t WHERE k BETWEEN 5 AND 7 AND g = 2");
+    assertReads("1000", 50, "SELECT id FROM t WHERE skew > 0 ORDER BY k LIMIT 1");
+  }
+
+  @Test
+  void statistics_describe_the_columns() {
+    String stats =
+        "SELECT n_distinct, most_common_vals[1], round(most_common_freqs[1]::numeric, 2)"
+            + " FROM pg_stats WHERE tablename = 't' AND attname = ";
+    db.run("ANALYZE t");
+    assertEquals("-1,null,null", db.text(stats + "'id'"));
+    assertEquals("10,0,0.10", db.text(stats + "'g'"));
+    assertEquals("21,0,1.00", db.text(stats + "'skew'"));
+    db.run("CREATE ROLE guest; GRANT SELECT (g) ON t TO guest; SET ROLE guest");
+    String visible = db.text("SELECT attname FROM pg_stats");
+    db.run("RESET ROLE");
+    assertEquals("g", visible);
+  }
+
+  @Test
+  void a_sample_of_a_large_table_estimates_its_distribution() {
+    for (String kind : List.of("", "WITH (engine = lsm)", "TIMESERIES(ts)")) {
+      db.run(
+          """
+          CREATE TABLE big %s AS SELECT timestamp '2024-01-01' + i * INTERVAL '1 s' ts, i %% 8 few,
+            i / 4 runs, CASE WHEN i > 5000 THEN i END late FROM generate_series(1, 20000) i
+          """
+              .formatted(kind));
+      assertEquals(
+          "true,true,true",
+          db.text(
+              """
+              SELECT bool_or(attname = 'few' AND n_distinct = 8),
+                bool_or(attname = 'runs' AND (n_distinct < -0.1 OR n_distinct > 1000)),
+                bool_or(attname = 'late' AND null_frac BETWEEN 0.15 AND 0.35)
+              FROM pg_stats WHERE tablename = 'big'
+              """),
+          kind);
+      db.run("DROP TABLE big");
+    }
+  }
+
+  /// `OFFSET 0` keeps every rewrite out of the subquery, and `coalesce` hides a condition's shape.
+  @Test
+  void rewritten_queries_agree_with_their_plain_form() {
+    Random random = new Random(37);
+    db.run(
+        """
+        SELECT setseed(0.37);
+        CREATE TABLE r AS SELECT i id, nullif((random() * 20)::int, 0) a,
+          nullif((random() * 200)::int, 7) b FROM generate_series(1, 400) i;
+        CREATE INDEX ON r (a, b); CREATE INDEX ON r (b DESC); CREATE UNIQUE INDEX ON r (id); ANALYZE r
+        """);
+    for (int round = 0; round < 6; round++) {
+      String pairs =
+          IntStream.range(0, 60)
+              .mapToObj(
+                  i ->
+                      "("
+                          + random.nextInt(20)
+                          + ", "
+                          + (i == 0 ? "NULL" : random.nextInt(200))
+                          + ")")
+              .collect(Collectors.joining(", "));
+      for (String sql :
+          List.of(
+              "SELECT id FROM r WHERE [(a, b) IN (" + pairs + ")] ORDER BY 1",
+              "SELECT b FROM {SELECT a, b FROM r UNION ALL SELECT a, id FROM r} u WHERE a <> #"
+                  + " ORDER BY b DESC LIMIT 9",
+              "SELECT min(b), max(b) FROM {SELECT b FROM r WHERE a = # UNION ALL SELECT b FROM r}"
+                  + " u",
+              "SELECT x.id, n FROM r x LEFT JOIN {SELECT b, sum(a) n FROM r GROUP BY b} s ON s.b ="
+                  + " x.b WHERE x.id < # ORDER BY 1",
+              "SELECT x.id, y.id FROM r x FULL JOIN r y ON y.b = x.b AND [x.a < #] AND [y.a > 3]"
+                  + " ORDER BY 1, 2",
+              "SELECT id FROM r x WHERE NOT EXISTS (SELECT FROM r y WHERE y.a = x.a AND y.b > x.b"
+                  + " AND [x.b > #]) ORDER BY 1",
+              "SELECT id FROM r x WHERE EXISTS (SELECT FROM r y WHERE y.b > x.id AND [x.a IN"
+                  + " (SELECT b FROM r WHERE a = #)]) ORDER BY 1")) {
+        String query = sql.replace("#", "" + random.nextInt(20));
+        assertEquals(
+            db.rows(
+                query
+                    .replace("[", "coalesce(")
+                    .replace("]", ", 1 / 1 = 0)")
+                    .replace("{", "((")
+                    .replace("}", ") OFFSET 0)")),
+            db.rows(query.replaceAll("[\\[{]", "(").replaceAll("[]}]", ")")),
+            query);
+      }
+    }
+  }
+}
