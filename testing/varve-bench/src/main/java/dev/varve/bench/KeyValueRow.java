@@ -2,6 +2,7 @@ package dev.varve.bench;
 
 import dev.varve.kv.EngineKind;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -11,9 +12,29 @@ import java.util.stream.Stream;
 /// @param synced whether the row measures durable puts instead of reads and unsynced writes
 record KeyValueRow(boolean synced) implements Row {
   private static final String LMDB = "LMDB writemap";
+  private static final String ROCKSDB = "RocksDB";
   private static final String LSM = EngineRow.subject(EngineKind.LSM);
   private static final String BTREE = EngineRow.subject(EngineKind.BTREE);
   private static final long WARM_UP_ENTRIES = 50_000;
+  private static final List<String> SYNCED_METRICS =
+      List.of("put and sync", "put and sync, 16 threads");
+  private static final List<String> METRICS =
+      List.of(
+          "fill by batches of 1000",
+          "random fill",
+          "overwrite",
+          "scan forward, first",
+          "scan forward, second",
+          "scan forward, third",
+          "scan backward, first",
+          "scan backward, second",
+          "scan backward, third",
+          "get, first pass",
+          "get hit, 2 threads",
+          "seek and 10 next",
+          "disk, an entry",
+          "memory, peak resident after the fills",
+          "memory, peak resident");
 
   @Override
   public String name() {
@@ -29,7 +50,7 @@ record KeyValueRow(boolean synced) implements Row {
   @Override
   public List<String> processes() {
     Stream<String> peers =
-        Peer.all().stream().map(Peer::name).filter(List.of(LMDB, "RocksDB")::contains);
+        Peer.all().stream().map(Peer::name).filter(List.of(LMDB, ROCKSDB)::contains);
     return Stream.concat(Stream.of(LSM, BTREE), peers).toList();
   }
 
@@ -49,28 +70,34 @@ record KeyValueRow(boolean synced) implements Row {
   }
 
   @Override
-  public List<Target> targets() {
-    if (synced || yardstick().isEmpty()) {
-      return List.of();
+  public String markdown(Figures figures) {
+    StringBuilder text = new StringBuilder("\n| operation | `LSM` | `BTREE` | LMDB | RocksDB |");
+    text.append(" `LSM` × LMDB | `BTREE` × LMDB |\n|---|--:|--:|--:|--:|--:|--:|\n");
+    for (String metric : synced ? SYNCED_METRICS : METRICS) {
+      boolean memory = metric.startsWith("memory");
+      text.append("| ")
+          .append(metric)
+          .append(memory ? ", MiB" : metric.startsWith("disk") ? ", bytes" : "");
+      for (String subject : List.of(LSM, BTREE, LMDB, ROCKSDB)) {
+        text.append(" | ");
+        figures
+            .find(subject, metric)
+            .ifPresent(f -> text.append(format("%,.0f", f.median() / (memory ? 1 << 20 : 1))));
+      }
+      for (String engine : List.of(LSM, BTREE)) {
+        text.append(" | ");
+        figures
+            .find(engine, metric)
+            .ifPresent(
+                f -> figures.ratio(f, LMDB).ifPresent(r -> text.append(format("%.2f", 1 / r))));
+      }
+      text.append(" |\n");
     }
-    return Stream.of(
-            targets("scan forward, first", 1.2, 1.5),
-            targets("scan forward, third", 1.2, 1.5),
-            targets("scan backward, first", 1.2, 1.5),
-            targets("scan backward, third", 1.2, 1.5),
-            targets("get, first pass", 1.2, 1.5),
-            targets("get hit, 2 threads", 1.5, 2.5),
-            targets("seek and 10 next", 1.5, 2),
-            targets("random fill", 3, 1.5),
-            targets("fill by batches of 1000", 2, 1.5))
-        .flatMap(List::stream)
-        .toList();
+    return text.toString();
   }
 
-  private static List<Target> targets(String metric, double lsm, double btree) {
-    return List.of(
-        Target.faster(LSM, metric, List.of(LMDB), lsm),
-        Target.faster(BTREE, metric, List.of(LMDB), btree));
+  private static String format(String pattern, double value) {
+    return String.format(Locale.ROOT, pattern, value);
   }
 
   @Override

@@ -91,6 +91,7 @@ final class Report {
     for (String failure : part.failures) {
       text.append("  failed: ").append(failure).append('\n');
     }
+    text.append(part.row.markdown(part.figures));
     return text.toString();
   }
 

@@ -43,6 +43,11 @@ interface Row {
     return Optional.empty();
   }
 
+  /// Returns the results as a Markdown table for the manual, or an empty text.
+  default String markdown(Figures figures) {
+    return "";
+  }
+
   /// What is aimed at.
   default List<Target> targets() {
     return List.of();

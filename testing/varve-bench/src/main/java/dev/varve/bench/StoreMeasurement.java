@@ -163,6 +163,8 @@ final class StoreMeasurement {
         time("random fill", entries, () -> putAll(store));
         store.flush();
       }
+      record("memory, peak resident after the fills", Unit.BYTES, Meter.residentBytesMax());
+      record("disk, an entry", Unit.BYTES, DiskUse.allocated(directory, "") / (double) entries);
       scanThreeTimes(directory, "scan forward", true);
       scanThreeTimes(directory, "scan backward", false);
       try (OrderedStore store = (OrderedStore) product.open(directory, settings)) {
@@ -170,7 +172,9 @@ final class StoreMeasurement {
         time("get, first pass", readCount(), () -> get(store, keys, readCount(), 0));
         timeTwo("get hit", readCount(), (order, each) -> get(store, order, each, 0));
         time("seek and 10 next", seeks, () -> seek(store, seeks));
+        time("overwrite", overwrites, () -> overwrite(store, keys, overwrites));
       }
+      record("memory, peak resident", Unit.BYTES, Meter.residentBytesMax());
     } finally {
       Run.remove(directory);
     }
