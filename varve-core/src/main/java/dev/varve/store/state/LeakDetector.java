@@ -1,7 +1,6 @@
 package dev.varve.store.state;
 
 import java.lang.ref.Cleaner;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,16 +19,14 @@ public final class LeakDetector {
   /** How many of the handles that are made often have their places kept before it is a sample. */
   private static final int PLACES_FIRST = 1_000;
 
-  /** Of those that come behind, the place of one in 64 is kept. */
-  private static final int SAMPLE_MASK = 63;
+  /** Of those that come behind, the place of one in 1,024 is kept. */
+  private static final int SAMPLE_MASK = 1023;
 
   /** Frames of these packages are Varve's own, not the user's. */
   private static final List<String> OWN_PACKAGES = List.of("dev.varve.store.", "dev.varve.kv.");
 
   /** One thread for all stores of the process, made by the JDK and gone with this class. */
   private static final Cleaner CLEANER = Cleaner.create();
-
-  private static final StackWalker WALKER = StackWalker.getInstance();
 
   private final boolean placesKept;
   private final AtomicLong leaks = new AtomicLong();
@@ -63,15 +60,11 @@ public final class LeakDetector {
   private static final class State implements Runnable {
     private final LeakDetector detector;
     private final String what;
-    private final StackWalker.@Nullable StackFrame place;
+    private final @Nullable Throwable place;
     private final Runnable release;
     private volatile boolean closed;
 
-    State(
-        LeakDetector detector,
-        String what,
-        StackWalker.@Nullable StackFrame place,
-        Runnable release) {
+    State(LeakDetector detector, String what, @Nullable Throwable place, Runnable release) {
       this.detector = detector;
       this.what = what;
       this.place = place;
@@ -105,8 +98,7 @@ public final class LeakDetector {
     return track(object, what, placesKept && isNoted() ? place() : null, release);
   }
 
-  private Handle track(
-      Object object, String what, StackWalker.@Nullable StackFrame place, Runnable release) {
+  private Handle track(Object object, String what, @Nullable Throwable place, Runnable release) {
     State state = new State(this, what, place, release);
     return new Handle(state, CLEANER.register(object, state));
   }
@@ -122,18 +114,20 @@ public final class LeakDetector {
     return sample == 0 || leaks.get() > 0;
   }
 
-  /** The caller's frame. It is made a text when there is a leak, which takes longer than this. */
-  private static StackWalker.@Nullable StackFrame place() {
-    return WALKER.walk(
-        frames -> {
-          for (Iterator<StackWalker.StackFrame> all = frames.iterator(); all.hasNext(); ) {
-            StackWalker.StackFrame frame = all.next();
-            if (!isOwn(frame.getClassName())) {
-              return frame;
-            }
-          }
-          return null;
-        });
+  /** Captures the stack. Unlike a stack walk, this resolves no frames until there is a leak. */
+  private static Throwable place() {
+    return new Throwable();
+  }
+
+  private static @Nullable StackTraceElement caller(@Nullable Throwable place) {
+    if (place != null) {
+      for (StackTraceElement frame : place.getStackTrace()) {
+        if (!isOwn(frame.getClassName())) {
+          return frame;
+        }
+      }
+    }
+    return null;
   }
 
   private static boolean isOwn(String name) {
@@ -145,8 +139,9 @@ public final class LeakDetector {
     return false;
   }
 
-  private void leaked(String what, StackWalker.@Nullable StackFrame place) {
+  private void leaked(String what, @Nullable Throwable stack) {
     leaks.incrementAndGet();
+    StackTraceElement place = caller(stack);
     String unknown =
         placesKept
             ? "; its origin was not sampled; from now on the origin of every handle is recorded"
