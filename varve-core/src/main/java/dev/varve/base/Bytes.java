@@ -122,8 +122,8 @@ public final class Bytes {
     return less;
   }
 
-  /** Returns 1 if {@code a < b}, else 0: the sign of the difference, corrected for overflow. */
-  private static int lessThan(long a, long b) {
+  /// Returns 1 if `a < b`, else 0: the sign of the difference, corrected for overflow.
+  public static int lessThan(long a, long b) {
     long difference = a - b;
     return (int) ((difference ^ ((a ^ b) & (difference ^ a))) >>> 63);
   }

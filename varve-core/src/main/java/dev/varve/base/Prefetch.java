@@ -1,5 +1,7 @@
 package dev.varve.base;
 
+import org.jspecify.annotations.Nullable;
+
 /// Has the processor fetch cache lines together that would be waited for one after the other.
 ///
 /// @threads safe; what others write meanwhile does no harm
@@ -54,6 +56,20 @@ public final class Prefetch {
     keep(sum);
   }
 
+  /// Fetches all of several arrays, first their headers and then their words. Nulls are skipped.
+  public static void words(long[] @Nullable [] arrays) {
+    long sum = 0;
+    for (long[] array : arrays) {
+      sum += array == null ? 0 : array.length;
+    }
+    for (long[] array : arrays) {
+      if (array != null) {
+        words(array);
+      }
+    }
+    keep(sum);
+  }
+
   /// The first twelve lines of a block of about 4 KiB, and one near its end, which is usually on
   /// another page. Constant offsets let the loads start before the array's length has arrived.
   public static void blockFront(byte[] array) {
@@ -76,7 +92,8 @@ public final class Prefetch {
         + array[from + 3 * LINE_BYTES];
   }
 
-  private static void keep(long sum) {
+  /// Keeps the reads that produced `sum` from being optimized away.
+  public static void keep(long sum) {
     if (sum == RARE) {
       kept = sum;
     }

@@ -21,6 +21,7 @@ public final class Lz4Codec implements BlockCodec {
   private static final int LAST_MATCH_DISTANCE = 12;
   private static final int DISTANCE_MAX = 0xFFFF;
   private static final int RUN_MASK = 15;
+  private static final int SHORT_COPY = 64;
   private static final int HASH_BITS = 13;
   private static final int HASH_FACTOR = 0x9E3779B1;
 
@@ -244,20 +245,33 @@ public final class Lz4Codec implements BlockCodec {
 
   private static void copyLiterals(
       byte[] source, int at, int end, byte[] target, int out, int outEnd, int count) {
-    if (count <= 16 && end - at >= 16 && outEnd - out >= 16) {
-      Bytes.putLong(target, out, Bytes.getLong(source, at));
-      Bytes.putLong(target, out + 8, Bytes.getLong(source, at + 8));
+    if (count <= SHORT_COPY && end - at >= SHORT_COPY && outEnd - out >= SHORT_COPY) {
+      copyShort(source, at, target, out, count);
     } else {
       System.arraycopy(source, at, target, out, count);
     }
   }
 
+  /** Copies 16 or 64 bytes, eight at a time: that is faster than a call for the exact count. */
+  private static void copyShort(byte[] source, int from, byte[] target, int to, int count) {
+    copy16(source, from, target, to);
+    if (count > 16) {
+      copy16(source, from + 16, target, to + 16);
+      copy16(source, from + 32, target, to + 32);
+      copy16(source, from + 48, target, to + 48);
+    }
+  }
+
+  private static void copy16(byte[] source, int from, byte[] target, int to) {
+    Bytes.putLong(target, to, Bytes.getLong(source, from));
+    Bytes.putLong(target, to + 8, Bytes.getLong(source, from + 8));
+  }
+
   /** Copies bytes that may overlap with what they become: a short distance repeats itself. */
   private static void copyMatch(byte[] target, int out, int distance, int count, int outEnd) {
     int from = out - distance;
-    if (count <= 16 && distance >= 8 && outEnd - out >= 16) {
-      Bytes.putLong(target, out, Bytes.getLong(target, from));
-      Bytes.putLong(target, out + 8, Bytes.getLong(target, from + 8));
+    if (count <= SHORT_COPY && distance >= 8 && outEnd - out >= SHORT_COPY) {
+      copyShort(target, from, target, out, count);
     } else if (distance >= count) {
       System.arraycopy(target, from, target, out, count);
     } else {

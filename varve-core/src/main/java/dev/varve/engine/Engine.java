@@ -44,6 +44,13 @@ public interface Engine extends AutoCloseable {
   /// @throws dev.varve.kv.StoreIoException as [#prepare]
   default void fetch(byte[] key, int offset, int length) {}
 
+  /// Brings what the next mutations of a commit will touch into the processor's cache, so that
+  /// their cache misses overlap. Called during the apply phase; it reads no file and changes no
+  /// entry. Returns whether that is likely to help with the following keys as well.
+  default boolean prefetch(KeyBatch keys) {
+    return false;
+  }
+
   /// Plans a put or delete without a lock or any visible effect. Returns null if there is nothing
   /// to plan.
   ///

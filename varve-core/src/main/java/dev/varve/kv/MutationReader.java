@@ -58,6 +58,11 @@ public final class MutationReader {
     return this;
   }
 
+  /// Starts reading at the mutation after the current one of `other`, which does not move.
+  public MutationReader resetAfter(MutationReader other) {
+    return reset(other.array, other.at, other.limit);
+  }
+
   /// Moves to the next mutation. False at the end and at damage.
   public boolean next() {
     if (at >= limit || problem != null) {

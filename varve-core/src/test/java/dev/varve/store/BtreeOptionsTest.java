@@ -147,7 +147,7 @@ final class BtreeOptionsTest {
       try (Store store = open(8)) {
         Keyspace keyspace = store.keyspace("k" + kind);
         BtreeStats.Cache cache = figures(keyspace).cache();
-        loaded.put(kind, cache.leaves());
+        loaded.put(kind, cache.bytes());
         assertTrue(store.stats().memoryBytes() <= 8 << 20, "" + store.stats());
         assertArrayEquals(value(5, 2000), keyspace.get(key(5)));
         store.dropKeyspace("k" + kind);
@@ -158,8 +158,8 @@ final class BtreeOptionsTest {
     long recent = loaded.getOrDefault(WarmUp.RECENT, 0L);
     long all = loaded.getOrDefault(WarmUp.FULL, 0L);
     assertEquals(0, loaded.get(WarmUp.NONE));
-    assertTrue(recent > 10, recent + " leaves");
-    assertTrue(all > recent * 3 / 2, recent + " leaves, then " + all);
+    assertTrue(recent > 1 << 20, recent + " bytes");
+    assertTrue(all > recent * 3 / 2, recent + " bytes, then " + all);
   }
 
   @Test

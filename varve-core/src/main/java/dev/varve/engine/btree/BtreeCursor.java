@@ -25,6 +25,9 @@ final class BtreeCursor implements EngineCursor {
   /** After this many fetches without a seek, whole leaves are fetched. */
   private static final int SHORT_SCAN_FETCHES = 4;
 
+  /** After this many leaves without a seek, uncached leaves are streamed. */
+  private static final int SHORT_SCAN_LEAVES = 8;
+
   private final Tree tree;
   private final LeafLoader loader;
   private final long sequence;
@@ -58,9 +61,18 @@ final class BtreeCursor implements EngineCursor {
   private int record;
 
   /* Where the record's parts are; the length of a value that is stored separately is -1. */
+  private byte[] prefix = LEAST;
+  private byte[] array = LEAST;
   private int suffix;
   private int suffixLength;
+  private int value;
   private int valueLength;
+
+  private int leaves;
+  private @Nullable LeafStream stream;
+
+  /** The current leaf if it is streamed; {@code entries} and {@code order} are then unused. */
+  private @Nullable PageView page;
 
   /** Joins the prefix and suffix of a borrowed key. */
   private byte[] keyBuffer = LEAST;
@@ -91,7 +103,10 @@ final class BtreeCursor implements EngineCursor {
       loader.hit(known);
       hidden = 0;
     }
+    page = null;
     entries = known;
+    prefix = known.prefix();
+    array = known.records();
     keys = order.take(known);
     aheadFrom = 0;
     aheadTo = 0;
@@ -100,8 +115,47 @@ final class BtreeCursor implements EngineCursor {
       // The leaf may have grown, and the way here be from before.
       keys = order.rankOf(high);
     }
+    findBounds();
+  }
+
+  private void findBounds() {
+    byte[] high = place.high();
     hasEnd = to != null && (high == null || Arrays.compareUnsigned(high, to) > 0);
     hasBegin = from != null && Arrays.compareUnsigned(place.low(), from) < 0;
+  }
+
+  /** Takes the leaf of the place from the stream, if it is uncached and wholly in the range. */
+  private boolean enterStreamed(boolean forward) {
+    if (leaves < SHORT_SCAN_LEAVES) {
+      leaves++;
+      return false;
+    }
+    findBounds();
+    if (hasEnd || hasBegin || loader.isComplete()) {
+      return false;
+    }
+    if (stream == null) {
+      stream = new LeafStream(tree, loader, sequence);
+    }
+    // A failed attempt overwrites the previous page.
+    page = null;
+    keys = 0;
+    if (!stream.open(place, forward, forward ? to : from)) {
+      return false;
+    }
+    page = stream.page();
+    prefix = page.prefix();
+    array = page.array();
+    keys = page.keys();
+    return true;
+  }
+
+  private void beginScan() {
+    fetches = 0;
+    leaves = 0;
+    if (stream != null) {
+      stream.restart();
+    }
   }
 
   private int rankOf(byte[] key) {
@@ -110,16 +164,29 @@ final class BtreeCursor implements EngineCursor {
 
   /** What the moment sees of the key at the rank: a record, or 0. */
   private int lookUp(boolean forward) {
+    PageView streamed = page;
+    if (streamed == null) {
+      return lookUpCached(forward);
+    }
+    suffix = streamed.suffix(rank);
+    suffixLength = streamed.suffixLength(rank);
+    value = streamed.value(rank);
+    valueLength = streamed.valueLength(rank);
+    return suffix;
+  }
+
+  private int lookUpCached(boolean forward) {
     if (rank < aheadFrom || rank >= aheadTo) {
       fetchAhead(forward);
     }
     int newest = order.newest(rank);
-    byte[] records = entries.records();
+    byte[] records = array;
     if (!LeafRecord.isShortValue(records, newest, hidden, sequence)) {
       return decode(seen(newest));
     }
     suffix = newest + LeafRecord.SHORT_HEAD_BYTES;
     suffixLength = records[suffix - 2];
+    value = suffix + suffixLength;
     valueLength = records[suffix - 1];
     return newest;
   }
@@ -143,6 +210,7 @@ final class BtreeCursor implements EngineCursor {
       byte[] records = entries.records();
       suffix = LeafRecord.suffix(records, found);
       suffixLength = LeafRecord.suffixLength(records, found);
+      value = suffix + suffixLength;
       valueLength =
           LeafRecord.isLarge(records, found) ? -1 : LeafRecord.valueLength(records, found);
     }
@@ -160,7 +228,7 @@ final class BtreeCursor implements EngineCursor {
   }
 
   private boolean startAt(byte[] key) {
-    fetches = 0;
+    beginScan();
     moveTo(key);
     return settleForward();
   }
@@ -173,7 +241,7 @@ final class BtreeCursor implements EngineCursor {
 
   /** Starts at the last key before `key`, or of all when that is null. */
   private boolean startBefore(byte @Nullable [] key) {
-    fetches = 0;
+    beginScan();
     moveBefore(key);
     return settleBackward();
   }
@@ -227,11 +295,18 @@ final class BtreeCursor implements EngineCursor {
       return false;
     }
     byte[] jump = deleted.skip() ? deleted.jump(edge, forward) : null;
-    if (jump != null || !tree.step(place, forward ? 1 : -1)) {
-      return jumpTo(jump == null ? edge : jump, forward);
+    if (jump != null) {
+      return jumpTo(jump, forward);
     }
-    enter();
-    rank = forward ? 0 : keys - 1;
+    boolean adjacent = tree.move(place, edge, forward);
+    if (!adjacent || !enterStreamed(forward)) {
+      enter();
+    }
+    if (adjacent) {
+      rank = forward ? 0 : keys - 1;
+    } else {
+      rank = rankOf(edge) - (forward ? 0 : 1);
+    }
     return true;
   }
 
@@ -274,7 +349,7 @@ final class BtreeCursor implements EngineCursor {
     if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
       return seekToLast();
     }
-    fetches = 0;
+    beginScan();
     tree.place(key, place);
     enter();
     rank = rankOf(key);
@@ -298,37 +373,34 @@ final class BtreeCursor implements EngineCursor {
 
   @Override
   public byte[] key() {
-    int prefixLength = entries.prefix().length;
-    return prefixLength == 0
-        ? Arrays.copyOfRange(entries.records(), suffix, suffix + suffixLength)
-        : copyKey(new byte[prefixLength + suffixLength]);
+    return prefix.length == 0
+        ? Arrays.copyOfRange(array, suffix, suffix + suffixLength)
+        : copyKey(new byte[prefix.length + suffixLength]);
   }
 
   private byte[] copyKey(byte[] target) {
-    byte[] prefix = entries.prefix();
     System.arraycopy(prefix, 0, target, 0, prefix.length);
-    System.arraycopy(entries.records(), suffix, target, prefix.length, suffixLength);
+    System.arraycopy(array, suffix, target, prefix.length, suffixLength);
     return target;
   }
 
   @Override
   public byte[] value() {
-    int value = suffix + suffixLength;
     return valueLength < 0
         ? loader.value(entries, record)
-        : Arrays.copyOfRange(entries.records(), value, value + valueLength);
+        : Arrays.copyOfRange(array, value, value + valueLength);
   }
 
   @Override
   public long valueSize() {
-    return LeafRecord.valueLength(entries.records(), record);
+    return valueLength < 0 ? LeafRecord.valueLength(array, record) : valueLength;
   }
 
   @Override
   public ByteSlice borrowKey(ByteSlice slice) {
-    int length = entries.prefix().length + suffixLength;
+    int length = prefix.length + suffixLength;
     if (length == suffixLength) {
-      return slice.wrap(entries.records(), suffix, length);
+      return slice.wrap(array, suffix, length);
     }
     if (keyBuffer.length < length) {
       keyBuffer = new byte[2 * length];
@@ -338,8 +410,13 @@ final class BtreeCursor implements EngineCursor {
 
   @Override
   public ByteSlice borrowValue(ByteSlice slice) {
-    return valueLength < 0
-        ? slice.wrap(value())
-        : slice.wrap(entries.records(), suffix + suffixLength, valueLength);
+    return valueLength < 0 ? slice.wrap(value()) : slice.wrap(array, value, valueLength);
+  }
+
+  @Override
+  public void close() {
+    if (stream != null) {
+      stream.close();
+    }
   }
 }

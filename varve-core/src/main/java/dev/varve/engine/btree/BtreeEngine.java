@@ -9,6 +9,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
 import dev.varve.engine.EngineStats;
+import dev.varve.engine.KeyBatch;
 import dev.varve.engine.WritePlan;
 import dev.varve.engine.btree.heap.Heap;
 import dev.varve.engine.btree.heap.HeapEnvironment;
@@ -214,6 +215,12 @@ public final class BtreeEngine implements Engine {
   @Override
   public @Nullable WritePlan plan(byte[] key, int valueLength) {
     return parts().writer.planner().plan(key, 0, key.length, valueLength);
+  }
+
+  @Override
+  public boolean prefetch(KeyBatch keys) {
+    parts().writer.prefetch(keys);
+    return true;
   }
 
   /// Whether a tree is this engine's.

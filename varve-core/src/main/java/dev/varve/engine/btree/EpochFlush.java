@@ -1,5 +1,6 @@
 package dev.varve.engine.btree;
 
+import dev.varve.base.Bytes;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.btree.FlushEpochs.Sealed;
 import dev.varve.engine.btree.PageCodec.Page;
@@ -71,7 +72,7 @@ final class EpochFlush {
     try (HeapBatch batch = heap.begin()) {
       long begun = context.clock().nanos();
       int done = 0;
-      for (DirtyLeaf dirty : sealed.leaves()) {
+      for (DirtyLeaf dirty : inKeyOrder()) {
         write(batch, dirty);
         done++;
         report(listener, done, begun);
@@ -87,6 +88,14 @@ final class EpochFlush {
       publish(unreferenced);
       phases.published(committed);
     }
+  }
+
+  /** Neighbours then get nearby slots, which a scan reads together. */
+  private List<DirtyLeaf> inKeyOrder() {
+    List<DirtyLeaf> sorted = new ArrayList<>(sealed.leaves());
+    // The sort is stable: a leaf is freed before another one of the same name is stored.
+    sorted.sort((a, b) -> Bytes.compare(a.leaf().low(), b.leaf().low()));
+    return sorted;
   }
 
   private void report(ProgressListener listener, int done, long begun) {

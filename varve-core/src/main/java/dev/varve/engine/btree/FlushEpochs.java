@@ -1,7 +1,9 @@
 package dev.varve.engine.btree;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What changed since the last flush began, and what is being flushed.
@@ -29,7 +31,7 @@ final class FlushEpochs {
       long bytes) {}
 
   private long open = 1;
-  private List<DirtyLeaf> leaves = new ArrayList<>();
+  private Set<DirtyLeaf> leaves = new LinkedHashSet<>();
   private List<LargeValue> values = new ArrayList<>();
   private volatile long openBytes;
   private volatile @Nullable Sealed sealed;
@@ -42,6 +44,12 @@ final class FlushEpochs {
   /// Adds what is to be done with a leaf.
   void add(DirtyLeaf leaf) {
     leaves.add(leaf);
+  }
+
+  /// Forgets a leaf of the open epoch that needs no flush and took `bytes`.
+  void remove(DirtyLeaf leaf, long bytes) {
+    leaves.remove(leaf);
+    grow(-bytes);
   }
 
   /// Adds a value that is kept apart.
@@ -66,10 +74,10 @@ final class FlushEpochs {
     if (sealed != null) {
       throw new IllegalStateException("the epoch before is not flushed yet");
     }
-    Sealed now = new Sealed(open, cut, totals, leaves, values, openBytes);
+    Sealed now = new Sealed(open, cut, totals, new ArrayList<>(leaves), values, openBytes);
     sealed = now;
     open++;
-    leaves = new ArrayList<>();
+    leaves = new LinkedHashSet<>();
     values = new ArrayList<>();
     openBytes = 0;
     return now;

@@ -115,6 +115,16 @@ final class Inner implements BranchNode {
     return found;
   }
 
+  /// Returns the entries noted for a child without touching them; they may be stale.
+  @Nullable LeafEntries notedEntries(int index) {
+    return (LeafEntries) ENTRIES.getAcquire(entries, index);
+  }
+
+  /// Returns the words noted for a child without touching them; they may be stale.
+  long @Nullable [] notedWords(int index) {
+    return words[index];
+  }
+
   /// Notes the entries of the leaf that child `index` is. Any thread; others may be noted at once.
   void note(int index, LeafEntries of) {
     WORDS.setRelease(words, index, of.words());

@@ -47,6 +47,9 @@ final class Leaf implements ObjectOwner {
   /** Written under the monitor. */
   private volatile boolean gone;
 
+  /** Whether a scan has read it without caching it. A lost update is harmless. */
+  private boolean streamed;
+
   /** The cache's. */
   private byte queue;
 
@@ -75,7 +78,7 @@ final class Leaf implements ObjectOwner {
 
   /// What a leaf takes, without its entries and its object.
   long memoryBytes() {
-    return HeapLayout.bytesOfObject(7, Long.BYTES + 2 * Integer.BYTES + 2)
+    return HeapLayout.bytesOfObject(7, Long.BYTES + 2 * Integer.BYTES + 3)
         + HeapLayout.bytesOf(low);
   }
 
@@ -106,6 +109,20 @@ final class Leaf implements ObjectOwner {
   /// The object on the device, if there is one.
   @Nullable StoredObject stored() {
     return stored;
+  }
+
+  /// Returns the object if the leaf is neither cached nor covered, else null. The object then has
+  /// every revision that a snapshot pinned before this call can see.
+  @Nullable StoredObject storedOnly() {
+    return cover == NO_COVER && entries == null ? stored : null;
+  }
+
+  boolean wasStreamed() {
+    return streamed;
+  }
+
+  void markStreamed() {
+    streamed = true;
   }
 
   byte queue() {

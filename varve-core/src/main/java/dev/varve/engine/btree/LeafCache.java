@@ -95,7 +95,8 @@ final class LeafCache implements MemoryReclaimer {
   void admit(Leaf leaf) {
     lock.lock();
     try {
-      if (leaf.queue() == NO_QUEUE && !leaf.isGone()) {
+      // Queued without entries, a leaf would be evicted by its own load whenever memory is short.
+      if (leaf.queue() == NO_QUEUE && !leaf.isGone() && leaf.entries() != null) {
         long since = Integer.toUnsignedLong((int) evictions.get() - leaf.evictedAt());
         move(leaf, leaf.evictedAt() != 0 && since < main.size() ? MAIN : SMALL);
       }
@@ -265,6 +266,11 @@ final class LeafCache implements MemoryReclaimer {
   void hit(LeafEntries entries) {
     entries.used();
     hits.increment();
+  }
+
+  /// Counts a leaf that was read without being cached.
+  void missed() {
+    loads.increment();
   }
 
   /// How many leaves have their entries in memory.

@@ -145,9 +145,15 @@ final class LeafChanges {
     synchronized (leaf) {
       DirtyLeaf now = Objects.requireNonNull(leaf.dirty());
       now.become(DirtyLeaf.State.DELETED);
-      // The leaf keeps its entries, and its epoch keeps the leaf.
-      now.setFrozenBytes(leaf.chargedBytes());
-      kept = leaf.chargedBytes();
+      if (leaf.stored() == null && now.older() == null) {
+        // It never reached the disk, so its entries are garbage at once.
+        epochs.remove(now, leaf.chargedBytes());
+        kept = 0;
+      } else {
+        // The leaf keeps its entries, and its epoch keeps the leaf.
+        now.setFrozenBytes(leaf.chargedBytes());
+        kept = leaf.chargedBytes();
+      }
       leaf.leave();
       Objects.requireNonNull(leaf.entries()).replaced(commit);
     }

@@ -291,7 +291,7 @@ final class LeafEntries {
     int low = LeafWords.countLess(words, head);
     int high = LeafWords.endOfEqual(words, head, low);
     // Where the next record goes comes together with the record that the key is compared with.
-    Prefetch.threeLines(records, end());
+    prefetchEnd();
     while (low < high) {
       int middle = (low + high) >>> 1;
       int slot = slotAt(middle);
@@ -313,6 +313,11 @@ final class LeafEntries {
   /// Whether a record of so many bytes has room.
   boolean hasRoom(int recordBytes) {
     return recordBytes <= records.length - end();
+  }
+
+  /// Prefetches the place of the next record.
+  void prefetchEnd() {
+    Prefetch.threeLines(records, end());
   }
 
   /** Where the next record begins. */

@@ -2,10 +2,12 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Clock;
 import dev.varve.base.ReaderEpochs;
+import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.btree.PageCodec.MalformedPage;
 import dev.varve.engine.btree.heap.Heap;
+import dev.varve.engine.btree.heap.ReadAhead;
 import dev.varve.engine.btree.heap.StoredObject;
 import dev.varve.kv.BtreeStats;
 import dev.varve.kv.CorruptionException;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 final class LeafLoader {
   private final Heap heap;
+  private final MemoryBudget budget;
   private final ReaderEpochs epochs;
   private final LeafCache cache;
   private final LargeValueTable values;
@@ -40,6 +43,7 @@ final class LeafLoader {
       LeafCache cache,
       LargeValueTable values) {
     this.heap = heap;
+    this.budget = context.budget();
     this.epochs = epochs;
     this.cache = cache;
     this.values = values;
@@ -117,7 +121,9 @@ final class LeafLoader {
     }
   }
 
-  private @Nullable LeafEntries install(Leaf leaf, StoredObject object, LeafEntries read) {
+  /// Caches entries that were read from `object`. Returns the leaf's entries, or null if it has
+  /// another object by now.
+  @Nullable LeafEntries install(Leaf leaf, StoredObject object, LeafEntries read) {
     synchronized (leaf) {
       LeafEntries other = leaf.entries();
       if (other != null) {
@@ -156,6 +162,35 @@ final class LeafLoader {
     } catch (IOException e) {
       throw unreadable(e);
     }
+  }
+
+  /// Returns whether every leaf is cached.
+  boolean isComplete() {
+    return cache.isComplete();
+  }
+
+  /// Returns whether a scan can cache leaves and still leave memory for others.
+  boolean hasSpareMemory() {
+    return budget.fitsAsIs(budget.bytesMax() / 2);
+  }
+
+  /// Returns a reader for batches of pages, which the caller must close.
+  ReadAhead readAhead() {
+    return heap.readAhead(budget.bytesMax() - budget.used() + cache.spareBytes());
+  }
+
+  long nanos() {
+    return clock.nanos();
+  }
+
+  /// Counts a page that a scan began to read at `begun`, and decoded from `read` until now.
+  void streamed(int bytes, long begun, long read, boolean cached) {
+    if (!cached) {
+      cache.missed();
+    }
+    readBytes.add(bytes);
+    reads.add(read - begun);
+    decodes.add(clock.nanos() - read);
   }
 
   /// The value of a record, the caller's own.
@@ -221,7 +256,8 @@ final class LeafLoader {
     closed = true;
   }
 
-  private VarveException unreadable(IOException e) {
+  /// Returns the exception to throw for a failed read.
+  VarveException unreadable(IOException e) {
     if (closed) {
       return new StoreClosedException("the keyspace '" + keyspace + "' is closed");
     }

@@ -99,7 +99,8 @@ final class LeafPlanner {
           LeafRebuild.separator(key, first),
           rebuild.build(0, keys, null, order, 0));
     }
-    return rebuild.halves(order, bytes);
+    // Spare capacity is wasted where leaves are evicted before they fill.
+    return rebuild.halves(order, bytes, loader.isComplete());
   }
 
   private boolean isFullOfLiveKeys(LeafEntries in, int order, int bytes) {

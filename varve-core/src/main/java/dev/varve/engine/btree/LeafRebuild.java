@@ -115,12 +115,13 @@ final class LeafRebuild {
   /// The keys, two or more, as two leaves that take about as much as each other.
   ///
   /// @param room for so many bytes of records more in each, at least
-  LeafRoom.Split halves(int order, int room) {
+  /// @param growing whether each gets room to double, so that it is not copied before its own split
+  LeafRoom.Split halves(int order, int room, boolean growing) {
     int at = middle();
     return new LeafRoom.Split(
-        build(0, at, null, order, room),
+        build(0, at, null, order, room, growing),
         separator(key(at - 1), key(at)),
-        build(at, keys, null, order, room));
+        build(at, keys, null, order, room, growing));
   }
 
   /// The shortest key that is greater than `before` and not greater than `behind`.
@@ -143,8 +144,14 @@ final class LeafRebuild {
   /// @param coming a key that is to be inserted next, or null
   /// @param room for so many bytes of records more, at least
   LeafEntries build(int from, int to, byte @Nullable [] coming, int order, int room) {
+    return build(from, to, coming, order, room, false);
+  }
+
+  private LeafEntries build(
+      int from, int to, byte @Nullable [] coming, int order, int room, boolean growing) {
     byte[] prefix = prefix(from, to, coming);
-    int capacity = Math.min(order, Math.max(SLOTS_MIN, (to - from) + (to - from) / 2 + 1));
+    int count = to - from;
+    int capacity = Math.min(order, Math.max(SLOTS_MIN, count + (growing ? count : count / 2) + 1));
     long size = 0;
     long recordCount = 0;
     for (int i = from; i < to; i++) {
@@ -153,7 +160,7 @@ final class LeafRebuild {
       size += bytes[i] + records[i] * (longer + 4L);
       recordCount += records[i];
     }
-    long slack = Math.max(room, Math.max(RECORD_BYTES_MIN, size / 2));
+    long slack = Math.max(room, Math.max(RECORD_BYTES_MIN, growing ? size : size / 2));
     long all = LeafEntries.roomFor(size + slack, recordCount + 1);
     LeafBuilder builder =
         new LeafBuilder(prefix, Math.max(capacity, to - from), Math.toIntExact(all));

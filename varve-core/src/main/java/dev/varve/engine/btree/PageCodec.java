@@ -122,12 +122,18 @@ final class PageCodec {
     LeafEntries entries = revisions.entries();
     byte[] records = entries.records();
     int any = revisions.record(revisions.count() - 1);
-    byte[] key = entries.key(any);
-    putNumber(key.length - prefixLength);
+    // The page's prefix may be longer or shorter than the one in memory.
+    byte[] prefix = entries.prefix();
+    int suffixLength = LeafRecord.suffixLength(records, any);
+    putNumber(prefix.length + suffixLength - prefixLength);
     if (withSequences) {
       putNumber(revisions.count());
     }
-    putBytes(key, prefixLength, key.length - prefixLength);
+    if (prefixLength < prefix.length) {
+      putBytes(prefix, prefixLength, prefix.length - prefixLength);
+    }
+    int shared = Math.max(0, prefixLength - prefix.length);
+    putBytes(records, LeafRecord.suffix(records, any) + shared, suffixLength - shared);
     for (int i = 0; i < revisions.count(); i++) {
       if (withSequences) {
         long sequence = revisions.sequence(i);

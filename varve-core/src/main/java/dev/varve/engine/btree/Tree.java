@@ -258,9 +258,22 @@ final class Tree {
     }
   }
 
-  /// Moves a place to the leaf behind it (`step` 1) or before it (-1), where that takes no search;
-  /// answers whether it did.
-  boolean step(Place place, int step) {
+  /// Moves a place across its `edge`, which is its high key going forward and else its low key.
+  /// Returns whether the new leaf ends at that edge; after a merge it may extend beyond it.
+  boolean move(Place place, byte[] edge, boolean forward) {
+    if (step(place, forward ? 1 : -1)) {
+      return true;
+    }
+    if (forward) {
+      place(edge, place);
+    } else {
+      placeBefore(edge, place);
+    }
+    return Arrays.equals(edge, forward ? place.low : place.high);
+  }
+
+  /** Moves to the next (1) or previous (-1) leaf if that needs no search. */
+  private boolean step(Place place, int step) {
     Inner above = place.above;
     int index = place.index + step;
     if (above == null || index <= 0 || index >= above.childCount() - 1 || !hasShape(place.shape)) {

@@ -3,6 +3,7 @@ package dev.varve.engine.btree;
 import dev.varve.base.Bytes;
 import dev.varve.engine.CommitMemory;
 import dev.varve.engine.EmptyRanges;
+import dev.varve.engine.KeyBatch;
 import dev.varve.engine.Visibility;
 import dev.varve.engine.WritePlan;
 import dev.varve.engine.btree.heap.StoredObject;
@@ -36,6 +37,7 @@ final class TreeWriter {
   private final BtreeSettings settings;
   private final LeafPlanner planner;
   private final LeafChanges leaves;
+  private final LeafPrefetch prefetch;
   private final TreePath path = new TreePath();
   private final EmptyLeaves emptied = new EmptyLeaves();
 
@@ -66,6 +68,7 @@ final class TreeWriter {
     this.settings = settings;
     this.planner = new LeafPlanner(tree, loader, visibility, settings);
     this.leaves = new LeafChanges(tree, cache, loader, epochs);
+    this.prefetch = new LeafPrefetch(tree);
     this.entries = totals.entries();
     this.keyBytes = totals.keyBytes();
     this.valueBytes = totals.valueBytes();
@@ -74,6 +77,7 @@ final class TreeWriter {
 
   /// Is told that a commit was applied.
   void finish() {
+    prefetch.clear();
     applying = Long.MAX_VALUE;
     if (settings.adaptiveOrder() && changes >= OrderPolicy.CHANGES) {
       changes = 0;
@@ -115,6 +119,11 @@ final class TreeWriter {
     return in.memoryBytes() + in.recordBytes() / 2;
   }
 
+  /// Finds the leaves of the next mutations.
+  void prefetch(KeyBatch keys) {
+    prefetch.run(keys);
+  }
+
   /// What plans for this writer. Any thread.
   LeafPlanner planner() {
     return planner;
@@ -153,8 +162,10 @@ final class TreeWriter {
   private void makeRoom(Leaf leaf, LeafRoom room) {
     switch (room) {
       case LeafRoom.Rebuilt rebuilt -> leaves.replaceEntries(leaf, rebuilt.entries(), applying);
-      case LeafRoom.Appended appended ->
-          split(leaf, leaves.add(appended.separator(), appended.right()));
+      case LeafRoom.Appended appended -> {
+        prefetch.clear();
+        split(leaf, leaves.add(appended.separator(), appended.right()));
+      }
       case LeafRoom.Split halves -> {
         split(
             leaves.add(leaf.low(), halves.left()), leaves.add(halves.separator(), halves.right()));
@@ -176,6 +187,29 @@ final class TreeWriter {
   /// @param planned what was planned for it, if anything
   void put(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     applying = sequence;
+    LeafEntries known = prefetch.take(m);
+    if (known == null || !putInPlace(sequence, m, known)) {
+      putByPlan(sequence, m, planned);
+    }
+  }
+
+  /** Appends a short value to a dirty leaf that has space for it, or returns false. */
+  private boolean putInPlace(long sequence, MutationReader m, LeafEntries in) {
+    if (m.valueLength() > settings.inlineBytesMax() || !leaves.isDirty(in)) {
+      return false;
+    }
+    int slot = in.locate(m.array(), m.keyOffset(), m.keyLength());
+    int suffixLength = m.keyLength() - LeafWords.skip(in.words());
+    if (slot == LeafEntries.NO_PREFIX
+        || (slot < 0 && !in.hasSlot())
+        || !in.hasRoom(LeafRecord.bytes(slot >= 0, suffixLength, m.valueLength()))) {
+      return false;
+    }
+    put(sequence, m, in, slot, null);
+    return true;
+  }
+
+  private void putByPlan(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     LargeValue large = m.valueLength() > settings.inlineBytesMax() ? large(m) : null;
     LeafPlan plan = ready(planned, m.array(), m.keyOffset(), m.keyLength(), m.valueLength());
     put(sequence, m, plan.entries(), plan.slot(), large);
@@ -236,6 +270,7 @@ final class TreeWriter {
   /// @param planned what was planned for it, if anything
   void delete(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     applying = sequence;
+    LeafEntries _ = prefetch.take(m);
     delete(sequence, m.array(), m.keyOffset(), m.keyLength(), planned);
   }
 
@@ -431,7 +466,7 @@ final class TreeWriter {
 
   private void borrow(Leaf left, Leaf right, LeafRebuild both) {
     LeafEntries _ = leaves.markDirty(right);
-    LeafRoom.Split halves = both.halves(tree.order(), 0);
+    LeafRoom.Split halves = both.halves(tree.order(), 0, false);
     Leaf newLeft = leaves.add(left.low(), halves.left());
     Leaf newRight = leaves.add(halves.separator(), halves.right());
     tree.replaceBoth(path, left, right, newLeft, newRight);

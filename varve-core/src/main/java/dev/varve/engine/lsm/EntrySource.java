@@ -1,73 +1,85 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
+import dev.varve.engine.lsm.sstable.Stamp;
 import java.io.IOException;
 
-/// Walks over what one part of a keyspace, a memtable or sstables, has up to a sequence number: of
-/// each key the newest entry, which may be a tombstone. Range tombstones are another matter.
+/// Iterates over one part of a keyspace, a memtable or a run of sstables, up to a sequence number.
+/// It yields the newest entry of each key, which may be a tombstone. Range tombstones are reported
+/// by [#cover].
 ///
-/// The calls that move answer whether there may be an entry then; the others are made only when
-/// there may be.
+/// A move returns whether there may be an entry, and leaves that entry in the fields, so the merge
+/// makes one virtual call per entry.
 ///
-/// A source may put off to look for its entry, because that would cost a read: it then gives in
-/// place of the key a bound, which no entry that it may stand on comes before in the direction of
-/// the move, and has no sequence number and no value until [#resolve].
+/// A source may defer the read of its next entry. Its key is then a bound that no remaining entry
+/// precedes in the direction of the move, and it has no stamp or value until [#resolve].
 ///
 /// @threads one at a time
-/// @lifetime until [#close]. Arrays are lent until it moves
-interface EntrySource extends AutoCloseable {
-  boolean seekToFirst() throws IOException;
+/// @lifetime until [#close]. The arrays are valid until it moves
+abstract class EntrySource implements AutoCloseable {
+  private static final byte[] NONE = {};
 
-  boolean seekToLast() throws IOException;
+  boolean valid;
+  boolean deferred;
+  byte[] keyArray = NONE;
+  int keyOffset;
+  int keyLength;
 
-  /// Moves to the first key at `target` or behind.
-  boolean seek(byte[] target) throws IOException;
+  /// The sequence number and kind; see [Stamp].
+  long stamp;
 
-  /// Moves to the last key at `target` or before.
-  boolean seekForPrevious(byte[] target) throws IOException;
+  byte[] valueArray = NONE;
+  int valueOffset;
+  int valueLength;
+
+  abstract boolean seekToFirst() throws IOException;
+
+  abstract boolean seekToLast() throws IOException;
+
+  /// Moves to the first key at or after `target`.
+  abstract boolean seek(byte[] target) throws IOException;
+
+  /// Moves to the last key at or before `target`.
+  abstract boolean seekForPrevious(byte[] target) throws IOException;
 
   /// Moves to the last key before `target`.
-  boolean seekBefore(byte[] target) throws IOException;
+  abstract boolean seekBefore(byte[] target) throws IOException;
 
-  /// Moves to the next key.
-  boolean next() throws IOException;
+  /// Moves to the next key if `direction` is 1, or to the previous one if it is -1.
+  abstract boolean step(int direction) throws IOException;
 
-  /// Moves to the key before.
-  boolean previous() throws IOException;
-
-  boolean isValid();
+  /// Reads the deferred entry. Afterwards the source is at an entry, exhausted, or deferred with
+  /// another bound.
+  abstract boolean resolve() throws IOException;
 
   /// Returns an upper bound of the sequence numbers of its entries.
-  long largestSequence();
+  abstract long largestSequence();
 
   /// Adds its range tombstones around `key` to `coverage`, wherever it is positioned.
-  void cover(byte[] key, Coverage coverage);
+  abstract void cover(byte[] key, Coverage coverage);
 
-  /// Whether it has not looked for its entry yet.
-  boolean isDeferred();
+  /// Prefetches the values of the next few entries.
+  void fetchValues() {}
 
-  /// Looks for the entry. Afterwards it stands on one, on none, or is deferred with another bound.
-  boolean resolve() throws IOException;
+  /// Returns the [Bytes#signedHead] of the key.
+  final long head() {
+    return Bytes.signedHead(keyArray, keyOffset, keyLength);
+  }
 
-  byte[] keyArray();
+  final long sequence() {
+    return Stamp.sequence(stamp);
+  }
 
-  int keyOffset();
+  final boolean isTombstone() {
+    return Stamp.kind(stamp) == Stamp.TOMBSTONE;
+  }
 
-  int keyLength();
-
-  long sequence();
-
-  boolean isTombstone();
-
-  /// Whether the value is a reference into a blob file.
-  boolean isBlob();
-
-  byte[] valueArray();
-
-  int valueOffset();
-
-  int valueLength();
+  /// Returns whether the value is a reference into a blob file.
+  final boolean isBlob() {
+    return Stamp.kind(stamp) == Stamp.BLOB;
+  }
 
   @Override
-  void close() throws IOException;
+  public abstract void close() throws IOException;
 }

@@ -9,6 +9,7 @@ import dev.varve.engine.EngineContext;
 import dev.varve.engine.EngineCursor;
 import dev.varve.engine.EngineImage;
 import dev.varve.engine.EngineStats;
+import dev.varve.engine.KeyBatch;
 import dev.varve.engine.lsm.compaction.CompactionStats;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableStats;
@@ -152,6 +153,11 @@ public final class LsmEngine implements Engine {
         };
     // One at a time applies, so this need not be an atomic addition.
     writtenBytes.lazySet(writtenBytes.getPlain() + bytes);
+  }
+
+  @Override
+  public boolean prefetch(KeyBatch keys) {
+    return state.now().active().prefetch(keys);
   }
 
   @Override

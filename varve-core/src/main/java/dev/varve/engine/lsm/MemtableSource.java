@@ -3,11 +3,12 @@ package dev.varve.engine.lsm;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableCursor;
+import dev.varve.engine.lsm.sstable.Stamp;
 
 /// The entries of a memtable.
 ///
 /// @threads one at a time
-final class MemtableSource implements EntrySource {
+final class MemtableSource extends EntrySource {
   private final Memtable memtable;
   private final long sequence;
   private final MemtableCursor cursor;
@@ -18,110 +19,64 @@ final class MemtableSource implements EntrySource {
     this.cursor = memtable.cursor(sequence, true);
   }
 
-  @Override
-  public boolean seekToFirst() {
-    return cursor.seekToFirst();
+  private boolean take(boolean found) {
+    valid = found;
+    if (found) {
+      keyArray = cursor.array();
+      keyOffset = cursor.keyOffset();
+      keyLength = cursor.keyLength();
+      stamp = Stamp.of(cursor.sequence(), cursor.isTombstone() ? Stamp.TOMBSTONE : Stamp.VALUE);
+      valueArray = keyArray;
+      valueOffset = cursor.valueOffset();
+      valueLength = cursor.valueLength();
+    }
+    return found;
   }
 
   @Override
-  public boolean seekToLast() {
-    return cursor.seekToLast();
+  boolean seekToFirst() {
+    return take(cursor.seekToFirst());
   }
 
   @Override
-  public boolean seek(byte[] target) {
-    return cursor.seek(target);
+  boolean seekToLast() {
+    return take(cursor.seekToLast());
   }
 
   @Override
-  public boolean seekForPrevious(byte[] target) {
-    return cursor.seekForPrevious(target);
+  boolean seek(byte[] target) {
+    return take(cursor.seek(target));
   }
 
   @Override
-  public boolean seekBefore(byte[] target) {
+  boolean seekForPrevious(byte[] target) {
+    return take(cursor.seekForPrevious(target));
+  }
+
+  @Override
+  boolean seekBefore(byte[] target) {
     boolean found = cursor.seekForPrevious(target);
-    return (found && cursor.compareKey(target) == 0) ? cursor.previous() : found;
+    return take((found && cursor.compareKey(target) == 0) ? cursor.previous() : found);
   }
 
   @Override
-  public boolean next() {
-    return cursor.next();
+  boolean step(int direction) {
+    return take(direction > 0 ? cursor.next() : cursor.previous());
   }
 
   @Override
-  public boolean previous() {
-    return cursor.previous();
+  boolean resolve() {
+    return valid;
   }
 
   @Override
-  public boolean isValid() {
-    return cursor.isValid();
-  }
-
-  @Override
-  public long largestSequence() {
+  long largestSequence() {
     return memtable.largestSequence();
   }
 
   @Override
-  public void cover(byte[] key, Coverage coverage) {
+  void cover(byte[] key, Coverage coverage) {
     coverage.cover(memtable.rangeTombstones().covering(key, 0, key.length, sequence, coverage));
-  }
-
-  @Override
-  public boolean isDeferred() {
-    return false;
-  }
-
-  @Override
-  public boolean resolve() {
-    return isValid();
-  }
-
-  @Override
-  public byte[] keyArray() {
-    return cursor.array();
-  }
-
-  @Override
-  public int keyOffset() {
-    return cursor.keyOffset();
-  }
-
-  @Override
-  public int keyLength() {
-    return cursor.keyLength();
-  }
-
-  @Override
-  public long sequence() {
-    return cursor.sequence();
-  }
-
-  @Override
-  public boolean isTombstone() {
-    return cursor.isTombstone();
-  }
-
-  @Override
-  public boolean isBlob() {
-    return false;
-  }
-
-  @Override
-  public byte[] valueArray() {
-    return cursor.array();
-  }
-
-  @Override
-  public int valueOffset() {
-    return cursor.valueOffset();
-  }
-
-  @Override
-  public int valueLength() {
-    return cursor.valueLength();
   }
 
   @Override

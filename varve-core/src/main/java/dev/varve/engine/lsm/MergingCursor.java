@@ -52,6 +52,9 @@ final class MergingCursor implements EngineCursor {
   private boolean forward;
   private boolean closed;
 
+  /** The head of the range's end, in the order of the scan: keys with lower heads are in range. */
+  private long limit;
+
   /** Whether the first source of the queue is positioned at the cursor's entry. */
   private boolean valid;
 
@@ -94,7 +97,7 @@ final class MergingCursor implements EngineCursor {
       hasRanges |= run.hasRanges();
       sources[count++] = new SstableSource(run, range, sequence);
     }
-    this.queue = new SourceQueue(count);
+    this.queue = new SourceQueue(sources, count);
   }
 
   private static long head(byte @Nullable [] key) {
@@ -147,10 +150,10 @@ final class MergingCursor implements EngineCursor {
       for (int i = 0; i < count; i++) {
         EntrySource source = sources[i];
         boolean _ = target == null ? source.seekToFirst() : source.seek(target);
-        queue.add(source);
+        queue.add(i);
       }
-      if (settle() && queue.first() instanceof SstableSource file) {
-        file.fetchValues();
+      if (settle()) {
+        queue.first().fetchValues();
       }
       return valid;
     } catch (IOException e) {
@@ -171,7 +174,7 @@ final class MergingCursor implements EngineCursor {
         } else {
           boolean _ = excluded ? source.seekBefore(target) : source.seekForPrevious(target);
         }
-        queue.add(source);
+        queue.add(i);
       }
       return settle();
     } catch (IOException e) {
@@ -188,13 +191,13 @@ final class MergingCursor implements EngineCursor {
       for (int i = 0; i < count; i++) {
         EntrySource source = sources[i];
         boolean found = source.seek(key);
-        if (found && source.isDeferred() && isOn(source, key)) {
+        if (found && source.deferred && isOn(source, key)) {
           found = source.resolve();
         }
-        if (found && !source.isDeferred() && isOn(source, key)) {
-          boolean _ = source.next();
+        if (found && !source.deferred && isOn(source, key)) {
+          boolean _ = source.step(1);
         }
-        queue.add(source);
+        queue.add(i);
       }
       return settle();
     } catch (IOException e) {
@@ -206,6 +209,8 @@ final class MergingCursor implements EngineCursor {
     valid = false;
     forward = inForwardDirection;
     queue.clear(inForwardDirection);
+    boolean bounded = (forward ? to : from) != null;
+    limit = bounded ? queue.inOrder(forward ? toHead : fromHead) : Long.MAX_VALUE;
     deleted.end();
     steps += ReadLoad.STEPS_PER_SEEK;
     if (steps >= STEPS_TOLD_AFTER) {
@@ -256,7 +261,10 @@ final class MergingCursor implements EngineCursor {
     steps++;
     try {
       queue.leaveFirstKey();
-      return settle();
+      EntrySource nearest = queue.first();
+      valid =
+          queue.isFirstBefore(limit) && !nearest.deferred && !nearest.isTombstone() && !hasRanges;
+      return valid || settle();
     } catch (IOException e) {
       throw unreadable(e);
     }
@@ -266,7 +274,7 @@ final class MergingCursor implements EngineCursor {
   private boolean settle() throws IOException {
     while (queue.count() > 0 && !isPastRange()) {
       EntrySource nearest = queue.first();
-      if (nearest.isDeferred()) {
+      if (nearest.deferred) {
         if (isBeforeRange()) {
           queue.removeFirst();
         } else {
@@ -301,17 +309,17 @@ final class MergingCursor implements EngineCursor {
     queue.clear(forward);
     for (int i = 0; i < count && withinRange(bound) != null; i++) {
       boolean _ = forward ? sources[i].seek(bound) : sources[i].seekBefore(bound);
-      queue.add(sources[i]);
+      queue.add(i);
     }
   }
 
   /** Returns the bound, or null if the cursor's range has no keys beyond it. */
   private byte @Nullable [] withinRange(byte @Nullable [] bound) {
-    byte[] limit = forward ? to : from;
-    if (bound == null || limit == null) {
+    byte[] end = forward ? to : from;
+    if (bound == null || end == null) {
       return bound;
     }
-    int order = Bytes.compare(bound, limit);
+    int order = Bytes.compare(bound, end);
     return (forward ? order < 0 : order > 0) ? bound : null;
   }
 
@@ -336,7 +344,7 @@ final class MergingCursor implements EngineCursor {
 
   private Coverage coverage(EntrySource at) {
     Coverage known = coverage;
-    if (known == null || !known.contains(at.keyArray(), at.keyOffset(), at.keyLength())) {
+    if (known == null || !known.contains(at.keyArray, at.keyOffset, at.keyLength)) {
       known = new Coverage();
       byte[] key = keyOf(at);
       for (int i = 0; i < count; i++) {
@@ -348,8 +356,8 @@ final class MergingCursor implements EngineCursor {
   }
 
   private static byte[] keyOf(EntrySource source) {
-    int offset = source.keyOffset();
-    return Arrays.copyOfRange(source.keyArray(), offset, offset + source.keyLength());
+    int offset = source.keyOffset;
+    return Arrays.copyOfRange(source.keyArray, offset, offset + source.keyLength);
   }
 
   @Override
@@ -367,20 +375,20 @@ final class MergingCursor implements EngineCursor {
         throw new StoreIoException("the files of keyspace '" + name + "' cannot be read", e);
       }
     }
-    int offset = own.valueOffset();
-    return Arrays.copyOfRange(own.valueArray(), offset, offset + own.valueLength());
+    int offset = own.valueOffset;
+    return Arrays.copyOfRange(own.valueArray, offset, offset + own.valueLength);
   }
 
   @Override
   public long valueSize() {
     EntrySource own = own();
-    return own.isBlob() ? reference(own).valueLength() : own.valueLength();
+    return own.isBlob() ? reference(own).valueLength() : own.valueLength;
   }
 
   @Override
   public ByteSlice borrowKey(ByteSlice slice) {
     EntrySource own = own();
-    return slice.wrap(own.keyArray(), own.keyOffset(), own.keyLength());
+    return slice.wrap(own.keyArray, own.keyOffset, own.keyLength);
   }
 
   @Override
@@ -388,11 +396,11 @@ final class MergingCursor implements EngineCursor {
     EntrySource own = own();
     return own.isBlob()
         ? slice.wrap(value())
-        : slice.wrap(own.valueArray(), own.valueOffset(), own.valueLength());
+        : slice.wrap(own.valueArray, own.valueOffset, own.valueLength);
   }
 
   private BlobReference reference(EntrySource own) {
-    return files.reference(own.valueArray(), own.valueOffset(), own.valueLength());
+    return files.reference(own.valueArray, own.valueOffset, own.valueLength);
   }
 
   @Override

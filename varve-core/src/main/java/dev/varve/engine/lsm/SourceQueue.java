@@ -2,151 +2,190 @@ package dev.varve.engine.lsm;
 
 import dev.varve.base.Bytes;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The sources of a walk that have something left, nearest first.
+/// The sources of a scan that have entries left, nearest first.
 ///
 /// @threads one at a time
 final class SourceQueue {
-  /* A list in order. Of a handful of sources mostly the same one stays nearest for many steps, which
-   * costs one comparison of two numbers each; where they alternate the list is as short as a heap's
-   * way is long.
+  /* A sorted list. With a handful of sources it is as short as a path through a heap.
    *
-   * I1: by key, in the direction of the walk; of equal keys those of sources that are deferred come
-   *     first, then the greatest sequence number. So whoever takes the first one, and resolves it
-   *     where it is deferred, meets each key's newest entry before the others of the key.
-   * I2: `heads` are the first eight bytes of the keys, as numbers with the order of the walk. */
+   * I1: sources are ordered by key in the direction of the scan. For equal keys, deferred sources
+   *     come first, then higher sequence numbers. A caller that resolves the first source therefore
+   *     meets each key's newest entry before the others.
+   * I2: `heads` holds the first eight bytes of each key, as numbers in the order of the scan. Unused
+   *     places hold EXHAUSTED, and there are always at least three places. */
+
+  private static final long EXHAUSTED = Long.MAX_VALUE;
+  private static final int PLACES_MIN = 3;
 
   private final EntrySource[] sources;
+
+  /** Indexes into {@code sources}: storing references would cost a write barrier per entry. */
+  private final int[] order;
+
   private final long[] heads;
   private int count;
-  private boolean forward;
 
-  /// A queue that has room for so many sources.
-  SourceQueue(int capacity) {
-    this.sources = new EntrySource[capacity];
-    this.heads = new long[capacity];
+  /** 1 for a forward scan and -1 for a backward one. */
+  private int direction = 1;
+
+  /// Creates an empty queue over the first `capacity` of `sources`.
+  SourceQueue(EntrySource[] sources, int capacity) {
+    this.sources = sources;
+    this.order = new int[Math.max(PLACES_MIN, capacity)];
+    this.heads = new long[order.length];
   }
 
-  /// Forgets all sources. Those that come next move in this direction.
-  void clear(boolean inForwardDirection) {
+  /// Removes all sources and sets the direction.
+  void clear(boolean forward) {
     count = 0;
-    forward = inForwardDirection;
+    direction = forward ? 1 : -1;
+    Arrays.fill(heads, EXHAUSTED);
   }
 
-  /// How many sources have something left.
+  /// Returns how many sources have entries left.
   int count() {
     return count;
   }
 
-  /// The nearest, of those that there are.
+  /// Returns the nearest source; the queue must not be empty.
   EntrySource first() {
-    return sources[0];
+    return sources[order[0]];
   }
 
-  /// Adds a source that was moved, unless it has nothing.
-  void add(EntrySource source) {
-    if (!source.isValid()) {
+  /// Adds the source at an index after it was positioned, unless it is exhausted.
+  void add(int index) {
+    EntrySource source = sources[index];
+    if (!source.valid) {
       return;
     }
-    long head = headOf(source);
+    long head = inOrder(source.head());
     int at = count++;
     while (at > 0 && isBefore(head, source, at - 1)) {
-      sources[at] = sources[at - 1];
+      order[at] = order[at - 1];
       heads[at] = heads[at - 1];
       at--;
     }
-    sources[at] = source;
+    order[at] = index;
     heads[at] = head;
   }
 
-  private long headOf(EntrySource source) {
-    long head = Bytes.signedHead(source.keyArray(), source.keyOffset(), source.keyLength());
-    return forward ? head : ~head;
+  /// Converts a [Bytes#signedHead] to the order of the scan, or back.
+  long inOrder(long head) {
+    return head ^ (direction >> 1);
   }
 
-  /** Whether a source comes before the one at a place. */
+  /** Returns whether a source comes before the one at a place. */
   private boolean isBefore(long head, EntrySource source, int place) {
     if (head != heads[place]) {
       return head < heads[place];
     }
-    EntrySource other = sources[place];
-    int order = compareKeys(source, other);
-    if (order != 0) {
-      return forward == order < 0;
+    EntrySource other = sources[order[place]];
+    int comparison = compareKeys(source, other);
+    if (comparison != 0) {
+      return (direction > 0) == (comparison < 0);
     }
-    if (source.isDeferred() || other.isDeferred()) {
-      return source.isDeferred();
+    if (source.deferred || other.deferred) {
+      return source.deferred;
     }
     return source.sequence() > other.sequence();
   }
 
+  /// Returns whether the nearest key's head is before `limit`, which is [#inOrder]. False for an
+  /// empty queue.
+  boolean isFirstBefore(long limit) {
+    return heads[0] < limit;
+  }
+
   /// Compares the nearest key with another, of which `head` is the [Bytes#signedHead].
   int compareFirst(byte[] bound, long head) {
-    long own = forward ? heads[0] : ~heads[0];
+    long own = inOrder(heads[0]);
     if (own != head) {
       return own < head ? -1 : 1;
     }
-    return compareKey(sources[0], bound);
+    return compareKey(first(), bound);
   }
 
-  /// Looks for the entry of the first source, which is deferred.
+  /// Reads the entry of the first source, which is deferred.
   void resolveFirst() throws IOException {
-    settle(0, sources[0].resolve());
+    settle(0, first().resolve());
   }
 
-  /// Forgets the first source: nothing of it is asked for.
+  /// Removes the first source.
   void removeFirst() {
     settle(0, false);
   }
 
   /// Moves the first source to `bound` or, going backward, before it; null is past all keys.
   void skipFirstTo(byte @Nullable [] bound) throws IOException {
-    settle(0, bound != null && (forward ? sources[0].seek(bound) : sources[0].seekBefore(bound)));
+    settle(0, bound != null && (direction > 0 ? first().seek(bound) : first().seekBefore(bound)));
   }
 
-  /// Has every source leave the key of the first one, which is not deferred.
+  /// Moves every source past the key of the first one, which is not deferred.
   void leaveFirstKey() throws IOException {
-    EntrySource first = sources[0];
-    while (count > 1 && heads[1] == heads[0] && compareKeys(sources[1], first) == 0) {
-      // Walking back, what is deferred gives the key that it stands before.
-      settle(1, sources[1].isDeferred() ? sources[1].resolve() : step(sources[1]));
+    long second = heads[1];
+    if (second == heads[0]) {
+      leaveOlderEntries();
+      second = heads[1];
     }
-    settle(0, step(first));
+    int index = order[0];
+    EntrySource source = sources[index];
+    boolean valid = source.step(direction);
+    long head = inOrder(source.head());
+    if (!valid || head == second || head >= heads[2]) {
+      settle(0, valid);
+      return;
+    }
+    // Only the two nearest sources compete. They swap without a branch: it would be mispredicted,
+    // and code compiled for a single source would be discarded when a second one appears.
+    int swap = -Bytes.lessThan(second, head);
+    int indexes = (index ^ order[1]) & swap;
+    long both = (head ^ second) & swap;
+    order[0] = index ^ indexes;
+    order[1] ^= indexes;
+    heads[0] = head ^ both;
+    heads[1] = second ^ both;
   }
 
-  private boolean step(EntrySource source) throws IOException {
-    return forward ? source.next() : source.previous();
+  private void leaveOlderEntries() throws IOException {
+    while (count > 1 && heads[1] == heads[0] && compareKeys(sources[order[1]], first()) == 0) {
+      // In a backward scan, a deferred source's bound is the key after its last one.
+      EntrySource older = sources[order[1]];
+      settle(1, older.deferred ? older.resolve() : older.step(direction));
+    }
   }
 
-  /** Puts the source at a place, which has moved on, where it belongs. */
+  /** Restores the order after the source at a place has moved. */
   private void settle(int place, boolean valid) {
-    EntrySource source = sources[place];
+    int index = order[place];
     int at = place;
     if (!valid) {
       count--;
-      System.arraycopy(sources, at + 1, sources, at, count - at);
+      System.arraycopy(order, at + 1, order, at, count - at);
       System.arraycopy(heads, at + 1, heads, at, count - at);
+      heads[count] = EXHAUSTED;
       return;
     }
-    long head = headOf(source);
+    EntrySource source = sources[index];
+    long head = inOrder(source.head());
     while (at + 1 < count && !isBefore(head, source, at + 1)) {
-      sources[at] = sources[at + 1];
+      order[at] = order[at + 1];
       heads[at] = heads[at + 1];
       at++;
-      sources[at] = source;
     }
+    order[at] = index;
     heads[at] = head;
   }
 
   private static int compareKeys(EntrySource a, EntrySource b) {
     return Bytes.compare(
-        a.keyArray(), a.keyOffset(), a.keyLength(), b.keyArray(), b.keyOffset(), b.keyLength());
+        a.keyArray, a.keyOffset, a.keyLength, b.keyArray, b.keyOffset, b.keyLength);
   }
 
-  /// Compares the key that a source stands on with another.
+  /// Compares the key of a source with another.
   static int compareKey(EntrySource source, byte[] key) {
-    return Bytes.compare(
-        source.keyArray(), source.keyOffset(), source.keyLength(), key, 0, key.length);
+    return Bytes.compare(source.keyArray, source.keyOffset, source.keyLength, key, 0, key.length);
   }
 }

@@ -3,7 +3,6 @@ package dev.varve.engine.lsm;
 import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.sstable.SstableCursor;
-import dev.varve.engine.lsm.sstable.Stamp;
 import dev.varve.kv.KeyRange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -13,25 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// it is needed.
 ///
 /// @threads one at a time
-final class SstableSource implements EntrySource {
+final class SstableSource extends EntrySource {
   /* A move that leaves a file, or that ends before it begins, does not open the next one: the source
    * stands deferred, and its key is the end of that file's range which the move comes to first. */
-
-  private static final byte[] NO_KEY = {};
 
   private final SstableRun run;
   private final long sequence;
   private final byte @Nullable [] from;
   private final byte @Nullable [] to;
   private boolean forward;
-  private boolean valid;
-  private boolean deferred;
 
   /** The file that it stands in, or before, or behind. */
   private int file;
-
-  /** Where it stands while deferred. */
-  private byte[] bound = NO_KEY;
 
   private @Nullable SstableCursor cursor;
 
@@ -52,7 +44,7 @@ final class SstableSource implements EntrySource {
     return open;
   }
 
-  /// Prefetches the values of the next few entries.
+  @Override
   void fetchValues() {
     own().fetchValues();
   }
@@ -75,9 +67,25 @@ final class SstableSource implements EntrySource {
   private boolean stand(boolean found) throws IOException {
     valid = found;
     if (found) {
+      SstableCursor open = own();
+      keyArray = open.keyArray();
+      valueArray = open.valueArray();
+      take(open);
       return true;
     }
     return forward ? deferForward(file + 1) : deferBackward(file - 1);
+  }
+
+  private void take(SstableCursor open) {
+    keyLength = open.keyLength();
+    stamp = open.stamp();
+    valueOffset = open.valueOffset();
+    valueLength = open.valueLength();
+  }
+
+  private void setBound(byte[] bound) {
+    keyArray = bound;
+    keyLength = bound.length;
   }
 
   private boolean deferForward(int next) {
@@ -86,7 +94,7 @@ final class SstableSource implements EntrySource {
     valid = next < run.size();
     deferred = valid;
     if (valid) {
-      bound = run.from(next);
+      setBound(run.from(next));
     }
     return valid;
   }
@@ -101,34 +109,29 @@ final class SstableSource implements EntrySource {
       if (end == null) {
         return resolve();
       }
-      bound = end;
+      setBound(end);
     }
     return valid;
   }
 
   @Override
-  public boolean isDeferred() {
-    return deferred;
-  }
-
-  @Override
-  public boolean resolve() throws IOException {
+  boolean resolve() throws IOException {
     SstableCursor open = open();
     return stand(forward ? open.seekToFirstKey(sequence) : open.seekToLastKey(sequence));
   }
 
   @Override
-  public boolean seekToFirst() {
+  boolean seekToFirst() {
     return deferForward(0);
   }
 
   @Override
-  public boolean seekToLast() throws IOException {
+  boolean seekToLast() throws IOException {
     return deferBackward(run.size() - 1);
   }
 
   @Override
-  public boolean seek(byte[] target) throws IOException {
+  boolean seek(byte[] target) throws IOException {
     int first = run.firstBehind(target);
     if (first == run.size() || Bytes.compare(target, run.from(first)) <= 0) {
       return deferForward(first);
@@ -139,7 +142,7 @@ final class SstableSource implements EntrySource {
   }
 
   @Override
-  public boolean seekForPrevious(byte[] target) throws IOException {
+  boolean seekForPrevious(byte[] target) throws IOException {
     int last = run.lastFrom(target);
     if (endsBefore(last, target)) {
       return deferBackward(last);
@@ -150,7 +153,7 @@ final class SstableSource implements EntrySource {
   }
 
   @Override
-  public boolean seekBefore(byte[] target) throws IOException {
+  boolean seekBefore(byte[] target) throws IOException {
     int last = run.lastFrom(target);
     if (last >= 0 && Arrays.equals(run.from(last), target)) {
       last--;
@@ -170,75 +173,30 @@ final class SstableSource implements EntrySource {
   }
 
   @Override
-  public boolean next() throws IOException {
-    return stand(own().nextKey(sequence));
+  boolean step(int direction) throws IOException {
+    SstableCursor open = own();
+    if (!open.stepInBlock(direction, sequence)) {
+      return stepFar(open, direction);
+    }
+    take(open);
+    return true;
+  }
+
+  private boolean stepFar(SstableCursor open, int direction) throws IOException {
+    forward = direction > 0;
+    return stand(forward ? open.nextKey(sequence) : open.previousKey(sequence));
   }
 
   @Override
-  public boolean previous() throws IOException {
-    return stand(own().previousKey(sequence));
-  }
-
-  @Override
-  public boolean isValid() {
-    return valid;
-  }
-
-  @Override
-  public long largestSequence() {
+  long largestSequence() {
     return run.largestSequence();
   }
 
   @Override
-  public void cover(byte[] key, Coverage coverage) {
+  void cover(byte[] key, Coverage coverage) {
     if (run.hasRanges()) {
       run.cover(key, sequence, coverage);
     }
-  }
-
-  @Override
-  public byte[] keyArray() {
-    return deferred ? bound : own().keyArray();
-  }
-
-  @Override
-  public int keyOffset() {
-    return 0;
-  }
-
-  @Override
-  public int keyLength() {
-    return deferred ? bound.length : own().keyLength();
-  }
-
-  @Override
-  public long sequence() {
-    return own().sequence();
-  }
-
-  @Override
-  public boolean isTombstone() {
-    return own().kind() == Stamp.TOMBSTONE;
-  }
-
-  @Override
-  public boolean isBlob() {
-    return own().kind() == Stamp.BLOB;
-  }
-
-  @Override
-  public byte[] valueArray() {
-    return own().valueArray();
-  }
-
-  @Override
-  public int valueOffset() {
-    return own().valueOffset();
-  }
-
-  @Override
-  public int valueLength() {
-    return own().valueLength();
   }
 
   @Override

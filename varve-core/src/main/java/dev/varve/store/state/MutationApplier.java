@@ -1,6 +1,7 @@
 package dev.varve.store.state;
 
 import dev.varve.engine.CommitMemory;
+import dev.varve.engine.KeyBatch;
 import dev.varve.engine.WritePlan;
 import dev.varve.kv.MutationReader;
 import java.util.ArrayList;
@@ -17,6 +18,13 @@ public final class MutationApplier {
     void apply(long sequence, MutationReader mutation);
   }
 
+  /** Shorter commits and runs of keys are not prefetched. */
+  private static final int PREFETCH_AFTER = 4;
+
+  /** How many mutations are applied without prefetching after it was of no use. */
+  private static final int PREFETCH_PAUSE = 512;
+
+  private final KeyBatch keys = new KeyBatch();
   private final KeyspaceTable keyspaces;
   private final CatalogChanges catalogChanges;
   private final List<KeyspaceState> touched = new ArrayList<>();
@@ -31,15 +39,25 @@ public final class MutationApplier {
   /// @param plan of its only mutation, or null
   /// @throws IllegalStateException when it is not what a store commits
   public void apply(long sequence, MutationReader mutations, @Nullable WritePlan plan) {
+    int untilPrefetch = PREFETCH_AFTER;
+    KeyspaceState keyspace = null;
     while (mutations.next()) {
       switch (mutations.kind()) {
-        case CREATE_KEYSPACE, DROP_KEYSPACE -> catalogChanges.apply(sequence, mutations);
+        case CREATE_KEYSPACE, DROP_KEYSPACE -> {
+          catalogChanges.apply(sequence, mutations);
+          keyspace = null;
+        }
         case PUT, DELETE, DELETE_RANGE, INGEST -> {
-          KeyspaceState keyspace = keyspaces.find(mutations.keyspace());
+          if (keyspace == null || keyspace.id() != mutations.keyspace()) {
+            keyspace = keyspaces.find(mutations.keyspace());
+          }
           if (keyspace == null) {
             throw new IllegalStateException("there is no keyspace " + mutations.keyspace());
           }
           apply(sequence, keyspace, mutations, plan);
+          if (--untilPrefetch == 0) {
+            untilPrefetch = prefetch(keyspace, mutations);
+          }
         }
       }
     }
@@ -47,6 +65,14 @@ public final class MutationApplier {
       throw new IllegalStateException(mutations.problem());
     }
     finish(sequence);
+  }
+
+  /** Prefetches for the following mutations, and returns after how many to call it again. */
+  private int prefetch(KeyspaceState keyspace, MutationReader mutations) {
+    int count = keys.gather(mutations);
+    boolean useful = count >= PREFETCH_AFTER && keyspace.engine().prefetch(keys);
+    keys.clear();
+    return useful ? count : PREFETCH_PAUSE;
   }
 
   /// Applies one mutation of a commit to its keyspace.

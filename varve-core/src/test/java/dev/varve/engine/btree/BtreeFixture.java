@@ -91,6 +91,7 @@ final class BtreeFixture {
     for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
       all.put(cursor.key(), cursor.value());
     }
+    cursor.close();
     return all;
   }
 }

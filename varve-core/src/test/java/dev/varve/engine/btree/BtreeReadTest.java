@@ -168,5 +168,6 @@ final class BtreeReadTest {
       assertArrayEquals(key, cursor.key());
     }
     cursor.close();
+    cursor.close();
   }
 }

@@ -1,6 +1,8 @@
 package dev.varve.engine.btree;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cache.MemoryBudget;
@@ -9,6 +11,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.ProgressListener;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,21 @@ final class LeafCacheTest {
     LeafEntries entries = new LeafBuilder(new byte[0], 8, 256).build();
     cache.loaded(new Leaf(new byte[0], entries), entries);
     assertEquals(0, budget.used());
+  }
+
+  @Test
+  void a_leaf_is_not_evicted_by_its_own_load() throws IOException {
+    EngineFixture f = BtreeFixture.engine(8);
+    byte[] key = {1};
+    f.put(key, key).commit();
+    byte[] _ = f.engine.flush(f.visibleThrough(), ProgressListener.NONE);
+    f.budget.use(f.budget.bytesMax());
+    f.deleteRange(KeyRange.all()).commit();
+    f.budget.use(1);
+    byte[] _ = f.engine.flush(f.visibleThrough(), ProgressListener.NONE);
+    assertTimeoutPreemptively(Duration.ofMinutes(1), () -> f.put(key, key).commit());
+    assertArrayEquals(key, f.engine.get(key, f.visibleThrough()));
+    f.engine.close();
   }
 
   private static boolean write(EngineFixture f, SplittableRandom random) {

@@ -245,7 +245,7 @@ final class SeedBtreeDefectsTest {
     }
     assertEquals(ENTRIES, BtreeFixture.contents(f.engine, Engine.LATEST).size());
     BtreeStats.Cache before = figures(f).cache();
-    assertTrue(before.evictions() > 50, "the scan had leaves evicted: " + before);
+    assertTrue(before.misses() > 50, "the scan read more leaves than fit: " + before);
     for (int i = 0; i < hot; i++) {
       assertArrayEquals(value(i + 1, 30), f.engine.get(key(i), Engine.LATEST));
     }

@@ -205,6 +205,13 @@ public final class Heap implements AutoCloseable {
     return reader.read(object);
   }
 
+  /// Returns a reader for batches of objects, which the caller must close.
+  ///
+  /// @param memoryBytes the memory available for caching, of which it takes a small share
+  public ReadAhead readAhead(long memoryBytes) {
+    return new ReadAhead(file, reader, environment.budget(), memoryBytes);
+  }
+
   /// What to throw when an object that was read soundly makes no sense to its user.
   ///
   /// @param expected what it should be

@@ -17,9 +17,10 @@ public record HeapOptions(
   static final int SLAB_BYTES_MAX = 16 << 20;
   private static final int BUFFER_BYTES_MIN = 4 << 10;
 
-  /// For keyspaces of any size.
+  /// For keyspaces of any size. The buffer stays below the size of a humongous object, whose
+  /// allocation can start a G1 collection.
   public static final HeapOptions DEFAULTS =
-      new HeapOptions(64 << 10, 0.9, 64 << 10, 1 << 20, 1 << 20);
+      new HeapOptions(64 << 10, 0.9, 64 << 10, 1 << 20, 496 << 10);
 
   public HeapOptions {
     if (!isSlab(slabBytes)) {

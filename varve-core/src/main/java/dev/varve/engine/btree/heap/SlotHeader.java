@@ -77,12 +77,12 @@ record SlotHeader(
   }
 
   /// Whether the header at an array's begin says that this piece of an object follows.
-  static boolean isOf(byte[] source, StoredObject object, int piece, int length) {
-    return Bytes.getInt(source, LENGTH) == length
-        && Bytes.getLong(source, GENERATION) == object.generation()
-        && Bytes.getInt(source, PIECE) == piece
-        && Bytes.getInt(source, PIECES) == object.pieces()
-        && Bytes.getInt(source, KIND_AND_NAME)
+  static boolean isOf(byte[] source, int at, StoredObject object, int piece, int length) {
+    return Bytes.getInt(source, at + LENGTH) == length
+        && Bytes.getLong(source, at + GENERATION) == object.generation()
+        && Bytes.getInt(source, at + PIECE) == piece
+        && Bytes.getInt(source, at + PIECES) == object.pieces()
+        && Bytes.getInt(source, at + KIND_AND_NAME)
             == (object.kind().code() | object.name().length << 8);
   }
 

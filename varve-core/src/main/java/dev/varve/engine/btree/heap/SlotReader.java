@@ -48,6 +48,31 @@ final class SlotReader {
     return payload;
   }
 
+  /// Returns how many bytes of its slot an object of one piece uses.
+  long slotBytes(StoredObject object) {
+    return SlotHeader.BYTES + object.objectBytes() + place.overhead();
+  }
+
+  /// Verifies the copy of a one-piece object's slot at `at`, and decrypts it in place. Returns
+  /// where the payload begins, or -1 if the bytes are not the object's.
+  int payloadIn(StoredObject object, byte[] array, int at) {
+    int length = (int) object.objectBytes();
+    int stored = length + place.overhead();
+    long offset = object.offset(0);
+    int sum = SlotHeader.plainChecksum(array, at, stored) ^ place.mask(offset);
+    if (sum != object.checksum(0)
+        || sum != SlotHeader.checksumAt(array, at)
+        || !SlotHeader.isOf(array, at, object, 0, length)) {
+      return -1;
+    }
+    int content = at + SlotHeader.BYTES;
+    FileCipher cipher = place.cipher();
+    return cipher == null
+            || cipher.decrypt(offset, object.generation(), array, content, stored, array, content)
+        ? content + object.name().length
+        : -1;
+  }
+
   private byte[] readEncrypted(FileCipher cipher, StoredObject object) throws IOException {
     byte[] payload = new byte[object.payloadBytes()];
     long done = 0;
@@ -148,7 +173,7 @@ final class SlotReader {
     int stored = SlotHeader.checksumAt(buffer, 0);
     if (stored == sum
         && sum == object.checksum(piece)
-        && SlotHeader.isOf(buffer, object, piece, length)) {
+        && SlotHeader.isOf(buffer, 0, object, piece, length)) {
       return;
     }
     SlotHeader header = SlotHeader.read(buffer, 0);

@@ -1,7 +1,9 @@
 package dev.varve.engine.lsm.memtable;
 
 import dev.varve.base.HeapLayout;
+import dev.varve.base.Prefetch;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.KeyBatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Finds the newest record of a key: a B+Tree from keys to addresses.
@@ -60,6 +62,22 @@ final class KeyTree {
       node = inner.child(inner.childFor(arena, key, offset, length));
     }
     return Leaf.find((long[]) node, arena, key, offset, length);
+  }
+
+  /// Prefetches the leaves of some keys together, and returns whether they were scattered.
+  boolean prefetch(KeyBatch keys) {
+    long[][] leaves = new long[keys.count()][];
+    int distinct = 0;
+    for (int i = 0; i < leaves.length; i++) {
+      Object node = root;
+      while (node instanceof Inner inner) {
+        node = inner.child(inner.childFor(arena, keys.array(), keys.offset(i), keys.length(i)));
+      }
+      leaves[i] = (long[]) node;
+      distinct += i > 0 && leaves[i] == leaves[i - 1] ? 0 : 1;
+    }
+    Prefetch.words(leaves);
+    return distinct > leaves.length / 4;
   }
 
   /// As [#find], for the writer: remembers the place for [#set].

@@ -4,6 +4,7 @@ import dev.varve.base.BranchNode;
 import dev.varve.base.HeapLayout;
 import dev.varve.base.Invariants;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.KeyBatch;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
 import java.util.Arrays;
@@ -53,6 +54,10 @@ public final class Memtable implements AutoCloseable {
 
   private static final int COMMIT_RECORDS_MIN = 16;
   private static final int COMMIT_RECORDS_KEPT = 1 << 10;
+
+  /** The tree of a smaller memtable is usually in the processor's cache. */
+  private static final int PREFETCH_ENTRIES_MIN = 1 << 15;
+
   private static final byte[] LEAST_KEY = {};
 
   private final long number;
@@ -115,6 +120,11 @@ public final class Memtable implements AutoCloseable {
       case CREATE_KEYSPACE, DROP_KEYSPACE, INGEST ->
           throw new IllegalArgumentException("a memtable takes what concerns entries only");
     }
+  }
+
+  /// Implements [dev.varve.engine.Engine#prefetch].
+  public boolean prefetch(KeyBatch keys) {
+    return figures.getPlain(ENTRIES) >= PREFETCH_ENTRIES_MIN && tree.prefetch(keys);
   }
 
   private void beginCommit(long sequence, long largest) {

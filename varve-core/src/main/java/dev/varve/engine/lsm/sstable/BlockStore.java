@@ -2,6 +2,7 @@ package dev.varve.engine.lsm.sstable;
 
 import dev.varve.cache.BlockCache;
 import dev.varve.cache.FileBlocks;
+import dev.varve.cache.ScanShare;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,11 @@ final class BlockStore {
 
   private FileBlocks data = new FileBlocks(0);
 
-  /** Bytes that scans have read past the cache. A lost update is harmless. */
+  /* Bytes that scans have read past the cache in this pass, have cached in all passes, and may have
+   * cached by its end. Lost updates are harmless. */
   private long scannedBytes;
+  private long admittedBytes;
+  private long admittedBytesMax;
 
   BlockStore(BlockSource source, BlockCache cache) {
     this.source = source;
@@ -90,13 +94,18 @@ final class BlockStore {
     return block;
   }
 
-  /// Offers a valid block that a scan read ahead. A single pass over a file is never cached; later
-  /// passes are, while the cache has memory to spare.
+  /// Offers a valid block that a scan read ahead. The first pass over a file is never cached. Each
+  /// later pass adds a [ScanShare], while the cache has memory to spare.
   void scanned(SstableIndex.Position position, byte[] array, int from, int to) {
+    long size = source.fileSize();
+    long share = ScanShare.bytes(size);
     scannedBytes += position.size();
-    if (scannedBytes > source.fileSize()
-        && !hasData(position)
-        && cache.hasFree(source.fileSize())) {
+    if (scannedBytes > Math.min(size, Math.max(share, size - admittedBytes))) {
+      scannedBytes = 0;
+      admittedBytesMax = admittedBytes + share;
+    }
+    if (admittedBytes < admittedBytesMax && !hasData(position) && cache.hasFree(size)) {
+      admittedBytes += position.size();
       cacheData(position, Arrays.copyOfRange(array, from, to + BlockSeal.BYTES));
     }
   }

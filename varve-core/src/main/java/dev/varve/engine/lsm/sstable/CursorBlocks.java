@@ -39,6 +39,7 @@ final class CursorBlocks {
   private int aheadNext;
   private int sequential;
   private boolean backward;
+  private boolean afterSearch;
 
   /** The position's begin and end of the block that was opened last. */
   private long lastBegin = -1;
@@ -140,7 +141,10 @@ final class CursorBlocks {
       }
       bytes = blocks.loadData(position, keep);
     }
-    if (toSearch) {
+    // A short scan needs only the start of the block after the one that it searched.
+    boolean searched = afterSearch;
+    afterSearch = toSearch;
+    if (toSearch || (searched && follows)) {
       block.openToSearch(bytes, 0, bytes.length - BlockSeal.BYTES);
     } else {
       block.openToWalk(bytes, 0, bytes.length - BlockSeal.BYTES);

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class FlatIndex {
   private static final int ARRAY_BYTES = 16;
   private static final int TOP_STEP = 8;
+  private static final int ENTRIES_PER_BUCKET = 4;
+
+  /** A bucket of up to this many entries is searched linearly. */
+  private static final int LINEAR_MAX = 16;
 
   private final int count;
 
@@ -25,6 +29,15 @@ final class FlatIndex {
    * Every eighth of the heads: a search looks at a few lines of these, and at one of the others.
    */
   private final long[] tops;
+
+  /**
+   * Divides the range of the heads into equal buckets, and holds the last entry before each. Evenly
+   * spread keys are found with two memory accesses.
+   */
+  private final int[] buckets;
+
+  private final long leastHead;
+  private final int bucketShift;
 
   private final byte[] keys;
   private final int[] keyEnds;
@@ -66,6 +79,17 @@ final class FlatIndex {
     tops = new long[(count + TOP_STEP - 1) / TOP_STEP];
     for (int i = 0; i < tops.length; i++) {
       tops[i] = heads[i * TOP_STEP];
+    }
+    leastHead = heads[Math.min(1, count - 1)];
+    long span = heads[count - 1] - leastHead;
+    int bucketBits = Integer.SIZE - Integer.numberOfLeadingZeros(count / ENTRIES_PER_BUCKET | 1);
+    bucketShift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(span) - bucketBits);
+    buckets = new int[(int) (span >>> bucketShift) + 2];
+    for (int i = 1; i < count; i++) {
+      buckets[(int) ((heads[i] - leastHead) >>> bucketShift) + 1]++;
+    }
+    for (int i = 1; i < buckets.length; i++) {
+      buckets[i] += buckets[i - 1];
     }
     stamps = from.stamped ? Arrays.copyOf(from.stamps, count) : null;
     offsets = Arrays.copyOf(from.offsets, count + 1);
@@ -161,7 +185,7 @@ final class FlatIndex {
   long memoryBytes() {
     long bytes =
         8L * (heads.length + tops.length) + keys.length + prefix.length + 4L * keyEnds.length;
-    bytes += 8L * offsets.length + 6 * ARRAY_BYTES + 56;
+    bytes += 8L * offsets.length + 4L * buckets.length + 7 * ARRAY_BYTES + 72;
     long[] own = stamps;
     return own == null ? bytes : bytes + 8L * own.length + ARRAY_BYTES;
   }
@@ -216,19 +240,29 @@ final class FlatIndex {
 
   /** The last entry with a lesser head; the first one has less than any. */
   private int lastBelow(long head) {
-    // Adding what a condition yields, rather than branching on it, spares a misprediction each
-    // round.
-    int top = 0;
-    for (int rest = tops.length; rest > 1; ) {
-      int half = rest >>> 1;
-      top += tops[top + half] < head ? half : 0;
-      rest -= half;
+    if (head <= leastHead) {
+      return 0;
     }
-    int first = top * TOP_STEP;
-    int end = Math.min(first + TOP_STEP, count);
+    long bucket = (head - leastHead) >>> bucketShift;
+    if (Long.compareUnsigned(bucket, buckets.length - 1) >= 0) {
+      return count - 1;
+    }
+    int first = buckets[(int) bucket];
+    int last = buckets[(int) bucket + 1];
+    if (last - first > LINEAR_MAX) {
+      // Adding the result of a comparison, instead of branching on it, avoids mispredictions.
+      int top = first / TOP_STEP;
+      for (int rest = last / TOP_STEP - top + 1; rest > 1; ) {
+        int half = rest >>> 1;
+        top += tops[top + half] < head ? half : 0;
+        rest -= half;
+      }
+      first = top * TOP_STEP;
+      last = Math.min(first + TOP_STEP, count) - 1;
+    }
     int low = first;
-    for (int i = first + 1; i < end; i++) {
-      low += heads[i] < head ? 1 : 0;
+    for (int i = first + 1; i <= last; i++) {
+      low += Bytes.lessThan(heads[i], head);
     }
     return low;
   }

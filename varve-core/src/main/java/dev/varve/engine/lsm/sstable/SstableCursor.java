@@ -169,6 +169,26 @@ public final class SstableCursor implements AutoCloseable {
     return settleBackward(at, at - 1, reader.inFile(sequence));
   }
 
+  /// Moves to the next (`direction` 1) or previous (-1) key if it is visible at `sequence`, is in
+  /// the same block, and leaves [#keyArray] and [#valueArray] the same. Otherwise returns false
+  /// without moving, and [#nextKey] or [#previousKey] must be used.
+  public boolean stepInBlock(int direction, long sequence) {
+    int i = at + direction;
+    if (i < 0 || i >= block.count() || !reader.uniqueKeys) {
+      return false;
+    }
+    long found = block.stamp(i);
+    int length = block.keyLength(i);
+    if (Stamp.sequence(reader.stampOf(found)) > sequence || length > key.length) {
+      return false;
+    }
+    block.copyKeyFrom(at, i, key);
+    at = i;
+    stamp = found;
+    keyLength = length;
+    return true;
+  }
+
   private boolean hasCurrentKey(int from, int i) {
     return (i - 1 == from && EntryBlock.isInGroupBefore(i))
         ? block.repeatsKey(i)
