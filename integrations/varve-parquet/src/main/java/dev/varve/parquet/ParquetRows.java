@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.apache.parquet.ParquetReadOptions;
 import org.apache.parquet.column.page.PageReadStore;
 import org.apache.parquet.conf.PlainParquetConfiguration;
@@ -41,6 +42,7 @@ final class ParquetRows implements AutoCloseable {
   private MessageType schema;
   private Iterator<BlockMetaData> groups;
   private @Nullable RecordReader<Group> group;
+  private Predicate<BlockMetaData> wanted = _ -> true;
   private int groupIndex;
   private long leftInGroup;
 
@@ -92,8 +94,23 @@ final class ParquetRows implements AutoCloseable {
   /// Rejects what would fail or be misread later, before any row is loaded.
   void checkSupported() {
     checkFields(schema(), 0);
+    checkGroups(_ -> true);
+  }
+
+  /// Rejects a schema that cannot be read.
+  void checkSchema() {
+    checkFields(schema(), 0);
+  }
+
+  /// Rejects row groups in which the chosen top-level fields cannot be read.
+  void checkGroups(Predicate<String> chosen) {
     for (BlockMetaData block : reader.getRowGroups()) {
+      long bytes = 0;
       for (ColumnChunkMetaData column : block.getColumns()) {
+        if (!chosen.test(column.getPath().toArray()[0])) {
+          continue;
+        }
+        bytes += column.getTotalSize();
         if (column.isEncrypted()) {
           throw new UsageException(file + " has encrypted columns, which are not supported");
         }
@@ -103,7 +120,7 @@ final class ParquetRows implements AutoCloseable {
                   .formatted(file, column.getCodec(), PageCodecs.READABLE));
         }
       }
-      checkMemory("a row group", block.getCompressedSize());
+      checkMemory("a row group", bytes);
     }
   }
 
@@ -152,6 +169,19 @@ final class ParquetRows implements AutoCloseable {
     leftInGroup = 0;
   }
 
+  /// Skips the row groups that fail a test from now on.
+  void keepGroups(Predicate<BlockMetaData> test) {
+    wanted = test;
+  }
+
+  /// Returns the number of rows in the row groups that are not skipped.
+  long countKept() {
+    return reader.getRowGroups().stream()
+        .filter(wanted)
+        .mapToLong(BlockMetaData::getRowCount)
+        .sum();
+  }
+
   /// Returns the next row, or null at the end.
   @Nullable Group next() throws IOException {
     while (leftInGroup <= 0 || group == null) {
@@ -159,7 +189,8 @@ final class ParquetRows implements AutoCloseable {
       if (!groups.hasNext()) {
         return null;
       }
-      leftInGroup = groups.next().getRowCount();
+      BlockMetaData block = groups.next();
+      leftInGroup = wanted.test(block) ? block.getRowCount() : 0;
       int index = groupIndex++;
       if (leftInGroup > 0) {
         group = guarded(() -> open(reader.readRowGroup(index)));

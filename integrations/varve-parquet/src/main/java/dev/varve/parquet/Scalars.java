@@ -175,7 +175,7 @@ final class Scalars {
     return ByteBuffer.wrap(value.getBytes()).order(LITTLE_ENDIAN);
   }
 
-  private static String text(Binary value) {
+  static String text(Binary value) {
     try {
       return UTF_8.newDecoder().decode(value.toByteBuffer()).toString();
     } catch (CharacterCodingException e) {

@@ -267,6 +267,13 @@ final class ColumnProfile {
     }
   }
 
+  /// Makes an inferred number type hold values larger than those that were observed.
+  void widen() {
+    for (Reading reading : readings) {
+      reading.type = reading.type.isInteger() ? SqlType.BIGINT : reading.type.unconstrained();
+    }
+  }
+
   SqlType type() {
     if (declared != null || structured != null) {
       return declared != null ? declared : requireNonNull(structured);

@@ -109,6 +109,11 @@ final class ProfiledInput {
 
   private void decide(List<ColumnProfile> profiles) {
     settings.text().forEach(heading -> profiles.get(indexOf(columnName(heading))).keepText());
+    settle(profiles);
+  }
+
+  /// Decides each column's type and notation, with what the other columns reveal.
+  static void settle(List<ColumnProfile> profiles) {
     boolean commas = false;
     for (ColumnProfile column : profiles) {
       commas |= column.finish();

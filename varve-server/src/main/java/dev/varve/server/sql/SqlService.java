@@ -13,6 +13,7 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -55,6 +56,7 @@ public final class SqlService implements AutoCloseable {
   private final Store store;
   private final @Nullable Cluster cluster;
   private final long clientsMax;
+  private final @Nullable Path files;
   private final long rowBytesMax;
   private final AtomicInteger clients = new AtomicInteger();
   private final ExecutorService workers =
@@ -73,6 +75,7 @@ public final class SqlService implements AutoCloseable {
     this.cluster = cluster;
     UploadFiles.deleteAbandoned();
     uploadBytesMax = config.number(Setting.MAX_UPLOAD);
+    files = config.path(Setting.SQL_FILES_DIR);
     clientsMax = config.number(Setting.MAX_SQL_CLIENTS);
     rowBytesMax = config.number(Setting.MAX_CLIENT_BUFFER) / 4 * 3;
   }
@@ -139,6 +142,7 @@ public final class SqlService implements AutoCloseable {
           new Tables(
               replication == null ? Database.on(store) : Database.through(replication),
               replication);
+      tables.database().restrictFiles(files);
     }
     return tables;
   }

@@ -230,6 +230,7 @@ record RoutineDefinitions(DdlContext ddl) {
                         each.position(),
                         () ->
                             new Binder(ddl.schema(), ddl.functions(), List.of())
+                                .within(ddl.statement())
                                 .seeing(variables)
                                 .resolveStatement(each.text())))
             .toList(),

@@ -93,12 +93,15 @@ record Views(DdlContext ddl) {
             query.position(),
             () ->
                 new Binder(ddl.schema(), ddl.functions(), List.of())
+                    .within(ddl.statement())
                     .reading(literals)
                     .resolve(sql));
     String neutral = literals.rewrite(sql);
     return neutral.equals(sql)
         ? written
-        : new Binder(ddl.schema(), ddl.functions(), List.of()).resolve(neutral);
+        : new Binder(ddl.schema(), ddl.functions(), List.of())
+            .within(ddl.statement())
+            .resolve(neutral);
   }
 
   /// Finds out which columns a released view uses. If it calls a function that is not registered

@@ -59,6 +59,7 @@ public final class Prepared {
   private final List<Use> uses;
   private final List<Write> writes;
   private final boolean isQuery;
+  private final boolean readsFiles;
   private final boolean locksRows;
   private final List<Integer> routines;
   private final @Nullable ProcedureCall procedure;
@@ -85,7 +86,8 @@ public final class Prepared {
         statement instanceof Statement.Declare declare
             ? declare.query()
             : explain == null ? statement : explain.statement();
-    Command bound = binder.bind(inner, context::charge);
+    Command bound = binder.within(context).bind(inner, context::charge);
+    readsFiles = binder.readsFiles();
     locksRows = bound.change() instanceof Command.Lock;
     if (binder.callsRoutines() && statement instanceof Query && bound.change() == null) {
       // A routine runs statements, so it must end while its transaction is open.
@@ -234,7 +236,8 @@ public final class Prepared {
   /// Returns whether the schema and the reader are unchanged and the tables have about the sizes
   /// that the plan assumes.
   public boolean isCurrent(StatementContext context) {
-    if (context.schema() != schema
+    if (readsFiles
+        || context.schema() != schema
         || statistics != TableStatistics.version(context)
         || !Objects.equals(reader, reader(context))) {
       return false;

@@ -34,8 +34,15 @@ public final class FunctionRegistry {
   private final Map<String, List<ScalarFunction>> added = new ConcurrentHashMap<>();
   private final Map<String, String> pluginOf = new ConcurrentHashMap<>();
 
+  private final FileDirectory files = new FileDirectory();
+
   /// Creates a registry of the built-in functions.
   public FunctionRegistry() {}
+
+  /// Returns the files that statements may read.
+  public FileDirectory files() {
+    return files;
+  }
 
   /// Adds a function or an overload. Its results are converted to the declared type. It takes
   /// precedence over built-in functions that are newer than release 0.1.1.

@@ -81,6 +81,7 @@ public final class PlanText {
     return switch (rel) {
       case Rel.Scan r -> scan(r);
       case Rel.Rows _ -> "Values";
+      case Rel.FileScan r -> "File Scan on " + r.title();
       case Rel.Functions r -> "Function Scan on " + list(Rels.expressions(r), ", ");
       case Rel.CommonScan r -> "CTE Scan on " + r.table().name();
       case Rel.Returned r -> "CTE Scan on " + r.rows();

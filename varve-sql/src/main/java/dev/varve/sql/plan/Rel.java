@@ -3,6 +3,7 @@ package dev.varve.sql.plan;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
+import dev.varve.sql.table.FileRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,6 +42,18 @@ public sealed interface Rel {
           .toList();
     }
   }
+
+  /// Reads files.
+  ///
+  /// @param positions the position in the source of each column
+  /// @param operands the values of the source's conditions
+  record FileScan(
+      String title,
+      FileRows source,
+      List<Var> columns,
+      List<Integer> positions,
+      List<Scalar> operands)
+      implements Rel {}
 
   /// Reads a `WITH` query.
   record CommonScan(CommonTable table, List<Var> columns) implements Rel {}

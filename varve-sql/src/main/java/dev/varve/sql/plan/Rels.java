@@ -59,6 +59,7 @@ public final class Rels {
       case Rel.Filter r -> r.conditions();
       case Rel.Barrier r -> r.gate();
       case Rel.Lock r -> r.keys();
+      case Rel.FileScan r -> r.operands();
       case Rel.GapFill r -> r.expressions();
       case Rel.Compute r -> r.values();
       case Rel.Rows r when r.rows() instanceof LazyRows lazy -> lazy.sample();
@@ -91,6 +92,7 @@ public final class Rels {
       case Rel.Compute r -> r.columns();
       case Rel.Rows r -> r.columns();
       case Rel.Functions r -> r.columns();
+      case Rel.FileScan r -> r.columns();
       case Rel.CommonScan r -> r.columns();
       case Rel.WorkScan r -> r.columns();
       case Rel.Returned r -> r.columns();

@@ -69,7 +69,10 @@ final class SqlBody implements Body {
                 || tree instanceof Statement.Dml
                 || tree instanceof Statement.Call)) {
           Command bound =
-              new Binder(context.schema(), functions, List.of()).seeing(names.get(i)).bind(tree);
+              new Binder(context.schema(), functions, List.of())
+                  .within(context)
+                  .seeing(names.get(i))
+                  .bind(tree);
           last =
               tree instanceof Query || !bound.columns().isEmpty()
                   ? Rows.typeOf(bound.columns())

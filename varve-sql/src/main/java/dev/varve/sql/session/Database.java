@@ -129,6 +129,12 @@ public final class Database implements AutoCloseable {
     return shared.functions;
   }
 
+  /// Lets `read_csv` and `read_parquet` read only below a directory, or nothing if it is null. This
+  /// applies to all handles of the store.
+  public void restrictFiles(@Nullable Path directory) {
+    shared.functions.files().restrict(directory);
+  }
+
   /// Makes an index kind available until the store's last handle closes.
   public void register(IndexKind kind) {
     shared.tables.register(kind);

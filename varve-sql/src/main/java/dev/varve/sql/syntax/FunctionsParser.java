@@ -19,6 +19,8 @@ record FunctionsParser(Tokens in, QueryParser queries) {
     List<Query.FunctionItem> items = new ArrayList<>();
     if (in.accept("rows", "from")) {
       in.parenthesized(this::item).forEach(item -> items.addAll(expand(item)));
+    } else if (FileCallParser.isNext(in)) {
+      items.add(new Query.FunctionItem(new FileCallParser(in, queries).call(), List.of()));
     } else if (in.accept("json_table")) {
       items.add(new SqlJsonParser(in, queries.exprs, queries, in.position()).table());
     } else {

@@ -130,6 +130,14 @@ public final class OperatorBuilder {
             yield new Node(new SkipScan(environment, this, r, layout), layout);
           }
           case Rel.Scan r -> scan(r, among(r.columns(), needed));
+          case Rel.FileScan r -> {
+            List<Var> layout = among(r.columns(), needed);
+            int[] columns =
+                Arrays.stream(positions(layout, r.columns())).map(r.positions()::get).toArray();
+            yield new Node(
+                new SourceScan(environment, r.source(), layout, columns, constants(r.operands())),
+                layout);
+          }
           case Rel.Filter r -> filter(r, needed);
           case Rel.Barrier r -> barrier(r, needed);
           case Rel.Lock r -> {

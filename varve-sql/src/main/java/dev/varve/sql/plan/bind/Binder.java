@@ -20,6 +20,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.Write;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
@@ -88,6 +89,11 @@ public final class Binder {
   @Nullable ProcedureCall procedure;
   boolean callsRoutines;
 
+  /// The statement on whose behalf files are read, if any.
+  @Nullable StatementContext statement;
+
+  boolean readsFiles;
+
   /// The ids of the routines that the statement itself names.
   final Set<Integer> namedRoutines = new LinkedHashSet<>();
 
@@ -140,6 +146,17 @@ public final class Binder {
       resolver.pin(visible.bindings());
     }
     return this;
+  }
+
+  /// Lets the binder read files if a statement's caller may, and returns the binder.
+  public Binder within(StatementContext context) {
+    statement = context;
+    return this;
+  }
+
+  /// Returns whether the plan depends on files, and so must not be reused.
+  public boolean readsFiles() {
+    return readsFiles;
   }
 
   /// Returns the procedure of a `CALL`, or null.

@@ -27,6 +27,18 @@ record FunctionsBinder(Binder binder, Scope scope) {
     Expr first = from.items().getFirst().call();
     Name alias =
         from.alias() != null ? from.alias() : new Name(SelectList.nameOf(first), first.position());
+    if (new FileBinder(binder).handles(first)) {
+      if (from.items().size() > 1
+          || from.ordinality()
+          || !from.items().getFirst().columns().isEmpty()) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "a file cannot be read with ROWS FROM, WITH ORDINALITY or a column definition list")
+            .at(first.position());
+      }
+      return clause.source(
+          alias, new FileBinder(binder).bind((Expr.Call) first).renamed(from.columns()));
+    }
     List<TableCall> calls = new ArrayList<>();
     for (Query.FunctionItem item : from.items()) {
       try {

@@ -79,6 +79,10 @@ final class Resolver {
     pinned = query;
   }
 
+  boolean isInsideStoredText() {
+    return pinned != null;
+  }
+
   /// Returns the stored binding of a name, or null outside a view.
   @Nullable Binding binding(boolean type, Name name) {
     return pinned == null ? null : pinned.find(type, name);

@@ -116,6 +116,15 @@ public final class Optimizer {
           case Rel.Returned r ->
               withLookup(r.columns(), filters, applied -> leaf(r, UNKNOWN_LIMIT, applied));
           case Rel.WorkScan r -> leaf(r, 1, filters);
+          case Rel.FileScan r ->
+              withLookup(
+                  r.columns(),
+                  filters,
+                  applied ->
+                      leaf(
+                          FileHints.pushed(r, applied),
+                          r.source().layout().estimatedRows(),
+                          applied));
           case Rel.HashJoin _, Rel.HashLookup _ ->
               throw new IllegalArgumentException("already optimized");
         };

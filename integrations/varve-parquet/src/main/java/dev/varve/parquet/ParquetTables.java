@@ -1,0 +1,157 @@
+package dev.varve.parquet;
+
+import dev.varve.sql.function.FileDirectory.Found;
+import dev.varve.sql.function.TableFunction.Field;
+import dev.varve.sql.table.FileFormat;
+import dev.varve.sql.table.FileOptions;
+import dev.varve.sql.type.SqlType;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.apache.parquet.example.data.Group;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.Type;
+import org.jspecify.annotations.Nullable;
+
+/// `read_parquet`. It reads only the wanted columns, of the row groups that a query can want.
+public final class ParquetTables implements FileFormat {
+  /// Creates the service.
+  public ParquetTables() {}
+
+  @Override
+  public String name() {
+    return "parquet";
+  }
+
+  @Override
+  public Layout describe(
+      List<Found> files, FileOptions options, boolean unionByName, Runnable cancellation)
+      throws IOException {
+    boolean text = options.isSet("binary_as_string");
+    options.requireNoOthers();
+    Map<String, SqlType> types = new LinkedHashMap<>();
+    List<Found> described = unionByName ? files : files.subList(0, 1);
+    double count = 0;
+    for (Found file : described) {
+      cancellation.run();
+      try (ParquetRows rows = new ParquetRows(file.path())) {
+        rows.checkSchema();
+        count += (double) rows.count();
+        for (Type field : rows.schema().getFields()) {
+          SqlType type = typeOf(field, rows);
+          types.merge(
+              field.getName(),
+              text && type.equals(SqlType.BYTES) ? SqlType.TEXT : type,
+              (a, b) ->
+                  a.equals(b)
+                      ? a
+                      : Objects.requireNonNullElse(SqlType.common(a, b), SqlType.TEXT)
+                          .unconstrained());
+        }
+      }
+    }
+    List<Field> columns = new ArrayList<>();
+    types.forEach((name, type) -> columns.add(new Field(name, type)));
+    return new Columns(columns, count * files.size() / described.size(), unionByName, text);
+  }
+
+  private static SqlType typeOf(Type field, ParquetRows rows) {
+    return ColumnReader.type(field, rows.metadata().get(ParquetExport.TYPE_KEY + field.getName()));
+  }
+
+  private record Columns(
+      List<Field> columns, double estimatedRows, boolean optional, boolean binaryAsText)
+      implements Layout {
+    @Override
+    public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
+      ParquetRows rows = new ParquetRows(file.path());
+      try {
+        rows.checkSchema();
+        return new Scan(this, rows, wanted, hints);
+      } catch (RuntimeException e) {
+        rows.close();
+        throw e;
+      }
+    }
+
+    /// Returns a column's field in a file, or null if it may be missing.
+    @Nullable Type field(ParquetRows rows, int column) {
+      String name = columns.get(column).name();
+      if (!rows.schema().containsField(name) && !optional) {
+        throw FileFormat.missing(name);
+      }
+      return rows.schema().containsField(name) ? rows.schema().getType(name) : null;
+    }
+  }
+
+  private static final class Scan implements Reader {
+    private final ParquetRows rows;
+    private final List<Type> fields = new ArrayList<>();
+    private final List<Function<Group, @Nullable Object>> readers = new ArrayList<>();
+    private final @Nullable Object[] row;
+
+    /// The rows left, if no column has to be read.
+    private long blank;
+
+    Scan(Columns layout, ParquetRows rows, int[] wanted, List<Hint> hints) {
+      this.rows = rows;
+      row = new Object[wanted.length];
+      for (int column : wanted) {
+        Type field = layout.field(rows, column);
+        readers.add(field == null ? _ -> null : reader(layout, field, layout.columns.get(column)));
+      }
+      rows.checkGroups(name -> fields.stream().anyMatch(field -> field.getName().equals(name)));
+      List<GroupFilter> filters = new ArrayList<>();
+      for (Hint hint : hints) {
+        Type field = layout.field(rows, hint.column());
+        SqlType type = layout.columns.get(hint.column()).type();
+        if (field != null && GroupFilter.applies(field, type)) {
+          filters.add(new GroupFilter(field, type, hint));
+        }
+      }
+      rows.keepGroups(block -> filters.stream().allMatch(filter -> filter.mayMatch(block)));
+      if (fields.isEmpty()) {
+        blank = rows.countKept();
+      } else {
+        rows.rewind(fields);
+      }
+    }
+
+    /// Nanoseconds are rounded, but a value that does not fit the first file's type is an error.
+    private Function<Group, @Nullable Object> reader(Columns layout, Type field, Field column) {
+      int position = fields.size();
+      fields.add(field);
+      boolean decodes = layout.binaryAsText && typeOf(field, rows).equals(SqlType.BYTES);
+      SqlType type = decodes ? SqlType.BYTES : column.type();
+      boolean round = type.kind() == typeOf(field, rows).kind() && !type.isNumeric();
+      ColumnReader reader = new ColumnReader(field, column.name(), type, round, _ -> {});
+      return group -> {
+        Object value = reader.read(group, position);
+        return decodes && value instanceof byte[] bytes
+            ? Scalars.text(Binary.fromConstantByteArray(bytes))
+            : value;
+      };
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() throws IOException {
+      if (fields.isEmpty()) {
+        return blank-- > 0 ? row : null;
+      }
+      Group group = rows.next();
+      for (int i = 0; group != null && i < row.length; i++) {
+        row[i] = readers.get(i).apply(group);
+      }
+      return group == null ? null : row;
+    }
+
+    @Override
+    public void close() throws IOException {
+      rows.close();
+    }
+  }
+}
