@@ -256,6 +256,43 @@ final class SqlClusterTest {
     }
   }
 
+  /// The property `rows` sets the size; each node has a heap of 256 MB.
+  @Test
+  @Tag("soak")
+  @Timeout(7200)
+  void a_transaction_larger_than_memory_outlives_a_leader_that_was_applying_it() throws Exception {
+    long rows = Long.getLong("rows", 1_000_000);
+    SqlNodes nodes = new SqlNodes(root);
+    List<Process> processes = ALL.stream().map(node -> spawn(nodes, node)).toList();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      ALL.forEach(node -> awaitVoters(nodes, node));
+      nodes.onLeader("CREATE TABLE big (id INT PRIMARY KEY, n INT); CREATE INDEX ON big (n)");
+      int leader = nodes.awaitLeader(ALL);
+      try (Connection writer = nodes.connect(leader);
+          Connection reader = nodes.connect(leader)) {
+        SqlNodes.run(
+            writer,
+            "INSERT INTO big SELECT i, i * 7 % 1000 FROM generate_series(1, " + rows + ") i");
+        Future<String> update =
+            threads.submit(() -> SqlNodes.run(writer, "UPDATE big SET n = n + 1000"));
+        String ends = "SELECT n / 1000 FROM big WHERE id IN (1, " + rows + ")";
+        String seen = "0,0";
+        while (seen.equals("0,0") && update.state() != Future.State.FAILED) {
+          LockSupport.parkNanos(20_000_000);
+          seen = SqlNodes.run(reader, ends);
+        }
+        assertEquals("1,1", seen);
+        processes.get(leader).destroyForcibly().waitFor();
+      }
+      assertEquals("" + rows, nodes.onLeader("SELECT count(*) FROM big WHERE n + 0 >= 1000"));
+      assertEquals("", nodes.onLeader("SELECT id FROM big WHERE n < 1000 ORDER BY n LIMIT 1"));
+      nodes.onLeader("UPDATE big SET n = 5000");
+      assertEquals("" + rows, nodes.onLeader("SELECT count(*) FROM big WHERE n = 5000"));
+    } finally {
+      processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+  }
+
   /// The query waits in the socket, so the leader runs it as soon as it wakes up.
   private void pauseLeader(SqlNodes nodes, List<Process> processes, ExecutorService threads)
       throws Exception {
