@@ -219,8 +219,7 @@ public final class BtreeEngine implements Engine {
 
   @Override
   public boolean prefetch(KeyBatch keys) {
-    parts().writer.prefetch(keys);
-    return true;
+    return parts().writer.prefetch(keys);
   }
 
   /// Whether a tree is this engine's.

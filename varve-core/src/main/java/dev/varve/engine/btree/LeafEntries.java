@@ -493,6 +493,12 @@ final class LeafEntries {
     return last >= 0 && slotAt(atEnd ? last : 0) == last;
   }
 
+  /// Returns whether a key has the prefix and follows all others, of which there is one.
+  boolean isAfterAll(byte[] key, int offset, int length) {
+    return sharesPrefix(words, key, offset, length)
+        && compareKey(key, offset, length, newestAt(slotAt(count() - 1))) > 0;
+  }
+
   /// The greatest key, of which there is one. For the writer.
   byte[] lastKey() {
     return key(newestAt(slotAt(count() - 1)));

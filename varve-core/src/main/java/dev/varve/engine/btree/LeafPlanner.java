@@ -92,6 +92,17 @@ final class LeafPlanner {
       byte[] last = old.lastKey();
       return new LeafRoom.Appended(LeafRebuild.separator(last, key), empty(last, key));
     }
+    if (keys == old.count()
+        && slot < -1
+        && slot != LeafEntries.NO_PREFIX
+        && continuesRun(old, -1 - slot)) {
+      // The keys after the run get a leaf of their own, so the run goes on at the end of one.
+      int rank = -1 - slot;
+      return new LeafRoom.Split(
+          rebuild.build(0, rank, key, order, bytes),
+          LeafRebuild.separator(key, rebuild.key(rank)),
+          rebuild.build(rank, keys, null, order, 0));
+    }
     if (slot == -1 && old.addedLast(false)) {
       byte[] first = rebuild.key(0);
       return new LeafRoom.Split(
@@ -101,6 +112,17 @@ final class LeafPlanner {
     }
     // Spare capacity is wasted where leaves are evicted before they fill.
     return rebuild.halves(order, bytes, loader.isComplete());
+  }
+
+  /** Returns whether the keys added last came in rising order, and end just before a rank. */
+  private static boolean continuesRun(LeafEntries in, int rank) {
+    int run = Math.max(3, in.count() / 8);
+    for (int back = 1; back <= run; back++) {
+      if (back > rank || rank == in.count() || in.slotAt(rank - back) != in.count() - back) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isFullOfLiveKeys(LeafEntries in, int order, int bytes) {

@@ -172,8 +172,16 @@ final class LeafWords {
     int slots = slots(words);
     int count = count(words);
     int end = rank;
-    while (end < count && headIn(words[slots + slotAt(words, end)]) == head) {
+    if (end < count && headIn(words[slots + slotAt(words, end)]) == head) {
+      // Composite keys often share their heads, so the end is found by bisection.
       end++;
+      for (int high = count, probe = end; end < high; probe = (end + high) >>> 1) {
+        if (headIn(words[slots + slotAt(words, probe)]) == head) {
+          end = probe + 1;
+        } else {
+          high = probe;
+        }
+      }
     }
     return end;
   }

@@ -39,6 +39,7 @@ final class TreeWriter {
   private final LeafChanges leaves;
   private final LeafPrefetch prefetch;
   private final TreePath path = new TreePath();
+  private final AppendPoint appends;
   private final EmptyLeaves emptied = new EmptyLeaves();
 
   private long entries;
@@ -69,6 +70,7 @@ final class TreeWriter {
     this.planner = new LeafPlanner(tree, loader, visibility, settings);
     this.leaves = new LeafChanges(tree, cache, loader, epochs);
     this.prefetch = new LeafPrefetch(tree);
+    this.appends = new AppendPoint(tree);
     this.entries = totals.entries();
     this.keyBytes = totals.keyBytes();
     this.valueBytes = totals.valueBytes();
@@ -78,6 +80,7 @@ final class TreeWriter {
   /// Is told that a commit was applied.
   void finish() {
     prefetch.clear();
+    appends.forget();
     applying = Long.MAX_VALUE;
     if (settings.adaptiveOrder() && changes >= OrderPolicy.CHANGES) {
       changes = 0;
@@ -120,8 +123,12 @@ final class TreeWriter {
   }
 
   /// Finds the leaves of the next mutations.
-  void prefetch(KeyBatch keys) {
+  boolean prefetch(KeyBatch keys) {
+    if (appends.isActive()) {
+      return false;
+    }
     prefetch.run(keys);
+    return true;
   }
 
   /// What plans for this writer. Any thread.
@@ -188,7 +195,10 @@ final class TreeWriter {
   void put(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     applying = sequence;
     LeafEntries known = prefetch.take(m);
-    if (known == null || !putInPlace(sequence, m, known)) {
+    LeafEntries last = m.valueLength() > settings.inlineBytesMax() ? null : appends.find(m);
+    if (last != null && leaves.isDirty(last)) {
+      put(sequence, m, last, -1 - last.count(), null);
+    } else if (known == null || !putInPlace(sequence, m, known)) {
       putByPlan(sequence, m, planned);
     }
   }
@@ -205,6 +215,7 @@ final class TreeWriter {
         || !in.hasRoom(LeafRecord.bytes(slot >= 0, suffixLength, m.valueLength()))) {
       return false;
     }
+    appends.note(slot == -1 - in.count() ? in : null, m);
     put(sequence, m, in, slot, null);
     return true;
   }
@@ -212,6 +223,7 @@ final class TreeWriter {
   private void putByPlan(long sequence, MutationReader m, @Nullable LeafPlan planned) {
     LargeValue large = m.valueLength() > settings.inlineBytesMax() ? large(m) : null;
     LeafPlan plan = ready(planned, m.array(), m.keyOffset(), m.keyLength(), m.valueLength());
+    appends.note(plan.slot() == -1 - plan.entries().count() ? plan.entries() : null, m);
     put(sequence, m, plan.entries(), plan.slot(), large);
     if (large != null) {
       // Its number takes room in the leaf.
