@@ -125,7 +125,7 @@ final class Constraints {
       }
     }
     if (index.primary()) {
-      draft.rewrite(table.space().engine());
+      ddl.editor().rekey(draft.original, draft.saveEmpty(table.space().engine()));
     } else {
       Table saved = saveAndCheckNulls();
       if (empty) {

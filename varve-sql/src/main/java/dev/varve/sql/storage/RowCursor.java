@@ -64,6 +64,11 @@ public final class RowCursor implements AutoCloseable {
     return rows.key();
   }
 
+  /// Returns a copy of the current row as it is stored.
+  byte[] stored() {
+    return rows.value().toArray();
+  }
+
   /// Fills the vectors with up to `max` rows and returns their number. Only 0 means the end.
   public int nextBatch(ColumnVector[] into, int max) {
     context.checkCancelled();

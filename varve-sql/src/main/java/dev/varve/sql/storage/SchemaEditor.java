@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
@@ -182,6 +183,41 @@ public final class SchemaEditor {
                 rows.add(context, rows.key(row, series ? key : null), row, true);
               });
         });
+  }
+
+  /// Copies all rows into a table that differs only in its spaces and a new primary key. Where
+  /// possible they are copied as they are stored, and only the columns of indexes are decoded.
+  public void rekey(Table from, Table to) {
+    TableRows rows = transaction.rows(to, schema());
+    if (rows.capture != null
+        || to.series() != null
+        || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
+        || to.columns().stream().anyMatch(Column::isVirtual)) {
+      copy(from, to, row -> row);
+      return;
+    }
+    int[] indexed =
+        to.indexes().stream()
+            .flatMap(index -> index.columns().stream())
+            .mapToInt(i -> i)
+            .distinct()
+            .sorted()
+            .toArray();
+    @Nullable Object[] values = new Object[indexed.length];
+    @Nullable Object[] row = new Object[to.columns().size()];
+    context.advance();
+    try (RowCursor cursor = context.scan(from, indexed)) {
+      while (cursor.next()) {
+        cursor.read(values, 0);
+        for (int i = 0; i < indexed.length; i++) {
+          row[indexed[i]] = values[i];
+          if (values[i] == null && to.columns().get(indexed[i]).notNull()) {
+            throw new Violations(context, to).existingNull(to.columns().get(indexed[i]));
+          }
+        }
+        rows.add(context, rows.key(row, null), cursor.stored(), row, true);
+      }
+    }
   }
 
   /// Fills a new index within this transaction. Its expressions run as the table's owner.

@@ -128,8 +128,17 @@ final class TableRows {
 
   /// @param existing whether a schema change copies the row, so that no check is deferred
   void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
+    add(context, key, codec.encode(table, row), row, existing);
+  }
+
+  /// Adds a row that is already encoded.
+  void add(
+      StatementContext context,
+      byte[] key,
+      byte[] stored,
+      @Nullable Object[] row,
+      boolean existing) {
     Index primary = table.primaryKey();
-    byte[] stored = codec.encode(table, row);
     if (seriesPrefix != null || !pack(context, writes, key, stored, primary != null)) {
       // No other transaction can have changed a key that contains this row's id.
       Node node =

@@ -26,7 +26,10 @@ final class PackedWrites {
   /// An entry starts with two lengths, its statement and its place among the locks.
   private static final int HEADER_BYTES = 12;
 
-  private static final int CHUNK_BITS = 18;
+  /// Chunks double up to 4 MiB, a size that the collector does not copy.
+  private static final int CHUNK_BITS = 22;
+
+  private static final int CHUNK_BYTES_MAX = (1 << CHUNK_BITS) - 64;
   private static final int CHUNKS_MAX = 1 << (31 - CHUNK_BITS);
 
   /// Sorting packs an entry's number and some bytes of its key into one `long`.
@@ -106,7 +109,7 @@ final class PackedWrites {
       if (chunk + 1 == chunks.length) {
         chunks = Arrays.copyOf(chunks, 2 * chunks.length);
       }
-      chunks[chunk + 1] = new byte[Math.min(1 << CHUNK_BITS, 2 * chunks[chunk].length)];
+      chunks[chunk + 1] = new byte[Math.min(CHUNK_BYTES_MAX, 2 * chunks[chunk].length)];
       chunk++;
       end = 0;
     }

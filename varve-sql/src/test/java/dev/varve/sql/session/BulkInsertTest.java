@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -68,6 +69,25 @@ class BulkInsertTest {
         .forEach(sql -> run(loader, sql));
     run(database.session(), "DELETE FROM t");
     fails("40001", loader, insert(1, 1000, 1));
+  }
+
+  @Test
+  void a_new_primary_key_keeps_the_rows_and_their_indexes() {
+    Session session = database.session();
+    List.of(
+            "CREATE TABLE t (id int, name text UNIQUE, n int)",
+            insert(1000, 1, -1),
+            "ALTER TABLE t ADD added text DEFAULT 'later'",
+            "ALTER TABLE t DROP n",
+            "INSERT INTO t VALUES (NULL, 'null'), (7, 'seven')")
+        .forEach(sql -> run(session, sql));
+    for (String[] obstacle : new String[][] {{"23502", "null"}, {"23505", "seven"}}) {
+      fails(obstacle[0], session, "ALTER TABLE t ADD PRIMARY KEY (id)");
+      run(session, "DELETE FROM t WHERE name = '" + obstacle[1] + "'");
+    }
+    run(session, "ALTER TABLE t ADD PRIMARY KEY (id)");
+    assertEquals("900later", outcome(session, "SELECT id || added FROM t WHERE name = md5('900')"));
+    assertEquals("500500", outcome(session, "SELECT sum(id) FROM t WHERE id > 0"));
   }
 
   @Test
@@ -133,7 +153,7 @@ class BulkInsertTest {
     }
   }
 
-  private static void check(Session session, TreeSet<Integer> ids) {
+  private static void check(Session session, Set<Integer> ids) {
     String expected = "" + ids.stream().mapToLong(id -> id + 1_000_000L).sum();
     for (String order : List.of("id", "name", "n")) {
       String rows = "(SELECT id FROM t ORDER BY " + order + " LIMIT 1000000) r";
