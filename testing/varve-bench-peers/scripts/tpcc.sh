@@ -5,7 +5,7 @@
 # Variables: WAREHOUSES, WARMUP, SECONDS_EACH, ROUNDS, CLIENTS, and those of postgresql-servers.sh.
 . "$(dirname "$0")/postgresql-servers.sh"
 
-warehouses=${WAREHOUSES:-4} warmup=${WARMUP:-40} seconds=${SECONDS_EACH:-6} rounds=${ROUNDS:-3}
+warehouses=${WAREHOUSES:-4} warmup=${WARMUP:-60} seconds=${SECONDS_EACH:-5} rounds=${ROUNDS:-3}
 
 # pgbench has no loops, so this repeats the lines between `-- repeat N` and `-- end`.
 unroll() {

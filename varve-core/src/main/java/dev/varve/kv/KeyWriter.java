@@ -1,6 +1,9 @@
 package dev.varve.kv;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
+import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.UUID;
@@ -16,6 +19,9 @@ public final class KeyWriter {
   static final int TERMINATOR = 0x01;
   static final int ESCAPED_ZERO = 0xFF;
   static final int DECIMAL_ZERO = 2;
+
+  private static final VarHandle BIG_ENDIAN =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes = new byte[32];
   private int size;
@@ -124,9 +130,11 @@ public final class KeyWriter {
   }
 
   private KeyWriter writeUnsigned(long value, int bits) {
-    for (int shift = bits - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-      writeByte((int) (value >>> shift));
+    if (size + Long.BYTES > bytes.length) {
+      bytes = Arrays.copyOf(bytes, size + (size >> 1) + Long.BYTES);
     }
+    BIG_ENDIAN.set(bytes, size, (mask == 0 ? value : ~value) << (Long.SIZE - bits));
+    size += bits / Byte.SIZE;
     return this;
   }
 
