@@ -119,7 +119,14 @@ final class FileFormatsTest {
         text(
             "geojson",
             "{\"type\":\"Feature\",\"geometry\":" + line + "}\n" + line + "\n{\"a\":1}"));
-    assertEquals(("{'geometry':" + line + "} ").repeat(2).strip().replace('"', '\''), loads.take());
+    assertEquals(
+        "{'shape':'SRID=4326;LINESTRING(1.1 2,3 4)'}",
+        loads.sql("SELECT DISTINCT st_asewkt(geometry) AS shape FROM t"));
+    var _ = loads.take();
+    String timed = line.replace("2],", "2,0,7],");
+    expect(0, "geometry json)", text("geojson", line + "\n" + timed));
+    assertEquals(
+        ("{'geometry':" + line + "} {'geometry':" + timed + "}").replace('"', '\''), loads.take());
     expect(
         1, "Nothing was loaded", text("geojson", PLACES.substring(0, PLACES.indexOf("], \"bbox"))));
     expect(

@@ -13,6 +13,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.time.LocalTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
@@ -41,7 +42,7 @@ final class ColumnReader {
     this.target = target;
     this.round = round;
     repeated = field.isRepetition(Type.Repetition.REPEATED);
-    Mapping mapping = mapping(field, target.kind());
+    Mapping mapping = mapping(field, isGeometry(target) ? Kind.POINT : target.kind());
     if (!Casts.canCast(mapping.type(), target)) {
       throw new UsageException(
           "column %s is %s in the file, which cannot be stored as %s"
@@ -55,15 +56,23 @@ final class ColumnReader {
     SqlType wanted = parse(Objects.requireNonNullElse(declared, ""));
     SqlType found = mapping(field, wanted.kind()).type();
     return found.kind() == wanted.kind()
-            || (found.kind() == Kind.TEXT && (wanted.kind() == Kind.INTERVAL || wanted.isString()))
+            || (found.kind() == Kind.TEXT
+                && (wanted.kind() == Kind.INTERVAL || wanted.isString() || isGeometry(wanted)))
             || (found.isJson() && wanted.isJson())
         ? wanted
         : found;
   }
 
+  private static boolean isGeometry(SqlType type) {
+    return type.isSame(GeometryType.GEOMETRY);
+  }
+
   private static SqlType parse(String type) {
     String[] parts = type.split("[(,)]");
     try {
+      if (parts.length > 1 && parts[0].equals("geometry")) {
+        parts[1] = String.valueOf(GeometryType.modifierOf(parts[1]));
+      }
       return parts.length == 0
           ? SqlType.NULL
           : SqlType.named(parts[0], Arrays.stream(parts).skip(1).map(Integer::valueOf).toList());

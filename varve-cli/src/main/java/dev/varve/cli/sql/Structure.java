@@ -2,13 +2,17 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.sql.type.Point;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geometry.GeoJson;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether all values of a column are GeoJSON points, or arrays of floats of one length.
+/// Finds out whether all values of a column are GeoJSON points or shapes, or arrays of floats of
+/// one length.
 final class Structure {
   private static final String NUMBER = "-?\\d{1,40}(?:\\.\\d{1,60})?(?:[eE][+-]?\\d{1,3})?";
   private static final Pattern ELEMENT = Pattern.compile(NUMBER);
@@ -19,6 +23,7 @@ final class Structure {
   private static final int COORDINATES_MAX = 4;
 
   private boolean points = true;
+  private boolean shapes = true;
   private boolean vectors;
   private boolean seen;
   private int dimensions;
@@ -35,7 +40,17 @@ final class Structure {
   void observe(String text, Kind kind) {
     seen = true;
     points = points && kind == Kind.GEOMETRY && point(text) != null;
+    shapes = shapes && kind == Kind.GEOMETRY && (points || isShape(text));
     vectors = vectors && isVector(text.strip());
+  }
+
+  private static boolean isShape(String geometry) {
+    try {
+      var _ = GeoJson.read(geometry);
+      return true;
+    } catch (SqlException _) {
+      return false;
+    }
   }
 
   /// Returns null unless the compact GeoJSON geometry is a point.
@@ -87,11 +102,11 @@ final class Structure {
     return true;
   }
 
-  /// Returns `point`, a `vector` or null. Digits are dropped only from what looks like an
-  /// embedding, never from coordinates or amounts.
+  /// Returns `point`, `geometry`, a `vector` or null. Digits are dropped only from what looks like
+  /// an embedding, never from coordinates or amounts.
   @Nullable SqlType type() {
-    if (seen && points) {
-      return SqlType.POINT;
+    if (seen && shapes) {
+      return points ? SqlType.POINT : GeometryType.GEOMETRY;
     }
     boolean mayRound = largest <= (dimensions > COORDINATES_MAX ? 100 : 1);
     return vectors && hasFraction && (rounded == null || mayRound)

@@ -54,7 +54,7 @@ export function analyse({ columns, rows }) {
       add(found.times, (text) => (parse(text) === null ? null : parse(text) + shift), { isTime: true });
     } else if (isNumeric(column)) {
       add(found.numbers, parseNumber, { isWhole: /INT/.test(column.kind) });
-    } else if (/^(POINT|TEXT|JSON|OTHER)$/.test(column.kind) && values.slice(0, 20).every((value) => parseShape(value, column))) {
+    } else if (/^(POINT|TEXT|JSON|OTHER)$/.test(column.kind) && values.slice(0, 20)[/^geometry/.test(column.type) ? "some" : "every"]((value) => parseShape(value, column))) {
       add(found.shapes, (text) => parseShape(text, column));
       return;
     }

@@ -1,5 +1,5 @@
-// Reads points, GeoJSON and well-known text. A shape is a list of parts: points, lines and
-// polygons, each with `rings` of [x, y] pairs.
+// Reads points, GeoJSON, and well-known text and binary. A shape is a list of parts: points, lines
+// and polygons, each with `rings` of [x, y] pairs.
 const NESTING_MAX = 8;
 const isPair = (pair) => Array.isArray(pair) && Number.isFinite(pair[0]) && Number.isFinite(pair[1]);
 
@@ -34,11 +34,35 @@ function wellKnownText(text) {
   });
 }
 
+/** Reads the extended form in hexadecimal, which is the text of a `geometry`. */
+function wellKnownBinary(hex) {
+  const view = new DataView(Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16)).buffer);
+  let at = 0;
+  const skip = (bytes) => (at += bytes) - bytes;
+  const integer = () => view.getUint32(skip(4), true);
+  const list = (read) => Array.from({ length: integer() }, read);
+  function shape() {
+    skip(1);
+    const type = integer();
+    if (type & 0x20000000) skip(4);
+    const position = () => Array.from({ length: type >>> 31 ? 3 : 2 }, () => view.getFloat64(skip(8), true));
+    switch (type & 0xff) {
+      case 1: return [position()].filter(isPair).flatMap((pair) => part("point", [[pair]]));
+      case 2: return part("line", [list(position)]);
+      case 3: return part("polygon", list(() => list(position)));
+      default: return list(shape).flat();
+    }
+  }
+  return shape();
+}
+
 /** Returns a value's parts, or null if it is no shape. */
-export function parseShape(text, { kind }) {
+export function parseShape(text, { kind, type }) {
   if (typeof text !== "string") return null;
   try {
-    const parts = kind === "POINT" && text.startsWith("(") ? geometry("point", text.slice(1, -1).split(",").map(Number))
+    const isGeometry = /^geometry(\(.*\))?$/.test(type);
+    const parts = (kind === "POINT" || isGeometry) && text.startsWith("(") ? geometry("point", text.slice(1, -1).split(",").map(Number))
+      : isGeometry ? wellKnownBinary(text)
       : /^\s*\{/.test(text) ? geoJson(JSON.parse(text))
       : /^(SRID=\d+;)?(MULTI|POINT|LINESTRING|POLYGON|GEOMETRYCOLLECTION)/i.test(text) ? wellKnownText(text) : [];
     return parts.length ? parts : null;

@@ -200,6 +200,19 @@ abstract class EditorPage {
   }
 
   @Test
+  void geometries_are_plotted() {
+    run(
+        """
+        VALUES ('square', 'SRID=4326;MULTIPOLYGON Z (((0 0 1, 9 0 1, 9 9 1, 0 9 1, 0 0 1)))'::geometry),
+          ('line', 'LINESTRING(0 0, 9 1)'), ('none', 'POINT EMPTY'), ('spot', '(1,8)')
+        """,
+        "4 rows");
+    browser.click("Plot");
+    browser.find(".surface canvas");
+    browser.click("Table");
+  }
+
+  @Test
   void shapes_are_plotted_and_lead_to_their_rows() {
     run(
         """

@@ -13,6 +13,7 @@ public enum ExtensionKind {
   PGCRYPTO("pgcrypto", "1.4", "digests and random bytes"),
   /// Always installed. It has an entry only to hold a comment.
   PLPGSQL("plpgsql", "1.0", "the language PL/pgSQL"),
+  POSTGIS("postgis", "3.6.0", "points, lines and polygons", "geometry"),
   UUID_OSSP("uuid-ossp", "1.1", "UUIDs of versions 1, 3, 4 and 5"),
   VECTOR("vector", "0.8.1", "vector types and their indexes", "vector", "halfvec", "sparsevec");
 
@@ -62,6 +63,7 @@ public enum ExtensionKind {
           "(strict_word_|word_)?similarity|show_trgm|(show|set)_limit|gi(n|st)_trgm_ops";
       case PGCRYPTO -> "digest|hmac|crypt|gen_salt|gen_random_bytes";
       case PLPGSQL -> "";
+      case POSTGIS -> "geometrytype|gist_geometry_ops_2d|st_(?!knn|ontopof)[a-z\\d]+";
       case UUID_OSSP -> "uuid_(generate_\\w+|nil|ns_\\w+)";
       case VECTOR ->
           "(vector|halfvec|sparsevec)_\\w+|bit_(hamming|jaccard)_ops|l2_norm(alize)?|inner_product"

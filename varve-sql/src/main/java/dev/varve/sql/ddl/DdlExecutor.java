@@ -17,6 +17,7 @@ import dev.varve.sql.storage.TableStatistics;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class DdlExecutor {
         ddl.editor()
             .newSpace(
                 TableOptions.engine(create.options(), EngineKind.BTREE),
-                create.options().containsKey("timeseries"));
+                SeriesOptions.isSeries(create.options()));
     TableDraft draft =
         new TableDraft(
             ddl,
@@ -157,7 +158,7 @@ public final class DdlExecutor {
         Optional.ofNullable(new Targets(ddl).owned(drop.kind(), name, drop.ifExists()))
             .ifPresent(targets::add);
       } else if (!drop.ifExists() || ddl.exists(name)) {
-        dropIndex(name, drop.cascade());
+        dropIndex(name, drop);
       } else {
         ddl.skipMissing("index", name);
       }
@@ -165,14 +166,18 @@ public final class DdlExecutor {
     new Drops(ddl, drop.cascade()).drop(targets);
   }
 
-  private void dropIndex(Name name, boolean cascade) {
+  private void dropIndex(Name name, Ddl.Drop drop) {
     Table table = ddl.editor().lock(indexOwner(name));
+    if (drop.table() != null && ddl.schema().table(drop.table()).id() != table.id()) {
+      throw DdlContext.error(
+          SqlState.UNDEFINED_OBJECT, "index", name, "belongs to " + Names.quote(table.name()));
+    }
     Index index =
         table.indexes().stream()
             .filter(i -> i.name().equals(name.text()))
             .findFirst()
             .orElseThrow();
-    new Constraints(ddl, table.id()).dropIndexAlone(index, cascade);
+    new Constraints(ddl, table.id()).dropIndexAlone(index, drop.cascade());
   }
 
   private void alter(Ddl.Alter alter) {

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.storage.DerivedKind;
+import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
@@ -309,8 +310,9 @@ record IndexDefinitions(TableDraft draft) {
       IndexShape shape = index.shape();
       boolean supported =
           shape.isPlain()
-              || (derived != null
-                  && derived.acceptsComputed()
+              || ((derived != null
+                      ? derived.acceptsComputed()
+                      : SpatialKind.named(index.kind()) != null)
                   && shape.included().isEmpty()
                   && shape.nullsLow().isEmpty());
       if (index.unique() || index.descending().contains(true) || !supported) {

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.term.TermClass;
 import dev.varve.sql.term.TermClasses;
@@ -68,7 +69,7 @@ final class IndexMethods {
     if (method.equals("gin") || TermClasses.find(method, operatorClass, type) != null) {
       return Index.INVERTED;
     }
-    return method.endsWith("gist") && type.kind() == SqlType.Kind.POINT ? "spatial" : Index.ORDERED;
+    return method.endsWith("gist") && SpatialKind.accepts(type) ? "spatial" : Index.ORDERED;
   }
 
   /// Returns the options that have an effect.
@@ -133,7 +134,7 @@ final class IndexMethods {
             ? terms != null
             : index.isOrdered()
                 ? isOrdered(method, type, name)
-                : name == null || name.matches("(quad_|kd_)?point_ops");
+                : name == null || name.matches("(quad_|kd_)?point_ops|(sp)?gist_geometry_ops_2d");
     if (!served) {
       throw new SqlException(
           SqlState.UNDEFINED_OBJECT,

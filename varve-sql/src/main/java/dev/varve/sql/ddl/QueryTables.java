@@ -64,7 +64,7 @@ record QueryTables(DdlContext ddl) {
     Space space =
         ddl.editor()
             .newSpace(
-                TableOptions.engine(options, EngineKind.BTREE), options.containsKey("timeseries"));
+                TableOptions.engine(options, EngineKind.BTREE), SeriesOptions.isSeries(options));
     TableDraft draft =
         new TableDraft(
             ddl,

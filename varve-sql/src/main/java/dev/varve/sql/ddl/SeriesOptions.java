@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,22 @@ final class SeriesOptions {
 
   private SeriesOptions() {}
 
-  /// Returns the settings of a new table, whose time column becomes `NOT NULL`.
+  /// Returns whether a new table with these options needs the storage of a time series.
+  static boolean isSeries(Map<String, String> options) {
+    return options.containsKey("timeseries") || options.containsKey("ttl");
+  }
+
+  /// Returns the settings of a new table, whose time column becomes `NOT NULL`. A TTL alone makes a
+  /// time series of a table with one timestamp column.
   static @Nullable TimeSeries create(TableDraft draft, Map<String, String> options) {
     String column = options.get("timeseries");
+    if (column == null && options.containsKey("ttl")) {
+      List<Column> times =
+          draft.columns.stream()
+              .filter(c -> c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE)
+              .toList();
+      column = times.size() == 1 ? times.getFirst().name() : null;
+    }
     if (column == null) {
       return limits(draft, null, options);
     }

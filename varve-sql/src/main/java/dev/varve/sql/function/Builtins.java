@@ -47,6 +47,7 @@ final class Builtins {
     Aggregates.addTo(this);
     OperatorFunctions.addTo(this);
     VectorFunctions.addTo(this);
+    ShapeFunctions.addTo(this);
     GeometryFunctions.addTo(this);
     ArrayFunctions.addTo(this);
     ValueFunctions.addTo(this);
@@ -65,6 +66,7 @@ final class Builtins {
 
     RangeFunctions.addTo(this);
     ListTextFunctions.addTo(this);
+    ShapeFunctions.addOverlap(this);
     add("nullif(any, any) any", Builtins::nullIf, ACCEPTS_NULL);
     add(
         "greatest(any) any",

@@ -158,6 +158,15 @@ public final class FunctionRegistry {
     return overloads(name).stream().anyMatch(f -> f.body() instanceof AggregateFunction);
   }
 
+  /// Returns whether the overloads with this many arguments are scalar, though others may be
+  /// aggregates.
+  public boolean isScalar(String name, int arguments) {
+    List<ScalarFunction> fitting =
+        overloads(name).stream().filter(f -> f.accepts(arguments)).toList();
+    return !fitting.isEmpty()
+        && fitting.stream().noneMatch(f -> f.body() instanceof AggregateFunction);
+  }
+
   /// Returns the sorted names of all functions, without operators.
   public Set<String> names() {
     Set<String> names = new TreeSet<>(Builtins.ALL.keySet());

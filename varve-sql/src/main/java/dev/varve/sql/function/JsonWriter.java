@@ -13,6 +13,8 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.geometry.GeoJson;
+import dev.varve.sql.type.geometry.Geometry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ final class JsonWriter {
       case Json _, float[] _ -> out.append(Values.toText(value));
       case ArrayValue array -> dimension(array, 0, 0, separator);
       case RowValue row -> row(row, separator);
+      case Geometry shape when !shape.isPlain() -> out.append(GeoJson.cast(shape));
       default -> {
         String text = scalarText(value, type);
         boolean number = type.isNumeric() && Character.isDigit(text.charAt(text.length() - 1));

@@ -6,6 +6,7 @@ import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.io.InputStream;
@@ -115,7 +116,7 @@ final class JdbcResultSet extends LabelledResultSet {
       fetch.closeOnCompletion();
       return fetch.executeQuery("FETCH ALL FROM " + Parser.quote(value.toString()));
     } else if (target == Object.class && !(value instanceof Number)) {
-      chosen = connection.product.javaClass(type);
+      chosen = connection.product.javaClass(value instanceof Point ? SqlType.POINT : type);
     } else if (target == String.class
         && value instanceof Boolean truth
         && connection.product == Product.POSTGRESQL) {

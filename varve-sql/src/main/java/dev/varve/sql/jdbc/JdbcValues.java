@@ -172,7 +172,9 @@ final class JdbcValues {
           out(
               value,
               type,
-              isSpecial(value) ? Double.class : JdbcTypes.javaClass(type),
+              isSpecial(value)
+                  ? Double.class
+                  : JdbcTypes.javaClass(value instanceof Point ? SqlType.POINT : type),
               zone,
               session);
       case "java.lang.String" -> output(value, type, session);

@@ -93,18 +93,18 @@ final class IndexKeys {
     if (index.isInverted()) {
       return termEntries(source(context, row), rowKey);
     }
+    @Nullable Object[] source = source(context, row);
+    if (source == null) {
+      return List.of();
+    }
     if (!index.isOrdered()) {
       Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-      @Nullable Object[] values = Keys.pick(row, positions);
+      @Nullable Object[] values = Keys.pick(source, positions);
       Values.export(values, TypeContext.DEFAULT);
       for (byte[] term : context.indexKind(index).terms(index, values)) {
         keys.add(Keys.concat(Keys.term(index, term), rowKey));
       }
       return keys;
-    }
-    @Nullable Object[] source = source(context, row);
-    if (source == null) {
-      return List.of();
     }
     byte[] key = Keys.of(table, index, source, positions);
     return List.of(

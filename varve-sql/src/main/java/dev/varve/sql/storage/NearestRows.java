@@ -5,15 +5,15 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Point;
-import dev.varve.sql.type.Sphere;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// All rows in order of distance, then of row key, with null points last.
+/// All rows in order of distance, then of row key, with null and empty values last.
 ///
 /// Rows are found in pages of growing size. Each page is one scan of a box that shrinks as nearer
 /// points turn up, so memory stays bounded however many rows a filter rejects.
@@ -30,20 +30,20 @@ final class NearestRows implements Entries {
   private final StatementContext context;
   private final Table table;
   private final Index index;
-  private final Point centre;
-  private final boolean onSphere;
+  private final SpatialMetric metric;
+  private final List<SpatialLayer> layers;
   private final List<Hit> farthestFirst = new ArrayList<>();
   private Hit current = new Hit(-1, new byte[0]);
   private int pageSize = 16;
   private double radius;
   private @Nullable Entries nulls;
 
-  NearestRows(StatementContext context, Table table, Index index, Point centre, boolean onSphere) {
+  NearestRows(StatementContext context, Table table, Index index, SpatialMetric metric) {
     this.context = context;
     this.table = table;
     this.index = index;
-    this.centre = centre;
-    this.onSphere = onSphere;
+    this.metric = metric;
+    layers = SpatialLayer.of(context, table, index);
   }
 
   @Override
@@ -63,11 +63,15 @@ final class NearestRows implements Entries {
   }
 
   private void readPage() {
+    Point centre = metric.centre();
     OctreeCell home = SpatialKind.cell(index, centre);
     PriorityQueue<Hit> best = new PriorityQueue<>(ORDER.reversed());
     radius = radiusBefore(home);
-    collect(home, OctreeCell.END, best);
-    collect(OctreeCell.FIRST, home, best);
+    for (SpatialLayer layer : layers) {
+      OctreeCell start = layer.holdsShapes() ? OctreeCell.of(centre.x(), centre.y(), 0) : home;
+      collect(layer, start, OctreeCell.END, best);
+      collect(layer, OctreeCell.FIRST, start, best);
+    }
     if (best.size() < pageSize) {
       nulls =
           context.entries(
@@ -83,13 +87,14 @@ final class NearestRows implements Entries {
 
   /// Returns a radius that holds a full page, judging by the preceding points on the curve.
   private double radiusBefore(OctreeCell home) {
-    try (SpatialCursor cursor = new SpatialCursor(context, index, OctreeCell.FIRST, home, true)) {
+    try (SpatialCursor cursor =
+        new SpatialCursor(context, index, SpatialLayer.POINTS, OctreeCell.FIRST, home, true)) {
       double farthest = 0;
       for (int found = 0; found < pageSize; ) {
         if (!cursor.next()) {
           return Double.POSITIVE_INFINITY;
         }
-        double distance = distance(cursor.point());
+        double distance = metric.distance(cursor.point());
         farthest = Math.max(farthest, distance);
         found += distance > current.distance ? 1 : 0;
       }
@@ -97,16 +102,17 @@ final class NearestRows implements Entries {
     }
   }
 
-  private void collect(OctreeCell from, OctreeCell to, PriorityQueue<Hit> best) {
-    try (SpatialCursor cursor = new SpatialCursor(context, index, from, to, false)) {
-      cursor.restrict(boxes());
+  private void collect(
+      SpatialLayer layer, OctreeCell from, OctreeCell to, PriorityQueue<Hit> best) {
+    try (SpatialCursor cursor = new SpatialCursor(context, index, layer, from, to, false)) {
+      cursor.restrict(metric.boxes(radius));
       while (cursor.next()) {
-        double distance = distance(cursor.point());
+        double distance = metric.distance(layer.holdsShapes() ? value(cursor) : cursor.point());
         if (distance <= radius
             && distance >= current.distance
             && offer(distance, cursor.rowKey(), best)) {
           radius = best.element().distance;
-          cursor.restrict(boxes());
+          cursor.restrict(metric.boxes(radius));
         }
       }
     }
@@ -132,14 +138,11 @@ final class NearestRows implements Entries {
         : Double.compare(distance, other.distance);
   }
 
-  private List<SpatialBox> boxes() {
-    return onSphere
-        ? SpatialBox.onSphere(centre, radius)
-        : List.of(SpatialBox.around(centre, radius));
-  }
-
-  private double distance(Point point) {
-    return onSphere ? Sphere.distance(point, centre) : point.distance(centre);
+  private Object value(SpatialCursor cursor) {
+    @Nullable Object[] value = new Object[1];
+    ByteSlice row = new ByteSlice().wrap(context.indexedRow(table, cursor.rowKey().toArray()));
+    RowCodec.decode(table, row, null, new int[] {index.columns().getFirst()}, value, 0);
+    return Objects.requireNonNull(value[0]);
   }
 
   @Override

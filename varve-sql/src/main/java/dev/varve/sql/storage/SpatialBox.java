@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.Sphere;
+import dev.varve.sql.type.geometry.Bounds;
 import java.util.List;
 
 /// An axis-aligned box that includes its faces.
@@ -23,6 +24,12 @@ record SpatialBox(double minX, double minY, double minZ, double maxX, double max
         centre.x() + r,
         centre.y() + r,
         centre.z() + r);
+  }
+
+  /// Encloses what is within a distance of some bounds in the plane, with the same margin.
+  static SpatialBox around(Bounds b, double distance) {
+    double r = distance * (1 + 1e-12) + 1e-150;
+    return flat(b.minX() - r, b.minY() - r, b.maxX() + r, b.maxY() + r);
   }
 
   /// Encloses a circle on the Earth, with a margin for rounding.
@@ -53,6 +60,10 @@ record SpatialBox(double minX, double minY, double minZ, double maxX, double max
 
   boolean contains(double x, double y, double z) {
     return x >= minX && x <= maxX && y >= minY && y <= maxY && z >= minZ && z <= maxZ;
+  }
+
+  boolean touches(double west, double south, double east, double north) {
+    return west <= maxX && east >= minX && south <= maxY && north >= minY;
   }
 
   OctreeCell next(OctreeCell from, boolean ignoreZ) {

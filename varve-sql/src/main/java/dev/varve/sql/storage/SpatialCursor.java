@@ -10,13 +10,15 @@ import dev.varve.sql.type.Point;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Scans the entries of a spatial index that lie in some boxes, and seeks past the others.
+/// Scans the entries of one layer of a spatial index that touch some boxes, and seeks past the
+/// others.
 final class SpatialCursor implements AutoCloseable {
   /// A seek costs about as much as reading this many entries.
   private static final int MISSES_BEFORE_SEEK = 16;
 
   private final StatementContext context;
   private final Space space;
+  private final SpatialLayer layer;
   private final byte[] prefix;
   private final boolean flat;
   private final boolean reverse;
@@ -33,12 +35,18 @@ final class SpatialCursor implements AutoCloseable {
 
   /// Reads the cells from `from` to before `to`. Only a forward scan can be restricted.
   SpatialCursor(
-      StatementContext context, Index index, OctreeCell from, OctreeCell to, boolean reverse) {
+      StatementContext context,
+      Index index,
+      SpatialLayer layer,
+      OctreeCell from,
+      OctreeCell to,
+      boolean reverse) {
     this.context = context;
     this.reverse = reverse;
     space = index.space();
-    prefix = Keys.start(space).toByteArray();
-    flat = SpatialKind.isFlat(index);
+    this.layer = layer;
+    prefix = layer.prefix(index);
+    flat = layer.holdsShapes() || SpatialKind.isFlat(index);
     range = KeyRange.of(from.key(prefix), to.key(prefix));
     start = from;
     ended = !from.isBefore(to);
@@ -63,7 +71,8 @@ final class SpatialCursor implements AutoCloseable {
       y = coordinate(1);
       z = coordinate(2);
       for (SpatialBox box : boxes) {
-        if (box.contains(x, y, z)) {
+        // The entry of a geometry has its bounds where a point has its coordinates.
+        if (layer.holdsShapes() ? box.touches(x, y, z, coordinate(3)) : box.contains(x, y, z)) {
           return true;
         }
       }
@@ -82,7 +91,7 @@ final class SpatialCursor implements AutoCloseable {
   private OctreeCell target(OctreeCell from) {
     OctreeCell first = OctreeCell.END;
     for (SpatialBox box : boxes) {
-      OctreeCell next = box.next(from, flat);
+      OctreeCell next = layer.corners(box).next(from, flat);
       first = next.isBefore(first) ? next : first;
     }
     return first;

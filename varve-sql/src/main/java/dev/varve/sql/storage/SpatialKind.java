@@ -10,6 +10,9 @@ import dev.varve.sql.type.Sphere;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geometry.Bounds;
+import dev.varve.sql.type.geometry.Geometry;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -18,8 +21,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The built-in indexes on points. A row's one term is its octree cell and its exact coordinates,
-/// so searches return exactly the matching rows.
+/// The built-in indexes on points and geometries. A point's one term is its octree cell and its
+/// exact coordinates, so the functions on points find exactly the matching rows. A geometry's term
+/// has its bounds, and the rows found must be tested again.
 public enum SpatialKind {
   /// Cartesian coordinates in any unit.
   SPATIAL,
@@ -30,8 +34,22 @@ public enum SpatialKind {
       Set.of("st_within", "st_within_3d", "st_radius_3d", "within_radius");
   private static final Set<String> SPHERE_PREDICATES =
       Set.of("st_within_sphere", "st_radius_sphere");
+  private static final Set<String> CONTACTS =
+      Set.of(
+          "&&",
+          "st_contains",
+          "st_containsproperly",
+          "st_coveredby",
+          "st_covers",
+          "st_crosses",
+          "st_dwithin",
+          "st_intersects",
+          "st_overlaps",
+          "st_touches",
+          "st_within");
   private static final Set<String> DISTANCES = Set.of("<->", "st_distance", "st_distance_3d");
-  private static final String SPHERE_DISTANCE = "st_distance_sphere";
+  private static final Set<String> SPHERE_DISTANCES =
+      Set.of("st_distance_sphere", "st_distancesphere");
 
   /// The points in any of the boxes that pass the test, if there is one.
   record Region(List<SpatialBox> boxes, @Nullable Predicate<Point> test) {}
@@ -47,7 +65,23 @@ public enum SpatialKind {
 
   /// Returns whether a search for this distance function returns all rows, nearest first.
   public boolean orders(String function) {
-    return DISTANCES.contains(function) || (this == GEOGRAPHIC && function.equals(SPHERE_DISTANCE));
+    return DISTANCES.contains(function)
+        || (this == GEOGRAPHIC && SPHERE_DISTANCES.contains(function));
+  }
+
+  /// Returns whether values of a type can be indexed.
+  public static boolean accepts(SqlType type) {
+    return type.kind() == SqlType.Kind.POINT || type.isSame(GeometryType.GEOMETRY);
+  }
+
+  /// Returns whether a predicate on two geometries holds only if their bounds touch, or are within
+  /// the distance that follows them. The index serves it for either argument.
+  public static boolean needsContact(String function) {
+    return CONTACTS.contains(function);
+  }
+
+  static boolean isEmpty(@Nullable Object value) {
+    return value instanceof Geometry geometry && geometry.shape().isEmpty();
   }
 
   /// Returns the registration through which DDL, the planner and the verifier find this kind.
@@ -58,10 +92,10 @@ public enum SpatialKind {
   private record Registration(String name, boolean geographic) implements IndexKind {
     @Override
     public void validate(Table table, Index index) {
-      if (index.columns().size() != 1
-          || table.columns().get(index.columns().getFirst()).type().kind() != SqlType.Kind.POINT) {
+      if (index.columns().size() != 1 || !accepts(index.type(table, 0))) {
         throw new SqlException(
-            SqlState.DATATYPE_MISMATCH, "a " + name + " index needs one column of type point");
+            SqlState.DATATYPE_MISMATCH,
+            "a " + name + " index needs one column of type point or geometry");
       }
       index
           .options()
@@ -79,6 +113,14 @@ public enum SpatialKind {
 
     @Override
     public Collection<byte[]> terms(Index index, @Nullable Object[] values) {
+      if (values[0] instanceof Geometry geometry && !isEmpty(geometry)) {
+        Bounds bounds = geometry.bounds();
+        if (geographic) {
+          var _ = Sphere.checked(new Point(bounds.minX(), bounds.minY(), 0));
+          var _ = Sphere.checked(new Point(bounds.maxX(), bounds.maxY(), 0));
+        }
+        return List.of(SpatialLayer.term(bounds));
+      }
       if (!(values[0] instanceof Point point)) {
         return List.of(OctreeCell.END.key(new byte[0]));
       }
@@ -120,17 +162,25 @@ public enum SpatialKind {
       @Nullable Object[] constants,
       int[] columns) {
     return orders(function)
-        ? new NearestRows(
-            context,
-            table,
-            index,
-            point(constants, constants.length),
-            function.equals(SPHERE_DISTANCE))
+        ? new NearestRows(context, table, index, metric(function, constants))
         : new SpatialMatches(context, table, index, region(function, constants), columns)
             .inBestOrder();
   }
 
+  private static SpatialMetric metric(String function, @Nullable Object[] a) {
+    if (SPHERE_DISTANCES.contains(function)) {
+      return new SpatialMetric.OnSphere(point(a, a.length));
+    }
+    return a.length == 1 && !function.equals("st_distance_3d")
+        ? new SpatialMetric.ToShape(Geometry.of(requireNonNull(a[0])))
+        : new SpatialMetric.InSpace(point(a, a.length));
+  }
+
   private static Region region(String function, @Nullable Object[] a) {
+    if (a[0] instanceof Geometry other) {
+      double reach = a.length > 1 ? Geometry.checkReach(number(a, 1)) : 0;
+      return new Region(List.of(SpatialBox.around(other.bounds(), reach)), null);
+    }
     return switch (function) {
       case "st_within" ->
           new Region(
@@ -172,6 +222,9 @@ public enum SpatialKind {
   }
 
   private static Point point(@Nullable Object[] values, int count) {
+    if (values[0] instanceof Geometry geometry) {
+      return geometry.toPoint();
+    }
     return values[0] instanceof Point point
         ? point
         : new Point(number(values, 0), number(values, 1), count > 2 ? number(values, 2) : 0);

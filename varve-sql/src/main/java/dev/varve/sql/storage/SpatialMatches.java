@@ -6,19 +6,26 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geometry.Geometry;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The rows whose points satisfy a predicate. The point and an integer primary key come from the
-/// index, so a query that needs no other column reads no rows.
+/// The rows whose points satisfy a predicate, and those whose geometries may. A point and an
+/// integer primary key come from the index, so a query that needs no other column reads no rows.
 final class SpatialMatches implements Entries {
   private final StatementContext context;
   private final Table table;
-  private final SpatialCursor cursor;
+  private final Index index;
+  private final List<SpatialBox> boxes;
+  private final List<SpatialLayer> layers;
   private final @Nullable Predicate<Point> test;
   private final int[] columns;
   private final int pointColumn;
-  private boolean covered = true;
+  private final boolean ofGeometry;
+  private boolean covered;
+  private SpatialCursor cursor;
+  private int layer;
 
   SpatialMatches(
       StatementContext context,
@@ -30,12 +37,24 @@ final class SpatialMatches implements Entries {
     this.table = table;
     this.columns = columns;
     test = region.test();
-    cursor = new SpatialCursor(context, index, OctreeCell.FIRST, OctreeCell.END, false);
-    cursor.restrict(region.boxes());
+    this.index = index;
+    boxes = region.boxes();
+    layers = SpatialLayer.of(context, table, index);
+    cursor = open(context, index, SpatialLayer.POINTS, boxes);
+    ofGeometry = index.type(table, 0).kind() != SqlType.Kind.POINT;
+    covered = layers.size() == 1 && index.shape().expressions().isEmpty();
     pointColumn = index.columns().getFirst();
     for (int column : columns) {
       covered &= column == pointColumn || column == Table.ROW_KEY || isIntegerKey(column);
     }
+  }
+
+  private static SpatialCursor open(
+      StatementContext context, Index index, SpatialLayer layer, List<SpatialBox> boxes) {
+    SpatialCursor cursor =
+        new SpatialCursor(context, index, layer, OctreeCell.FIRST, OctreeCell.END, false);
+    cursor.restrict(boxes);
+    return cursor;
   }
 
   Entries inBestOrder() {
@@ -54,12 +73,18 @@ final class SpatialMatches implements Entries {
 
   @Override
   public boolean next() {
-    while (cursor.next()) {
-      if (test == null || test.test(cursor.point())) {
-        return true;
+    while (true) {
+      while (cursor.next()) {
+        if (test == null || layer > 0 || test.test(cursor.point())) {
+          return true;
+        }
       }
+      if (layer == layers.size() - 1) {
+        return false;
+      }
+      cursor.close();
+      cursor = open(context, index, layers.get(++layer), boxes);
     }
-    return false;
   }
 
   @Override
@@ -73,9 +98,10 @@ final class SpatialMatches implements Entries {
   }
 
   private Object field(int column) {
-    return column == pointColumn
-        ? cursor.point()
-        : column == Table.ROW_KEY ? key() : cursor.lastKeyField();
+    if (column == pointColumn) {
+      return ofGeometry ? Geometry.of(cursor.point()) : cursor.point();
+    }
+    return column == Table.ROW_KEY ? key() : cursor.lastKeyField();
   }
 
   @Override

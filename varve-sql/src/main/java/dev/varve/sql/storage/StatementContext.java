@@ -376,7 +376,8 @@ public final class StatementContext extends CallingContext implements AutoClosea
   public RowCursor search(
       Table table, Index index, String function, @Nullable Object[] constants, int[] columns) {
     SpatialKind spatial = SpatialKind.named(index.kind());
-    if (Arrays.asList(constants).contains(null)) {
+    if (Arrays.asList(constants).contains(null)
+        || (spatial != null && SpatialKind.isEmpty(constants[0]))) {
       return spatial == null || spatial.orders(function)
           ? scan(table, columns)
           : fetch(table, List.of(), columns);

@@ -186,7 +186,9 @@ record CatalogParser(Tokens in, QueryParser queries) {
     boolean ifExists = in.accept("if", "exists");
     List<Name> names = in.list(in::tableName);
     ifExists |= in.accept("if", "exists"); // H2 and HSQLDB also allow it after the names.
-    return new Ddl.Drop(kind, names, ifExists, !in.accept("restrict") && in.accept("cascade"));
+    Name table = kind == ObjectKind.INDEX && in.accept("on") ? in.tableName() : null;
+    return new Ddl.Drop(
+        kind, names, table, ifExists, !in.accept("restrict") && in.accept("cascade"));
   }
 
   private @Nullable Ddl alter() {

@@ -181,7 +181,10 @@ public sealed interface Ddl extends Statement {
   record OfCatalog(CatalogCommand command) implements Ddl {}
 
   /// `DROP`.
-  record Drop(ObjectKind kind, List<Name> names, boolean ifExists, boolean cascade)
+  ///
+  /// @param table the table after `ON`, to which the indexes must belong
+  record Drop(
+      ObjectKind kind, List<Name> names, @Nullable Name table, boolean ifExists, boolean cascade)
       implements Ddl {}
 
   /// `TRUNCATE`.

@@ -1,6 +1,7 @@
 package dev.varve.sql.syntax;
 
 import dev.varve.sql.syntax.Token.Kind;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.util.List;
 import java.util.Set;
 
@@ -31,7 +32,10 @@ final class TypeParser {
     if ((name.equals("double") && in.at("precision")) || in.at("varying")) {
       name += " " + in.next().text();
     }
-    List<Integer> arguments = in.at("(") ? in.parenthesized(() -> modifier(in)) : List.of();
+    List<Integer> arguments =
+        !in.at("(")
+            ? List.of()
+            : name.equals("geometry") ? shapeModifiers(in) : in.parenthesized(() -> modifier(in));
     if (name.equals("interval") && arguments.isEmpty()) {
       arguments = TimeParser.fields(in);
     }
@@ -49,6 +53,15 @@ final class TypeParser {
       arguments = List.of(1);
     }
     return new TypeName(schema, name, arguments, arraySuffix(in), at);
+  }
+
+  /// Reads `(Polygon, 4326)`.
+  private static List<Integer> shapeModifiers(Tokens in) {
+    in.expect("(");
+    int kind = GeometryType.modifierOf(in.next().text());
+    List<Integer> arguments = in.accept(",") ? List.of(kind, modifier(in)) : List.of(kind);
+    in.expect(")");
+    return arguments;
   }
 
   private static int modifier(Tokens in) {

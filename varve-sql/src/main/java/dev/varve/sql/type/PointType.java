@@ -2,8 +2,11 @@ package dev.varve.sql.type;
 
 import dev.varve.kv.KeyWriter;
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.geometry.Geometry;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// `point`, with values of the class [Point]. Clients know it as `point3d`, because PostgreSQL's
 /// `point` has no third coordinate.
@@ -14,7 +17,7 @@ final class PointType extends DataType {
           .thenComparingDouble(Point::z);
 
   PointType() {
-    super(Kind.POINT, new Identity("point3d", 16_001, 16_003, 24), "point", "geometry", "geom");
+    super(Kind.POINT, new Identity("point3d", 16_001, 16_003, 24), "point", "geom");
   }
 
   @Override
@@ -24,6 +27,10 @@ final class PointType extends DataType {
 
   @Override
   public Object parse(String text, TypeContext context) {
+    if (!text.strip().startsWith("(")) {
+      expect(text.strip().matches("(?is)(SRID|POINT|0[01]|\\{).*"));
+      return ((Geometry) GeometryType.GEOMETRY.definition().parse(text, context)).toPoint();
+    }
     double[] numbers = FloatType.parseList(text.strip(), "(", ")");
     expect(numbers.length == 2 || numbers.length == 3);
     return new Point(numbers[0], numbers[1], numbers.length == 3 ? numbers[2] : 0);
@@ -58,6 +65,11 @@ final class PointType extends DataType {
   @Override
   public Object receive(ByteBuffer in, TypeContext context) {
     return new Point(in.getDouble(), in.getDouble(), in.hasRemaining() ? in.getDouble() : 0);
+  }
+
+  @Override
+  public @Nullable SqlType commonWith(SqlType other) {
+    return other.isSame(GeometryType.GEOMETRY) ? GeometryType.GEOMETRY : null;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.sql.type.SqlType.Kind;
+import dev.varve.sql.type.geometry.GeometryType;
 import dev.varve.sql.type.jsonpath.JsonPathType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.textsearch.TsQueryType;
@@ -23,6 +24,7 @@ public final class Types {
           BitType.VARBIT,
           InetType.CIDR,
           CitextType.CITEXT,
+          GeometryType.GEOMETRY,
           HalfVectorType.HALFVEC,
           InetType.INET,
           MacAddressType.MACADDR,

@@ -21,6 +21,8 @@ class ScriptTest {
             "constraints",
             "transactions",
             "series",
+            "shapes",
+            "motedb",
             "catalog",
             "applications")) {
       try (InputStream in = getClass().getResourceAsStream(name + ".txt")) {

@@ -173,7 +173,8 @@ final class Coercion {
   }
 
   /// Checks that values can be compared. Typed values stay as they are, so that indexes apply. An
-  /// integer compared with a timestamp counts microseconds.
+  /// integer compared with a timestamp counts microseconds, and a boolean compared with an integer
+  /// is 0 or 1.
   List<Scalar> comparable(List<Scalar> values, String what) {
     if (comparesSystemName(values)) {
       return values.stream().map(value -> adopt(value, SqlType.TEXT)).toList();
@@ -186,6 +187,12 @@ final class Coercion {
     }
     if (padded == null) {
       result.replaceAll(TextOperands::unlabelled);
+    }
+    for (Scalar value : values) {
+      if (value.type().isInteger()) {
+        result.replaceAll(IntegerOperands::counted);
+        break;
+      }
     }
     for (Scalar value : values) {
       if (value.type().isDateTime() && value.type().kind() != SqlType.Kind.DATE) {

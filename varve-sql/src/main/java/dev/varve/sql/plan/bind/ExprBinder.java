@@ -386,7 +386,7 @@ final class ExprBinder {
     if (builtIn && name.equals("grouping") && !arguments.isEmpty()) {
       return SetCallBinder.grouping(scope, bindAll(arguments));
     }
-    if (binder.functions.isAggregate(name)) {
+    if (binder.functions.isAggregate(name) && !binder.functions.isScalar(name, arguments.size())) {
       return new SetCallBinder(binder, scope, call).bind();
     }
     boolean star =
@@ -451,6 +451,7 @@ final class ExprBinder {
     }
     if (builtIn) {
       TextOperands.addCaseFlag(name, args, this);
+      IntegerOperands.asTimestamps(name, args);
     }
     boolean compares = name.equals("nullif") || name.equals("greatest") || name.equals("least");
     return function(name, compares ? types.comparable(args, name) : args);

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -25,7 +26,7 @@ record NearestCalls(Binder binder) {
     if (args.size() != (flat ? 4 : 5)
         || !(args.getFirst() instanceof Var column)
         || column.table() == null
-        || column.type().kind() != SqlType.Kind.POINT) {
+        || !SpatialKind.accepts(column.type())) {
       throw new SqlException(
           SqlState.UNDEFINED_FUNCTION,
           "expected " + name + "(point column of a table, x, y, " + (flat ? "k)" : "z, k)"));

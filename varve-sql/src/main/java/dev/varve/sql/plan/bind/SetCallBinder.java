@@ -140,6 +140,8 @@ final class SetCallBinder {
       sortValues.addAll(args);
     } else if (PERCENTILES.contains(name) || name.equals("median") || name.equals("mode")) {
       args.addAll(sortValues);
+    } else if (name.equals("sum") || name.equals("avg")) {
+      args.replaceAll(IntegerOperands::counted);
     } else if ((name.equals("lag") || name.equals("lead")) && args.size() == 3) {
       List<Scalar> values = types.unify(List.of(args.getFirst(), args.getLast()), name);
       args.set(0, values.getFirst());

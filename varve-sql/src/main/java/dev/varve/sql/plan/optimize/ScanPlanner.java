@@ -15,7 +15,6 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.storage.DerivedKind;
-import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.TidType;
@@ -189,7 +188,7 @@ final class ScanPlanner {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
     for (Index index : scan.table().indexes()) {
-      if (index.ready() && index.isComputed() && (index.isOrdered() || index.isInverted())) {
+      if (index.ready() && index.isComputed() && context.derivedKind(index.kind()) == null) {
         best = goal.cheaper(best, computed(index));
       }
     }
@@ -252,6 +251,9 @@ final class ScanPlanner {
     }
     if (index.isInverted()) {
       return terms(index, bound.key());
+    }
+    if (!index.isOrdered()) {
+      return search(index, bound.key().getFirst());
     }
     List<Var> key = new ArrayList<>();
     for (Scalar part : bound.key()) {
@@ -317,29 +319,16 @@ final class ScanPlanner {
     if (derived != null) {
       return derivedSearch(index, derived);
     }
-    for (Scalar condition : conditions) {
-      if (condition instanceof Scalar.Call call
-          && !call.args().isEmpty()
-          && call.arg(0) == column(index, 0)
-          && context.indexKind(index).supports(call.name())) {
-        List<Scalar> operands =
-            IntStream.range(1, call.args().size())
-                .mapToObj(i -> Scalars.cast(call.arg(i), call.function().parameterTypes().get(i)))
-                .toList();
-        if (operands.stream().allMatch(operand -> Restriction.isKnown(operand, scan.columns()))) {
-          double rows = tableRows * SEARCH_SELECTIVITY;
-          return finish(
-              new Access.Search(index, call.name(), operands),
-              rows,
-              SEEK_COST + rows * GET_COST,
-              false,
-              SpatialKind.named(index.kind()) == null
-                  ? conditions
-                  : conditions.stream().filter(other -> other != condition).toList());
-        }
-      }
-    }
-    return null;
+    return search(index, column(index, 0));
+  }
+
+  private @Nullable Candidate search(Index index, Scalar key) {
+    SpatialPlanner.Plan plan =
+        SpatialPlanner.plan(scan, index, context.indexKind(index), key, conditions);
+    double rows = tableRows * SEARCH_SELECTIVITY;
+    return plan == null
+        ? null
+        : finish(plan.access(), rows, SEEK_COST + rows * GET_COST, false, plan.rest());
   }
 
   private @Nullable Candidate range(Index index) {
