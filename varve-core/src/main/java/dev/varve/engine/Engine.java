@@ -96,6 +96,9 @@ public interface Engine extends AutoCloseable {
   /// Flushes the [#bufferedBytes] in the background. Any thread may call it; it does not wait.
   default void requestFlush() {}
 
+  /// See [dev.varve.kv.Keyspace#limitWriteBuffer]. Any thread may call it.
+  default void limitWriteBuffer(long bytes) {}
+
   /// Protects files that a commit later in the log will ingest from being deleted or overwritten.
   /// Recovery calls it before it lets the engine flush.
   default void reserve(List<IngestedFile> files) {}

@@ -324,9 +324,11 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public long writeAsync(WriteBatch batch) {
     Durability durability = core.options().durability();
-    // A lone commit is cheapest through write(2), a stream of them through the log's mapping.
-    boolean alone = core.log().durableThrough() == core.log().lastSequence();
-    long sequence = BatchCommit.commit(core, batch, alone ? durability : Durability.NONE);
+    // A lone or large commit is cheapest through write(2), a stream of small ones through the log's
+    // mapping.
+    boolean direct =
+        batch.byteSize() >= 512 || core.log().durableThrough() == core.log().lastSequence();
+    long sequence = BatchCommit.commit(core, batch, direct ? durability : Durability.NONE);
     if (sequence == 0) {
       return lastSequence();
     }

@@ -4,6 +4,7 @@ import dev.varve.engine.Engine;
 import dev.varve.engine.WritePlan;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.BulkLoad;
+import dev.varve.kv.ByteSize;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Counter;
 import dev.varve.kv.DiskFullException;
@@ -317,6 +318,12 @@ final class StoreKeyspace extends EngineView implements Keyspace {
           "the keyspace '" + name() + "' was created after the snapshot; take a new one");
     }
     return new SnapshotView(this, own);
+  }
+
+  @Override
+  public void limitWriteBuffer(ByteSize size) {
+    requireReadable();
+    keyspace().engine().limitWriteBuffer(Math.max(64 << 10, size.bytes()));
   }
 
   @Override

@@ -74,6 +74,7 @@ public final class LsmEngine implements Engine {
   private final LsmSettings settings;
   private final LookupPool lookups = new LookupPool(LOOKUPS);
   private final LongAdder memtableGets = new LongAdder();
+  private volatile long bufferLimit = Long.MAX_VALUE;
   private final AtomicLong writtenBytes = new AtomicLong();
 
   /** How many memtables were sealed since they were full. */
@@ -167,7 +168,7 @@ public final class LsmEngine implements Engine {
 
   @Override
   public void finish(long sequence) {
-    if (state.now().active().memoryBytes() >= settings.memtableBytes()) {
+    if (state.now().active().memoryBytes() >= Math.min(bufferLimit, settings.memtableBytes())) {
       state.seal();
       long _ = filled.incrementAndGet();
       flush.request();
@@ -199,6 +200,11 @@ public final class LsmEngine implements Engine {
   @Override
   public long bufferedBytes() {
     return flush.bufferedBytes();
+  }
+
+  @Override
+  public void limitWriteBuffer(long bytes) {
+    bufferLimit = bytes;
   }
 
   @Override
