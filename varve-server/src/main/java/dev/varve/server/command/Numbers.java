@@ -60,6 +60,10 @@ public final class Numbers {
     if (isLong(bytes)) {
       return (double) wrappedValue(bytes);
     }
+    double simple = parseShort(bytes);
+    if (!Double.isNaN(simple)) {
+      return simple;
+    }
     if (bytes.length > FLOAT_BYTES_MAX) {
       throw CommandException.error(message);
     }
@@ -75,6 +79,27 @@ public final class Numbers {
       return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
     }
     throw CommandException.error(message);
+  }
+
+  /// Parses up to 15 digits with an optional point, or returns NaN. The digits and the power of ten
+  /// are exact as doubles, so their quotient is correctly rounded.
+  private static double parseShort(byte[] text) {
+    boolean negative = text.length > 0 && text[0] == '-';
+    long value = 0;
+    long scale = 0;
+    int digits = 0;
+    for (int i = negative ? 1 : 0; i < text.length; i++) {
+      if (text[i] == '.' && scale == 0) {
+        scale = 1;
+      } else if (text[i] >= '0' && text[i] <= '9' && ++digits <= 15) {
+        value = 10 * value + (text[i] - '0');
+        scale *= 10;
+      } else {
+        return Double.NaN;
+      }
+    }
+    double magnitude = digits == 0 ? Double.NaN : (double) value / (double) Math.max(1, scale);
+    return negative ? -magnitude : magnitude;
   }
 
   /// Like [#parseDouble], but skips leading white space and reads empty text as 0.

@@ -43,6 +43,14 @@ public final class Allowance {
     }
   }
 
+  /// Accounts for a scan of this many elements, but only against a [lowered][#lowerTo] limit, so
+  /// that a command that can move to another thread does.
+  public void chargeScan(long elements) {
+    if (limit < max && elements > limit / ELEMENT_OVERHEAD) {
+      charge(limit);
+    }
+  }
+
   /// Accounts for an element that is already in memory. The first always fits, so that every value
   /// that could be written can be read.
   public void chargeLoaded(long bytes) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class Database {
   public static final int KEY_BYTES_MAX = 65_000;
 
+  /// The most keys that [#prefetch] takes.
+  public static final int PREFETCH_MAX = 16;
+
   static final int KEY_PREFIX = 10;
   private static final int EXPIRY_PREFIX = 12;
   private static final long POSITIONS = (long) Slots.COUNT << 32;
@@ -55,6 +58,10 @@ public final class Database {
   void replace(int newGeneration, long newSize, long newExpiring) {
     storage.state.put(stateKey, Bytes.ofLongs(newGeneration, newSize, newExpiring));
     load();
+  }
+
+  int index() {
+    return index;
   }
 
   int generation() {
@@ -110,10 +117,24 @@ public final class Database {
     return entry;
   }
 
-  private Entry lookUp(byte[] key) {
+  /// Reads a key into the cache, which does not count as an access.
+  public void load(byte[] key) {
+    var _ = lookUp(key);
+  }
+
+  /// Announces that the first `count` keys will be read in this order.
+  public void prefetch(byte[][] keys, int count) {
+    owner.upcoming.set(this, keys, count);
+  }
+
+  byte[] storedKey(byte[] key) {
     CRC32C hash = new CRC32C();
     hash.update(key, 0, key.length);
-    byte[] storedKey = storedKey(((long) Slots.of(key) << 32) | hash.getValue(), key);
+    return storedKey(((long) Slots.of(key) << 32) | hash.getValue(), key);
+  }
+
+  private Entry lookUp(byte[] key) {
+    byte[] storedKey = owner.upcoming.storedKey(this, key);
     return new Entry(
         this, key, storedKey, key.length > KEY_BYTES_MAX ? null : storage.keys.get(storedKey));
   }

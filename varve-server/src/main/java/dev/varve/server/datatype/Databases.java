@@ -30,6 +30,7 @@ public final class Databases {
   @Nullable AccessListener access;
 
   final View view;
+  final UpcomingKeys upcoming = new UpcomingKeys();
   private final Evictor evictor;
   private final Database[] databases = new Database[COUNT + 1];
   private long epoch;
@@ -95,6 +96,16 @@ public final class Databases {
     storage.upgradeAllowed = condition;
   }
 
+  /// Lowers the limits on the bytes of one sorted set's journal, and of all.
+  public void limitJournals(long setBytes, long totalBytes) {
+    storage.journals.limit(setBytes, totalBytes);
+  }
+
+  /// Returns the heap that the journals of sorted sets take.
+  public long journalBytes() {
+    return storage.journals.heapBytes();
+  }
+
   long now() {
     return now;
   }
@@ -149,7 +160,8 @@ public final class Databases {
     storage.discardAll();
   }
 
-  /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
+  /// Removes a bounded number of expired keys and deleted elements, and applies part of an idle
+  /// sorted set's journal. Returns whether more remain.
   public boolean maintain(long nowMillis) {
     begin(nowMillis);
     int left = STEP;
@@ -157,7 +169,8 @@ public final class Databases {
       left -= databases[turn].removeExpired(left);
       turn = (turn + 1) % databases.length;
     }
-    return storage.clean(STEP) || left <= 0;
+    boolean journals = storage.journals.maintain(this);
+    return storage.clean(STEP) || left <= 0 || journals;
   }
 
   /// Returns the number of expired keys that were removed since startup or [#resetStatistics].

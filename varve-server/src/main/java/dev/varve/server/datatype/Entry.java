@@ -223,6 +223,14 @@ public final class Entry {
     return db.allowance();
   }
 
+  Storage storage() {
+    return db.storage();
+  }
+
+  DatabaseKey databaseKey() {
+    return new DatabaseKey(db.index(), key);
+  }
+
   Parts parts() {
     return parts;
   }
@@ -293,7 +301,11 @@ public final class Entry {
     } else {
       db.storage().keys.put(storedKey, replacement);
     }
-    db.changed(key, stored, replacement.length == 0 ? Header.ABSENT : Header.of(replacement));
+    Header header = replacement.length == 0 ? Header.ABSENT : Header.of(replacement);
+    if (header.type() == Type.ZSET && replacement[header.length()] == SortedTree.JOURNAL_TAG) {
+      db.storage().upgrade();
+    }
+    db.changed(key, stored, header);
     db.notifyChanged(key);
   }
 

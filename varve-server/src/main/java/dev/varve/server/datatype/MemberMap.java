@@ -32,6 +32,11 @@ final class MemberMap {
   /// The part number of the entries by name, or 0 if inline. The entries by index have the next.
   private long names;
 
+  /// The name that [#get] read since the last change, and its entry, which a write usually needs.
+  private byte @Nullable [] lastRead;
+
+  private byte @Nullable [] lastStored;
+
   MemberMap(Parts parts, Packed encoded) {
     this.parts = parts;
     if (encoded.tag() == LARGE_TAG) {
@@ -61,6 +66,8 @@ final class MemberMap {
       return at < 0 ? null : inline.get(at + 1);
     }
     byte[] stored = parts.get(names, nameKey(name));
+    lastRead = name;
+    lastStored = stored;
     return stored == null ? null : Bytes.tail(stored, Long.BYTES);
   }
 
@@ -83,7 +90,8 @@ final class MemberMap {
       return putInline(name, value);
     }
     byte[] key = nameKey(name);
-    byte[] old = parts.get(names, key);
+    byte[] old = name == lastRead ? lastStored : parts.get(names, key);
+    lastRead = null;
     if (old == null) {
       place(size++, name, value);
     } else {
@@ -140,6 +148,7 @@ final class MemberMap {
       byte[] last = nameAt(size);
       place(gap, last, requireNonNull(get(last)));
     }
+    lastRead = null;
     parts.delete(names, key);
     parts.delete(names + 1, Bytes.ofLongs(size));
     return true;

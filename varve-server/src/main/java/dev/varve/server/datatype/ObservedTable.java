@@ -29,6 +29,11 @@ final class ObservedTable implements Table {
   }
 
   @Override
+  public void prefetch(byte[][] keys, int count) {
+    table.prefetch(keys, count);
+  }
+
+  @Override
   public void put(byte[] key, byte[] value) {
     measure(key, value);
     table.put(key, value);

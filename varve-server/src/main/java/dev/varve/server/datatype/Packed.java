@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import java.util.Arrays;
+import java.util.List;
 
 /// An immutable array of byte strings in its stored form: a tag byte, the count, the end offset of
 /// each item, then the items.
@@ -10,9 +11,20 @@ record Packed(byte[] bytes) {
   static final Packed EMPTY = new Packed(new byte[HEADER]);
 
   static Packed of(int tag, byte[]... items) {
-    Packed packed = EMPTY.splice(0, 0, items);
-    packed.bytes[0] = (byte) tag;
-    return packed;
+    int data = HEADER + Integer.BYTES * items.length;
+    int length = data;
+    for (byte[] item : items) {
+      length += item.length;
+    }
+    byte[] bytes = new byte[length];
+    bytes[0] = (byte) tag;
+    Bytes.putInt(bytes, 1, items.length);
+    for (int i = 0, end = 0; i < items.length; i++) {
+      System.arraycopy(items[i], 0, bytes, data + end, items[i].length);
+      end += items[i].length;
+      Bytes.putInt(bytes, HEADER + Integer.BYTES * i, end);
+    }
+    return new Packed(bytes);
   }
 
   int tag() {
@@ -56,6 +68,45 @@ record Packed(byte[] bytes) {
   Packed withLong(int index, int offset, long value) {
     byte[] copy = bytes.clone();
     Bytes.putLong(copy, start(index) + offset, value);
+    return new Packed(copy);
+  }
+
+  /// Returns a copy with several items inserted and removed.
+  ///
+  /// @param places in ascending order of position: for each of `items` the index before which it is
+  ///   inserted, or the complement of its index if it is removed
+  Packed edit(int[] places, List<byte[]> items) {
+    int newSize = size();
+    int length = offset(newSize);
+    for (int i = 0; i < places.length; i++) {
+      newSize += places[i] < 0 ? -1 : 1;
+      length += places[i] < 0 ? -items.get(i).length : items.get(i).length;
+    }
+    int data = HEADER + Integer.BYTES * newSize;
+    byte[] copy = new byte[data + length];
+    copy[0] = bytes[0];
+    Bytes.putInt(copy, 1, newSize);
+    int slot = HEADER;
+    int end = 0;
+    int next = 0;
+    for (int i = 0; i <= places.length; i++) {
+      int stop = i == places.length ? size() : places[i] < 0 ? ~places[i] : places[i];
+      int shift = end - offset(next);
+      System.arraycopy(bytes, start(next), copy, data + end, offset(stop) - offset(next));
+      end = offset(stop) + shift;
+      for (; next < stop; next++, slot += Integer.BYTES) {
+        Bytes.putInt(copy, slot, offset(next + 1) + shift);
+      }
+      if (i < places.length && places[i] < 0) {
+        next++;
+      } else if (i < places.length) {
+        byte[] item = items.get(i);
+        System.arraycopy(item, 0, copy, data + end, item.length);
+        end += item.length;
+        Bytes.putInt(copy, slot, end);
+        slot += Integer.BYTES;
+      }
+    }
     return new Packed(copy);
   }
 

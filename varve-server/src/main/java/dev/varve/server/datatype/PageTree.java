@@ -2,9 +2,11 @@ package dev.varve.server.datatype;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /// A sequence of byte strings in a B+Tree whose inner pages count the items below each child.
 ///
@@ -33,6 +35,9 @@ final class PageTree {
 
   /// A child of an inner page, and the number of items in the children before it.
   private record Step(int child, long before) {}
+
+  /// A value and the number of items less than it.
+  record Anchor(byte[] value, long rank) {}
 
   PageTree(Parts parts, Packed root, boolean sorted) {
     this.parts = parts;
@@ -70,6 +75,35 @@ final class PageTree {
       page = child(page, step.child);
     }
     return rank + search(page, value);
+  }
+
+  /// Returns the greatest item or bound of a sorted tree whose rank, plus its `shift`, is at most
+  /// `target`; or the empty value. The sum must not fall as values rise.
+  Anchor anchor(long target, ToLongFunction<byte[]> shift) {
+    Anchor best = new Anchor(Bytes.EMPTY, 0);
+    Packed page = root;
+    long before = 0;
+    while (true) {
+      boolean leaf = page.tag() == 0;
+      int low = leaf ? 0 : 1;
+      int high = page.size();
+      while (low < high) {
+        int middle = (low + high) >>> 1;
+        byte[] value = leaf ? page.get(middle) : bound(page, middle);
+        long rank = before + (leaf ? middle : countBefore(page, middle));
+        if (rank + shift.applyAsLong(value) <= target) {
+          best = new Anchor(value, rank);
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+      if (leaf) {
+        return best;
+      }
+      before += countBefore(page, low - 1);
+      page = child(page, low - 1);
+    }
   }
 
   /// Visits the items from `from` up to, but excluding, `to` until the visitor returns false.
@@ -196,7 +230,11 @@ final class PageTree {
       return;
     }
     size -= to - from;
-    Packed rest = remove(root, from, to);
+    setShrunkRoot(remove(root, from, to));
+  }
+
+  private void setShrunkRoot(Packed page) {
+    Packed rest = page;
     while (rest.tag() > 0 && rest.size() == 1) {
       long number = number(rest, 0);
       rest = parts.page(number);
@@ -220,16 +258,83 @@ final class PageTree {
         deleteChild(result, at);
         result = result.splice(at, at + 1);
       } else {
-        Packed shrunk = remove(child(result, at), offset, offset + removed);
-        parts.putPage(number(result, at), shrunk);
-        result = result.withLong(at, COUNT_AT, count - removed);
-        if (shrunk.tag() == 0 && shrunk.bytes().length < PAGE_BYTES / 4 && at > 0) {
-          result = mergeLeft(result, at, shrunk);
-        }
+        result = recount(result, at, remove(child(result, at), offset, offset + removed));
       }
       left -= removed;
     }
     return result;
+  }
+
+  /// Adds and removes ascending items in a sorted tree, and writes each page once.
+  ///
+  /// @param added which of the items are new; the others must exist
+  void apply(List<byte[]> items, BitSet added) {
+    size += 2L * added.cardinality() - items.size();
+    Packed page = apply(root, items, added, 0, items.size());
+    while (isOverfull(page)) {
+      page = Packed.of(page.tag() + 1, storeSplit(page, parts.newNumber(), Bytes.EMPTY));
+    }
+    setShrunkRoot(page);
+  }
+
+  private Packed apply(Packed page, List<byte[]> items, BitSet added, int from, int to) {
+    if (page.tag() == 0) {
+      int[] places = new int[to - from];
+      for (int i = from; i < to; i++) {
+        int at = search(page, items.get(i));
+        if (added.get(i) == (at < page.size() && page.compare(at, 0, items.get(i)) == 0)) {
+          throw new IllegalStateException("a sorted set's journal does not match its tree");
+        }
+        places[i - from] = added.get(i) ? at : ~at;
+      }
+      return page.edit(places, items.subList(from, to));
+    }
+    Packed result = page;
+    for (int end = to; end > from; ) {
+      int at = search(result, items.get(end - 1)) - 1;
+      int start = end - 1;
+      while (start > from && (at == 0 || result.compare(at, BOUND_AT, items.get(start - 1)) <= 0)) {
+        start--;
+      }
+      result = replaceChild(result, at, apply(child(result, at), items, added, start, end));
+      end = start;
+    }
+    return result;
+  }
+
+  private Packed replaceChild(Packed parent, int at, Packed child) {
+    if (child.size() == 0) {
+      parts.deletePage(number(parent, at));
+      return parent.splice(at, at + 1);
+    }
+    if (isOverfull(child)) {
+      return parent.splice(at, at + 1, storeSplit(child, number(parent, at), bound(parent, at)));
+    }
+    return recount(parent, at, child);
+  }
+
+  /// Stores a changed child that still has items, and returns the parent with its new count.
+  private Packed recount(Packed parent, int at, Packed child) {
+    parts.putPage(number(parent, at), child);
+    Packed result = parent.withLong(at, COUNT_AT, count(child));
+    return child.tag() == 0 && child.bytes().length < PAGE_BYTES / 4 && at > 0
+        ? mergeLeft(result, at, child)
+        : result;
+  }
+
+  /// Stores a page as equal pieces that fit, and returns the links to them.
+  private byte[][] storeSplit(Packed page, long number, byte[] bound) {
+    if (!isOverfull(page)) {
+      return new byte[][] {link(number, page, bound)};
+    }
+    int pieces = Math.ceilDiv(page.bytes().length, PAGE_BYTES);
+    int least = page.tag() == 0 ? 1 : 2;
+    int at = Math.clamp((long) page.size() * (pieces / 2) / pieces, least, page.size() - least);
+    byte[][] left = storeSplit(page.splice(at, page.size()), number, bound);
+    byte[][] right = storeSplit(page.splice(0, at), parts.newNumber(), bound(page, at));
+    byte[][] links = Arrays.copyOf(left, left.length + right.length);
+    System.arraycopy(right, 0, links, left.length, right.length);
+    return links;
   }
 
   /// Moves a small leaf into its left neighbor if it fits.

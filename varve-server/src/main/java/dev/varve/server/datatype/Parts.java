@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
 final class Parts {
   static final int PREFIX = 2 * Long.BYTES;
 
+  private static final int LOADED_MAX = 6;
+
   private final Storage storage;
   private long id;
   private long lastNumber;
 
   /// Changed pages, held until [#flush] so that a command writes each page once.
   private @Nullable Map<Long, Packed> dirty;
+
+  /// The pages that were read last, since a command often descends the same path again.
+  private @Nullable Loaded loaded;
+
+  private record Loaded(long number, Packed page, int count, @Nullable Loaded earlier) {}
 
   Parts(Storage storage, long id, long lastNumber) {
     this.storage = storage;
@@ -62,9 +69,18 @@ final class Parts {
 
   Packed page(long number) {
     Packed page = dirty == null ? null : dirty.get(number);
-    return page != null
-        ? page
-        : new Packed(requireNonNull(get(number, Bytes.EMPTY), "missing page"));
+    if (page != null) {
+      return page;
+    }
+    for (Loaded each = loaded; each != null; each = each.earlier) {
+      if (each.number == number) {
+        return each.page;
+      }
+    }
+    page = new Packed(requireNonNull(get(number, Bytes.EMPTY), "missing page"));
+    Loaded earlier = loaded == null || loaded.count == LOADED_MAX ? null : loaded;
+    loaded = new Loaded(number, page, earlier == null ? 1 : earlier.count + 1, earlier);
+    return page;
   }
 
   void putPage(long number, Packed page) {
@@ -87,6 +103,7 @@ final class Parts {
     if (dirty != null) {
       dirty.forEach((number, page) -> put(number, Bytes.EMPTY, page.bytes()));
       dirty = null;
+      loaded = null;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// followed by [#save].
 public final class SortedSetValue {
   private final Entry entry;
-  private final PageTree tree;
+  private final SortedTree tree;
   private @Nullable MemberMap scores;
 
   public SortedSetValue(Entry entry) {
     this.entry = entry;
     Packed body = entry.packed(Type.ZSET);
-    tree = new PageTree(entry.parts(), body.size() == 0 ? body : new Packed(body.get(0)), true);
+    tree = new SortedTree(entry, body);
     scores = body.size() < 2 ? null : new MemberMap(entry.parts(), new Packed(body.get(1)));
   }
 
@@ -31,7 +32,7 @@ public final class SortedSetValue {
       byte[] stored = scores.get(member);
       return stored == null ? Double.NaN : decodeScore(Bytes.longAt(stored, 0));
     }
-    Packed leaf = tree.root();
+    Packed leaf = tree.pages().root();
     for (int i = 0; i < leaf.size(); i++) {
       if (leaf.compare(i, Long.BYTES, member) == 0) {
         return decodeScore(leaf.longAt(i, 0));
@@ -74,7 +75,16 @@ public final class SortedSetValue {
   }
 
   public List<Scored> range(long from, long to, boolean reverse) {
-    return tree.range(from, to, reverse, entry.allowance(), SortedSetValue::decode);
+    List<Scored> members = new ArrayList<>();
+    tree.visit(
+        from,
+        to,
+        reverse,
+        item -> {
+          entry.allowance().chargeLoaded(item.length);
+          return members.add(decode(item));
+        });
+    return members;
   }
 
   /// Visits a range of ranks until the visitor returns false.
@@ -98,13 +108,12 @@ public final class SortedSetValue {
   /// Sets the score of a member whose current [#score] is `old`.
   public void put(byte[] member, double old, double score) {
     if (!Double.isNaN(old)) {
-      long rank = rank(old, member);
-      tree.remove(rank, rank + 1);
+      tree.remove(Bytes.prefixed(member, encodeScore(old)));
     }
     tree.add(Bytes.prefixed(member, encodeScore(score)));
     if (scores != null) {
       scores.put(member, Bytes.ofLongs(encodeScore(score)));
-    } else if (tree.root().tag() > 0) {
+    } else if (tree.pages().root().tag() > 0) {
       MemberMap index = new MemberMap(entry.parts(), Packed.EMPTY);
       index.spill();
       visit(0, size(), each -> index.put(each.member(), Bytes.ofLongs(encodeScore(each.score()))));
@@ -118,8 +127,7 @@ public final class SortedSetValue {
     if (Double.isNaN(score)) {
       return false;
     }
-    long rank = rank(score, member);
-    tree.remove(rank, rank + 1);
+    tree.remove(Bytes.prefixed(member, encodeScore(score)));
     return scores == null || scores.remove(member);
   }
 
@@ -141,11 +149,21 @@ public final class SortedSetValue {
   }
 
   public void save() {
-    byte[] root = tree.root().bytes();
-    entry.saveOrDelete(
-        Type.ZSET,
-        size(),
-        scores == null ? Packed.of(0, root) : Packed.of(0, root, scores.encode().bytes()));
+    entry.saveOrDelete(Type.ZSET, size(), encode());
+  }
+
+  private Packed encode() {
+    return tree.encode(scores == null ? null : scores.encode());
+  }
+
+  /// Applies and saves a part of the journal, which no client can notice. Returns whether more
+  /// remains.
+  boolean applyJournal() {
+    if (tree.hasJournal()) {
+      tree.applyJournal();
+      entry.saveQuietly(Type.ZSET, encode().bytes());
+    }
+    return tree.hasJournal();
   }
 
   /// See [Entry#announce].

@@ -20,7 +20,8 @@ import java.util.stream.LongStream;
 final class Storage {
   private static final long FIRST_VERSION = 1;
 
-  /// Adds expiring fields and the count of stored bytes. Data gets it with their first use.
+  /// Adds expiring fields, the count of stored bytes and the journals of sorted sets. Data gets it
+  /// with their first use.
   private static final long LATEST_VERSION = 2;
 
   private static final byte[] HEADER_KEY = {'h'};
@@ -32,6 +33,7 @@ final class Storage {
   final Table expiry;
   final Table state;
   final Allowance allowance;
+  final Journals journals;
   final Usage usage = new Usage(this);
 
   BooleanSupplier upgradeAllowed = () -> true;
@@ -42,6 +44,7 @@ final class Storage {
 
   Storage(View view, Allowance allowance) {
     this.allowance = allowance;
+    journals = new Journals(view);
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
     keys = new ObservedTable(view.table("keys", lsm));
     parts = new ObservedTable(view.table("parts", lsm));

@@ -79,6 +79,8 @@ public final class Partition {
     transfer = new Transfer(this);
     databases.reserve(key -> !isAvailable(key));
     databases.upgradeOnlyIf(host.sharding()::isUpgraded);
+    // Transactions across shards roll back their trial runs, which makes a journal be replayed.
+    databases.limitJournals(256 << 10, 2 << 20);
   }
 
   private final class Changes implements KeyListener {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,8 +32,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// @threads the channel's event loop, except for the methods of [Transport]
 final class Connection extends ChannelInboundHandlerAdapter implements Transport {
   private static final System.Logger LOG = System.getLogger(Connection.class.getName());
-  private static final ThreadLocal<byte[]> SCRATCH =
-      ThreadLocal.withInitial(() -> new byte[16 << 10]);
   private static final int LINGER_SECONDS = 1;
   private static final int UNPARSED_MAX = 2;
 
@@ -42,8 +41,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final DuplexChannel channel;
   private final ServerStats stats;
   private final RequestParser parser;
-  private final byte[] scratch = SCRATCH.get();
-  private final ReplyEncoder encoder = new ReplyEncoder(scratch, this::write);
+  private final Round round;
+  private final byte[] scratch;
+  private final ReplyEncoder encoder;
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
   private final Backlog backlog = new Backlog();
   private final Queue<Output> outbox = new ConcurrentLinkedQueue<>();
@@ -57,6 +57,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   Connection(
       Service service, DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local) {
     this.channel = channel;
+    this.round = Round.of(service, channel.eventLoop());
+    this.scratch = round.scratch;
+    this.encoder = new ReplyEncoder(scratch, this::write);
     this.stats = service.stats();
     this.parser = new RequestParser(service.config().number(Setting.MAX_REQUEST));
     this.lastWrite = channel.newSucceededFuture();
@@ -121,12 +124,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     }
     session.buffered(buffered);
     session.readAhead(backlog.heapBytes());
-    channel.config().setAutoRead(!hasInput() || session.readsAhead());
+    boolean reads = !hasInput() || session.readsAhead();
+    if (reads != channel.config().isAutoRead()) {
+      channel.config().setAutoRead(reads);
+    }
     if (endOfStream && !hasInput()) {
       session.endInput(List.of());
     } else {
-      // Tasks run after all ready sockets have been read, so the shard wakes once for all of them.
-      onEventLoop(session::schedule);
+      round.afterTurn(session.evaluate());
     }
   }
 
@@ -139,7 +144,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     boolean loggedIn = session.isLoggedIn();
     ByteBuffer input = ByteBuffer.wrap(scratch, 0, Math.min(scratch.length, bytes.readableBytes()));
     bytes.getBytes(bytes.readerIndex(), scratch, 0, input.limit());
-    Queue<Args> requests = new ArrayDeque<>();
+    Deque<Args> requests = new ArrayDeque<>();
     try {
       while (input.hasRemaining() && (loggedIn || requests.isEmpty())) {
         Args request = parser.next(input, loggedIn);
@@ -167,12 +172,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   @Override
   public void send(Output output) {
     outbox.add(output);
-    if (!flushScheduled.getAndSet(true)) {
-      onEventLoop(this::flush);
+    if (!flushScheduled.getAndSet(true) && channel.isOpen()) {
+      round.flushSoon(this);
     }
   }
 
-  private void flush() {
+  void flush() {
     flushScheduled.set(false);
     try {
       for (Output output = outbox.poll();

@@ -128,11 +128,14 @@ final class Blocking {
     serveReady();
   }
 
-  /// Retries the waiters of all changed keys. Call it between commands.
-  void serveReady() {
+  /// Retries the waiters of all changed keys, and returns whether there were any. Call it between
+  /// commands.
+  boolean serveReady() {
+    boolean any = !ready.isEmpty();
     while (!ready.isEmpty()) {
       serve(ready.removeFirst());
     }
+    return any;
   }
 
   /// Stops once the key is consumed, so that a push costs the same however many clients wait.

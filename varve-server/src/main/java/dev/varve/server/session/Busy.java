@@ -1,27 +1,42 @@
 package dev.varve.server.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.Command;
+import dev.varve.server.command.Flag;
+import dev.varve.server.command.Handler;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.EventClass;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.FrozenView;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Answers other clients from inside a long script. It runs `SCRIPT KILL` and its like, and after
-/// `busy-reply-threshold` rejects other commands.
+/// Answers other clients from inside a long script. It runs `SCRIPT KILL` and its like, and short
+/// reads of other keys. After `busy-reply-threshold` it rejects other commands.
 final class Busy {
   /// A script that ends sooner interrupts nobody's wait.
   static final long QUIET_MILLIS = 5;
 
   static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(QUIET_MILLIS);
 
+  private static final long PAUSE_NANOS_MIN = 1_000_000;
+  private static final long READ_BYTES_MAX = 1 << 20;
+
   /// Connections that wait for the shard's thread to register them. Any thread may add one.
   final Queue<Session> arriving = new ConcurrentLinkedQueue<>();
 
   private final Service service;
   private long servedAt = System.nanoTime();
+  private long pauseNanos;
+  private final Set<Session> failed = new HashSet<>();
+  private @Nullable FrozenView snapshot;
+  private @Nullable Databases before;
 
   Busy(Service service) {
     this.service = service;
@@ -42,9 +57,10 @@ final class Busy {
   }
 
   void serve(ScriptRun run, long millis) {
-    if (millis < QUIET_MILLIS || System.nanoTime() - servedAt < 2 * QUIET_NANOS) {
+    if (millis < QUIET_MILLIS || System.nanoTime() - servedAt < pauseNanos) {
       return;
     }
+    long began = System.nanoTime();
     admit();
     boolean rejects = millis >= service.config().number(Setting.BUSY_REPLY_THRESHOLD);
     for (Session session : service.sessions.values()) {
@@ -53,6 +69,63 @@ final class Busy {
       }
     }
     servedAt = System.nanoTime();
+    pauseNanos = Math.clamp(4 * (servedAt - began), PAUSE_NANOS_MIN, 2 * QUIET_NANOS);
+  }
+
+  /// Releases the snapshot of a script that has ended.
+  void scriptEnded() {
+    failed.clear();
+    if (snapshot != null) {
+      snapshot.close();
+      snapshot = null;
+      before = null;
+    }
+  }
+
+  /// Answers from the data as of the last commit, which orders the read before the script. Returns
+  /// null if the request must wait.
+  private @Nullable Reply readBefore(ScriptRun run, Call call) {
+    Command<?> command = call.entry.command();
+    if (!command.has(Flag.READONLY)
+        || !command.has(Flag.FAST)
+        || !call.entry.isShort()
+        || !(command.handler() instanceof Handler handler)
+        || !isPlainRead(call)
+        || command.keys().find(call.args).stream()
+            .anyMatch(use -> run.declares(call.args.get(use.index())))) {
+      return null;
+    }
+    long began = System.nanoTime();
+    try {
+      service.dispatcher.authorize(call);
+      service.following.check(call);
+      if (before == null) {
+        snapshot = snapshot == null ? service.shard.view().freeze() : snapshot;
+        before = FrozenContext.open(snapshot, READ_BYTES_MAX);
+      }
+      before.begin(System.currentTimeMillis());
+      service.lookups.observe(before, command, call.session.touches);
+      Reply reply =
+          handler.run(new FrozenContext(before, call.selected(), call.resp3()), call.args);
+      call.entry.stats().record(System.nanoTime() - began, reply instanceof Reply.Failure);
+      return reply;
+    } catch (RuntimeException e) {
+      failed.add(call.session); // Its ordinary run will report the error.
+      return null;
+    }
+  }
+
+  /// Returns whether a read needs nothing but data that is known to be durable and current.
+  private boolean isPlainRead(Call call) {
+    Session session = call.session;
+    return service.routing == null
+        && service.shard.isSettled()
+        && service.monitors.isEmpty()
+        && !service.notifications.wants(EventClass.KEY_MISS)
+        && !service.dispatcher.isPaused(session, call.args)
+        && session.multi == null
+        && session.tracker == null
+        && session.subscriptions == 0;
   }
 
   /// Returns the reply to a request, or null to leave it for later.
@@ -75,6 +148,8 @@ final class Busy {
       } catch (CommandException e) {
         return e.reply();
       }
+    } else if (!rejects && entry != null && !name.isEmpty() && !failed.contains(session)) {
+      return readBefore(run, new Call(session, entry, args));
     } else if (!rejects || name.matches("auth|hello|discard|quit|reset")) {
       return null;
     } else if (session.multi != null && name.equals("exec")) {

@@ -9,8 +9,10 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.CacheMiss;
 import dev.varve.server.shard.Shard;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +37,9 @@ final class Call implements Context {
 
   boolean retry;
 
+  /// The [System#nanoTime] at which the next run begins, or 0 if the clock must be read.
+  long began;
+
   /// In a cluster, the shard's term when the command was admitted.
   long term;
 
@@ -45,6 +50,9 @@ final class Call implements Context {
 
   /// Whether a large reply may be streamed, which it cannot as part of another.
   boolean mayStream;
+
+  /// Set if a cache miss may end the command: the keys that were fetched for it.
+  @Nullable Set<CacheMiss.Key> fetched;
 
   /// Set if the reply is to be streamed.
   @Nullable ReplyStream stream;

@@ -3,6 +3,7 @@ package dev.varve.server.session;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.CommandPlugin;
+import dev.varve.server.command.Flag;
 import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.data.DataCommands;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// All commands by name. Subcommands are named like `client|list`.
 public final class CommandTable {
   private static final int QUOTED_MAX = 128;
+  private static final int HASHED_BYTES = 32;
 
   /// Evaluates a command that may use the session and the whole server.
   @FunctionalInterface
@@ -28,7 +30,15 @@ public final class CommandTable {
   }
 
   /// A command with its statistics.
-  record Entry(Command<?> command, Action action, Output.OnFailure onFailure, CommandStats stats) {
+  ///
+  /// @param isShort whether an event loop may run it: it runs no script or plugin, and waits for
+  ///   nothing
+  record Entry(
+      Command<?> command,
+      Action action,
+      Output.OnFailure onFailure,
+      CommandStats stats,
+      boolean isShort) {
     String name() {
       return command.name();
     }
@@ -101,7 +111,12 @@ public final class CommandTable {
   }
 
   void register(Command<?> command, Action action, Output.OnFailure onFailure) {
-    Entry entry = new Entry(command, action, onFailure, new CommandStats(command.name()));
+    register(
+        command, action, onFailure, command.handler() instanceof Handler || command.has(Flag.FAST));
+  }
+
+  void register(Command<?> command, Action action, Output.OnFailure onFailure, boolean isShort) {
+    Entry entry = new Entry(command, action, onFailure, new CommandStats(command.name()), isShort);
     if (entries.put(command.name(), entry) != null) {
       throw new IllegalArgumentException("duplicate command " + command.name());
     }
@@ -136,14 +151,19 @@ public final class CommandTable {
   }
 
   @Nullable Entry find(Args args) {
-    int slot = Arrays.hashCode(args.get(0)) & (spellings.length - 1);
+    int hash = 0;
+    byte[] name = args.get(0);
+    for (int i = 0; i < Math.min(name.length, HASHED_BYTES); i++) {
+      hash = 31 * hash + name[i];
+    }
+    int slot = hash & (spellings.length - 1);
     Spelling known = spellings[slot];
-    if (known != null && Arrays.equals(known.name, args.get(0))) {
+    if (known != null && Arrays.equals(known.name, name)) {
       return known.entry;
     }
     Entry entry = lookUp(args);
     if (entry != null && !containers.containsKey(args.word(0))) {
-      spellings[slot] = new Spelling(args.get(0), entry);
+      spellings[slot] = new Spelling(name, entry);
     }
     return entry;
   }

@@ -8,11 +8,14 @@ import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Streamable;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Database;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.shard.CacheMiss;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -24,10 +27,15 @@ final class Dispatcher {
   static final int SHARED_BATCH_BYTES = 256 << 10;
 
   private static final long MILLISECOND_NANOS = 1_000_000;
+  private static final int PREFETCHED_KEY_BYTES = 256;
+  private static final long CLOCK_NANOS = 20_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
+  private final byte[][] upcoming = new byte[Database.PREFETCH_MAX][];
   private final Set<Session> paused = new HashSet<>();
+  private long clockReadAt;
+  private long clockMillis;
   private long pausedUntil;
   private boolean pausesReads;
   private @Nullable Session running;
@@ -41,10 +49,52 @@ final class Dispatcher {
     return running;
   }
 
-  void dispatch(Session session, Args args) {
+  /// Returns whether a request may run so long, or wait, that an event loop must not run it.
+  static boolean isSlow(Session session, CommandTable.@Nullable Entry entry) {
+    if (entry == null || entry.isShort()) {
+      return false;
+    }
+    return session.multi == null
+        || (entry.command().rules().neverQueued()
+            && !session.multi.calls.stream().allMatch(queued -> queued.entry.isShort()));
+  }
+
+  /// Announces the first key of each of a pipeline's next requests, and returns how many requests
+  /// that covers. The second word is taken to be a key, since a wrong guess costs little.
+  int prefetch(Session session, Iterable<Args> requests) {
+    if (session.multi != null || (service.partitions != null && service.partitions.isSharded())) {
+      return upcoming.length;
+    }
+    int seen = 0;
+    int count = 0;
+    for (Args request : requests) {
+      byte[] key = request.size() > 1 ? request.get(1) : null;
+      if (key != null
+          && key.length <= PREFETCHED_KEY_BYTES
+          && (count == 0 || !Arrays.equals(key, upcoming[count - 1]))) {
+        upcoming[count++] = key;
+      }
+      if (++seen == upcoming.length) {
+        break;
+      }
+    }
+    if (count > 1) {
+      service.databases.get(session.database).prefetch(upcoming, count);
+    }
+    return seen;
+  }
+
+  /// @param entry what [CommandTable#find] returns for `args`
+  /// @param began the [System#nanoTime] of a moment ago, or 0
+  /// @return the same for the next request, which saves a pipeline most readings of the clock
+  long dispatch(Session session, CommandTable.@Nullable Entry entry, Args args, long began) {
     long bytes = RequestParser.size(args);
-    Call call = admit(session, args);
+    Fetch fetch = session.fetch;
+    session.fetch = null;
+    Call call = admit(session, entry, args);
     Shard shard = call == null ? service.shard : call.shard();
+    long batch = shard.batchNumber();
+    long activeBefore = session.activeAt;
     if (bytes > SHARED_BATCH_BYTES) {
       shard.submit();
     }
@@ -53,7 +103,12 @@ final class Dispatcher {
         session.multi.add(call, bytes);
         session.reply(QUEUED, Output.OnFailure.KEEP);
       } else {
-        evaluate(call);
+        boolean delayed =
+            bytes > SHARED_BATCH_BYTES || service.config().number(Setting.MAXMEMORY) > 0;
+        call.began = delayed ? 0 : began;
+        if (!evaluate(call, fetch)) {
+          return 0;
+        }
       }
     }
     Tracker tracker = session.tracker;
@@ -64,15 +119,16 @@ final class Dispatcher {
     }
     service.pubSub.deliverPublished();
     shard.endCommand();
-    service.blocking.serveReady();
+    boolean served = service.blocking.serveReady();
     if (bytes > SHARED_BATCH_BYTES) {
       shard.submit();
     }
+    boolean justEnded = !served && batch == shard.batchNumber() && activeBefore != session.activeAt;
+    return justEnded && entry != null && entry.isShort() ? session.activeAt : 0;
   }
 
   /// Returns the call, or null after replying why it may not run.
-  private @Nullable Call admit(Session session, Args args) {
-    CommandTable.Entry entry = service.commands.find(args);
+  private @Nullable Call admit(Session session, CommandTable.@Nullable Entry entry, Args args) {
     try {
       if (entry == null) {
         if (args.is(0, "post") || args.is(0, "host:")) {
@@ -160,9 +216,25 @@ final class Dispatcher {
     session.reply(reply, Output.OnFailure.KEEP);
   }
 
-  private void evaluate(Call call) {
+  /// Returns false if the request must run again, after other threads have read its data.
+  private boolean evaluate(Call call, @Nullable Fetch earlier) {
     call.mayStream = call.session.canStream();
-    Reply reply = runAlone(call);
+    long hits = service.lookups.hits;
+    long misses = service.lookups.misses;
+    call.fetched = Fetch.known(call, earlier);
+    Reply reply;
+    try {
+      reply = runAlone(call);
+    } catch (CacheMiss miss) {
+      service.lookups.hits = hits;
+      service.lookups.misses = misses;
+      call.session.putBack(call.args);
+      call.session.fetch = Fetch.start(call, miss, earlier);
+      return false;
+    } finally {
+      call.fetched = null;
+      call.shard().view().proceed();
+    }
     if (call.session.requestId != null
         && (call.entry.command().has(Flag.WRITE) || call.entry.name().equals("exec"))) {
       call.session.requestId = null;
@@ -174,6 +246,7 @@ final class Dispatcher {
     } else if (!call.session.offloaded) {
       call.session.reply(reply, call.entry.onFailure(), call.replyShard());
     }
+    return true;
   }
 
   /// Runs a command outside a transaction. Any failure undoes it and becomes its reply.
@@ -181,7 +254,9 @@ final class Dispatcher {
     Session outer = running;
     running = call.session;
     try {
-      return run(call, System.currentTimeMillis());
+      return run(call, millisAt(call.began));
+    } catch (CacheMiss miss) {
+      throw miss;
     } catch (RuntimeException | Error e) {
       call.blockOn = null;
       call.entry.stats().record(0, true);
@@ -189,6 +264,15 @@ final class Dispatcher {
     } finally {
       running = outer;
     }
+  }
+
+  /// Returns the time of day, which is read again only after a short while or if `nanos` is 0.
+  private long millisAt(long nanos) {
+    if (nanos == 0 || clockReadAt == 0 || nanos - clockReadAt > CLOCK_NANOS) {
+      clockReadAt = nanos;
+      clockMillis = System.currentTimeMillis();
+    }
+    return clockMillis;
   }
 
   private Reply undo(Call call, Throwable failure) {
@@ -221,7 +305,8 @@ final class Dispatcher {
     Command<?> command = call.entry.command();
     boolean monitored = !service.monitors.isEmpty();
     int savepoint = call.shard().view().savepoint();
-    long began = System.nanoTime();
+    long began = call.began == 0 ? System.nanoTime() : call.began;
+    call.began = 0;
     Reply reply;
     try {
       if ((call.inTransaction && call.script == null) || call.retry) {
@@ -238,6 +323,7 @@ final class Dispatcher {
         show(call);
       }
       call.databases().begin(nowMillis);
+      call.shard().view().reportMisses(call.fetched);
       service.lookups.observe(call.databases(), command, call.session.touches);
       reply =
           call.route instanceof Route.Spread && service.spreading != null
@@ -253,6 +339,7 @@ final class Dispatcher {
       call.shard().view().rollback(savepoint);
       reply = e.reply();
     }
+    call.shard().view().proceed();
     if (call.session.tracker != null
         && command.has(Flag.READONLY)
         && !Scripting.runsScript(call.entry)) {

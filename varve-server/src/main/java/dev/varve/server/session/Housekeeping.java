@@ -33,7 +33,7 @@ final class Housekeeping implements AutoCloseable {
   private @Nullable Table probe;
   private long ticks;
 
-  /// The heap of the tracking and access tables, for the timer's thread.
+  /// The heap of the tracking and access tables and of journals, for the timer's thread.
   private volatile long tableBytes;
 
   private final Set<Shard> cleaning = new HashSet<>();
@@ -47,7 +47,6 @@ final class Housekeeping implements AutoCloseable {
   /// Returns the periodic task. Call before the shard starts.
   Future<?> start() {
     probe = service.shard.view().table("probe", KeyspaceOptions.of(EngineKind.ARRAY));
-    reservation.reserve(service.shard.view().cacheBytes());
     return timer.scheduleWithFixedDelay(
         () -> {
           service.shard.execute(this::tick);
@@ -79,11 +78,12 @@ final class Housekeeping implements AutoCloseable {
       var _ = service.dispatcher.checkPause();
     }
     service.blocking.expire();
-    tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes();
+    tableBytes = service.tracking.heapBytes() + service.accesses.heapBytes() + journalBytes();
     if (++ticks % TICKS_PER_SECOND == 0) {
       service.stats().sample();
       service.disconnections.tick();
       service.info.sample();
+      sizeWriteBuffers();
       long now = System.nanoTime();
       service.sessions.values().forEach(session -> checkTimeouts(session, now));
       if (probe != null && service.leads() && service.shard.lastRejection() != null) {
@@ -103,6 +103,22 @@ final class Housekeeping implements AutoCloseable {
           partition.databases(),
           service.partitions.capacity(partition),
           () -> partition.leads() && sharding.writeRefusal() == null);
+    }
+  }
+
+  private long journalBytes() {
+    return service.partitions == null
+        ? service.databases.journalBytes()
+        : service.partitions.all().stream()
+            .mapToLong(each -> each.databases().journalBytes())
+            .sum();
+  }
+
+  private void sizeWriteBuffers() {
+    if (service.partitions == null) {
+      service.shard.view().sizeWriteBuffers();
+    } else {
+      service.partitions.all().forEach(each -> each.shard().view().sizeWriteBuffers());
     }
   }
 

@@ -31,7 +31,7 @@ final class PluginCommands {
     try {
       for (Command<Handler> command : plugin.commands()) {
         check(table, command);
-        table.register(command, guarded(name, command)::run, Output.OnFailure.REPLACE);
+        table.register(command, guarded(name, command)::run, Output.OnFailure.REPLACE, false);
       }
     } catch (RuntimeException | LinkageError e) {
       throw new UsageException(

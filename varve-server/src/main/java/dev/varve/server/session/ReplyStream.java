@@ -1,13 +1,10 @@
 package dev.varve.server.session;
 
-import dev.varve.server.command.Args;
-import dev.varve.server.command.Context;
 import dev.varve.server.command.Listing;
 import dev.varve.server.command.Streamable;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.FrozenView;
@@ -16,54 +13,33 @@ import dev.varve.server.wire.ReplyEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A large reply that is read from a snapshot, page by page, as the client receives it.
 ///
-/// @threads the shard's thread only
+/// @threads one at a time
 final class ReplyStream implements AutoCloseable {
   /// A reply streams if holding it would take more memory than this.
   private static final long WHOLE_BYTES_MAX = 1 << 20;
 
   private static final long PAGE_BYTES_MAX = 128 << 10;
 
-  private static final KeyListener NOBODY =
-      new KeyListener() {
-        @Override
-        public void changed(int database, byte[] key) {}
-
-        @Override
-        public void replaced(int database) {}
-      };
-
   private final FrozenView view;
   private final Databases databases;
   private final long now;
-  private final Listing listing;
+  private final Supplier<Listing> lister;
+  private @Nullable Listing listing;
   private final long pageBytes;
   private long sent;
   private long pageSize;
 
-  /// The client's settings with the snapshot's data.
-  private record Frozen(Databases databases, int selected, boolean resp3) implements Context {
-    @Override
-    public boolean mayReadAllKeys() {
-      return false;
-    }
-
-    @Override
-    public void block(List<byte[]> keys, long timeoutMillis, Args retry) {}
-
-    @Override
-    public boolean isRetry() {
-      return false;
-    }
-  }
-
-  private ReplyStream(FrozenView view, Databases databases, Listing listing, long pageBytes) {
+  private ReplyStream(
+      FrozenView view, Databases databases, Supplier<Listing> lister, long pageBytes) {
     this.databases = databases;
     now = databases.get(0).now();
     this.view = view;
-    this.listing = listing;
+    this.lister = lister;
     this.pageBytes = pageBytes;
   }
 
@@ -80,18 +56,19 @@ final class ReplyStream implements AutoCloseable {
         throw e;
       }
     }
+    int selected = call.selected();
+    boolean resp3 = call.resp3();
     open(
         call,
         (_, databases) ->
-            handler
-                .listing()
-                .apply(new Frozen(databases, call.selected(), call.resp3()), call.args));
+            handler.listing().apply(new FrozenContext(databases, selected, resp3), call.args));
     return Reply.OK;
   }
 
-  /// Takes a snapshot, and sets [Call#stream] to what `lister` makes of it.
+  /// Takes a snapshot, and sets [Call#stream] to what `lister` makes of it on another thread.
   static void open(Call call, BiFunction<View, Databases, Listing> lister) {
     long now = call.db().now();
+    call.shard().view().proceed();
     call.shard().submit();
     if (call.service.routing != null) {
       call.service.routing.checkCurrent(call);
@@ -99,32 +76,40 @@ final class ReplyStream implements AutoCloseable {
     long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
     FrozenView view = call.shard().view().freeze();
     try {
-      Databases databases = new Databases(view, NOBODY, clientBytes);
+      Databases databases = FrozenContext.open(view, clientBytes);
       databases.begin(now);
-      Listing listing = lister.apply(view, databases);
       call.stream =
-          new ReplyStream(view, databases, listing, Math.min(PAGE_BYTES_MAX, clientBytes / 8));
+          new ReplyStream(
+              view,
+              databases,
+              () -> lister.apply(view, databases),
+              Math.min(PAGE_BYTES_MAX, clientBytes / 8));
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;
     }
   }
 
+  /// Returns the listing. The first call may have to read all of its data.
   Listing listing() {
+    if (listing == null) {
+      listing = lister.get();
+    }
     return listing;
   }
 
   boolean hasEnded() {
-    return sent >= listing.count();
+    return sent >= listing().count();
   }
 
   /// Returns the next items.
   List<Reply> nextPage() {
+    Listing whole = listing();
     List<Reply> page = new ArrayList<>();
     pageSize = 0;
     databases.begin(now); // Each page has its own allowance.
 
-    listing
+    whole
         .source()
         .drainTo(
             item -> {
@@ -133,11 +118,11 @@ final class ReplyStream implements AutoCloseable {
               pageSize += ReplyEncoder.size(item);
               return pageSize < pageBytes;
             });
-    if (page.isEmpty() && listing.shape() == Listing.Shape.BYTES) {
-      sent = listing.count();
+    if (page.isEmpty() && whole.shape() == Listing.Shape.BYTES) {
+      sent = whole.count();
     }
-    if (sent > listing.count() || (page.isEmpty() && !hasEnded())) {
-      throw new IllegalStateException("a reply of " + listing.count() + " items had " + sent);
+    if (sent > whole.count() || (page.isEmpty() && !hasEnded())) {
+      throw new IllegalStateException("a reply of " + whole.count() + " items had " + sent);
     }
     return page;
   }

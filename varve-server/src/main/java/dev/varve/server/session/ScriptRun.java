@@ -19,6 +19,7 @@ import dev.varve.server.shard.PendingView;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,7 @@ final class ScriptRun implements Caller {
   private final List<Args> deferred = new ArrayList<>();
   private long deferredBytes;
   private boolean wrote;
+  private List<byte[]> declared = List.of();
 
   /// The latest error of a command. It counts only once if the script passes it on.
   private @Nullable String uncounted;
@@ -75,8 +77,13 @@ final class ScriptRun implements Caller {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
   }
 
+  boolean declares(byte[] key) {
+    return declared.stream().anyMatch(each -> Arrays.equals(each, key));
+  }
+
   /// Runs the script. An exception means that the caller must undo its writes.
   Reply execute(List<byte[]> keys, List<byte[]> arguments) {
+    declared = keys;
     checkFlags();
     Session session = outer.session;
     int database = session.database;

@@ -150,6 +150,7 @@ final class Scripting {
       return run.execute(args.slice(3, 3 + (int) keys), args.from(3 + (int) keys));
     } finally {
       scripting.running = null;
+      scripting.busy.scriptEnded();
     }
   }
 

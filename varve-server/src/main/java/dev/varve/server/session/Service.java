@@ -77,7 +77,15 @@ public final class Service implements AutoCloseable {
   final ExecutorService passwordWorker =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("varve-login").factory());
   final ExecutorService readWorkers =
-      Executors.newFixedThreadPool(4, Thread.ofPlatform().name("varve-reader-", 0).factory());
+      Executors.newFixedThreadPool(
+          Math.max(4, Runtime.getRuntime().availableProcessors()),
+          Thread.ofPlatform().name("varve-reader-", 0).factory());
+
+  /// They mostly wait for the disk, so there are more of them than cores.
+  final ExecutorService fetchWorkers =
+      Executors.newFixedThreadPool(
+          Math.clamp(4L * Runtime.getRuntime().availableProcessors(), 16, 64),
+          Thread.ofPlatform().name("varve-fetch-", 0).factory());
 
   private final Vitals vitals = new Vitals();
   private final Store store;
@@ -180,6 +188,11 @@ public final class Service implements AutoCloseable {
     scripting.busy.arriving.add(session);
     shard.execute(scripting.busy::admit);
     return session;
+  }
+
+  /// Commits the requests that the calling thread has run through [Session#evaluate].
+  public void endRound() {
+    shard.endRound();
   }
 
   /// Opens a session for a client of another protocol, as [#open] does.
@@ -330,6 +343,7 @@ public final class Service implements AutoCloseable {
     maintenance.close();
     passwordWorker.close();
     readWorkers.close();
+    fetchWorkers.close();
     housekeeping.close();
     shard.close();
     scripting.engine.close();

@@ -4,13 +4,12 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.shard.CommitFailure;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.sql.ScriptSession;
 import dev.varve.server.transaction.Priority;
-import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
 import java.net.InetSocketAddress;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,21 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// @threads the public methods are for the transport's thread; the rest is for the shard's
 public final class Session {
   /// The most commands that run before other clients get a turn.
-  private static final int TURN_COMMANDS = 256;
+  private static final int TURN_COMMANDS = 1024;
 
   private static final long TURN_NANOS = 2_000_000;
 
   /// Stands in for a request until the shard has registered the session.
   private static final int OPENING = 1;
 
-  /// Output is added to the shared counters in steps of this size, and at the end of a turn.
-  private static final int UNCOUNTED_BYTES_MAX = 16 << 10;
-
   /// A reply of this size is never refused, since the error would be no smaller.
   private static final int SMALL_REPLY_BYTES = 256;
 
   /// Requests that arrived together.
-  private record Pipeline(Queue<Args> requests, long bytes, long receivedAt) {}
+  private record Pipeline(Deque<Args> requests, long bytes, long receivedAt) {}
 
   final Service service;
   final long id;
@@ -85,6 +81,9 @@ public final class Session {
   @Nullable ScriptSession sql;
   @Nullable Tracker tracker;
 
+  /// The reads that other threads have done for the next request.
+  @Nullable Fetch fetch;
+
   /// Keys of the current request that a tracking client must not cache.
   final Set<String> uncached = new LinkedHashSet<>(0);
 
@@ -108,16 +107,17 @@ public final class Session {
   private final Queue<Pipeline> pipelines = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  /// Shards commit independently, so a later output can be ready first.
-  private final Queue<Output> unsent = new ConcurrentLinkedQueue<>();
+  private final Outbox outbox;
+  private final Runnable turn = this::runQueuedTurn;
+  private final Runnable shortTurn = this::runShortTurn;
 
-  private final Runnable turn = this::runTurn;
+  /// Whether the last command was one that an event loop does not run.
+  private volatile boolean slow;
+
   private volatile @Nullable List<Reply> farewell;
   private volatile @Nullable Streaming streaming;
   private @Nullable Pipeline current;
   private long waitingSince;
-  private long uncountedBytes;
-  private @Nullable Output output;
   private long partialBytes;
   private boolean ended;
 
@@ -143,6 +143,7 @@ public final class Session {
               transport.abort();
             });
     this.flow = new Flow(account);
+    this.outbox = new Outbox(this, transport);
     flow.addInput(OPENING);
   }
 
@@ -171,8 +172,8 @@ public final class Session {
     service.disconnections.report(remote, reason);
   }
 
-  /// Takes over one or more requests, which wait for [#schedule].
-  public void enqueue(Queue<Args> requests) {
+  /// Takes over one or more requests, which wait for [#schedule] or [#evaluate].
+  public void enqueue(Deque<Args> requests) {
     long bytes = 0;
     for (Args request : requests) {
       bytes += RequestParser.size(request);
@@ -194,6 +195,16 @@ public final class Session {
     if (!scheduled.getAndSet(true)) {
       service.shard.execute(turn);
     }
+  }
+
+  /// Like [#schedule], but evaluates short commands on the calling thread if the shard is free. If
+  /// it returns true, the caller must call [Service#endRound] once it has no more input.
+  public boolean evaluate() {
+    if (!slow && !service.isRunningScript() && service.shard.tryRun(shortTurn)) {
+      return true;
+    }
+    schedule();
+    return false;
   }
 
   /// Answers the queued requests, sends `lastReplies` and closes. A blocking command is abandoned.
@@ -259,31 +270,49 @@ public final class Session {
     closePager();
   }
 
-  private void runTurn() {
+  private void runQueuedTurn() {
     scheduled.set(false);
+    runTurn(false);
+  }
+
+  private void runShortTurn() {
+    runTurn(true);
+  }
+
+  private void runTurn(boolean onEventLoop) {
     try {
-      evaluateRequests();
+      evaluateRequests(onEventLoop);
     } catch (RuntimeException | Error e) {
       kill(null); // A reply may be missing, so later ones could be taken for it.
       throw e;
     }
   }
 
-  private void evaluateRequests() {
+  private void evaluateRequests(boolean onEventLoop) {
     List<Reply> lastReplies = farewell;
     continueStream();
     long began = System.nanoTime();
+    long now = began;
+    int announced = 0;
     for (int count = 0; canEvaluate(); count++) {
-      if (count == TURN_COMMANDS || activeAt - began > TURN_NANOS) {
+      Pipeline pipeline = pipelines.element();
+      CommandTable.Entry entry = service.commands.find(pipeline.requests.element());
+      boolean isSlow = Dispatcher.isSlow(this, entry);
+      if (isSlow != slow) {
+        slow = isSlow;
+      }
+      if ((isSlow && onEventLoop) || count == TURN_COMMANDS || activeAt - began > TURN_NANOS) {
         schedule();
         break;
       }
-      Pipeline pipeline = pipelines.element();
+      if (--announced <= 0 && pipeline.requests.size() > 2) {
+        announced = service.dispatcher.prefetch(this, pipeline.requests);
+      }
       current = pipeline;
       waitingSince = pipeline.receivedAt;
-      service.dispatcher.dispatch(this, pipeline.requests.remove());
+      now = service.dispatcher.dispatch(this, entry, pipeline.requests.remove(), now);
     }
-    countOutput();
+    outbox.count();
     if (lastReplies != null && (blocked != null || isIdle())) {
       lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
       end();
@@ -292,9 +321,17 @@ public final class Session {
     }
   }
 
+  /// Makes the current request the next one again. It waits until its `fetch` is done.
+  void putBack(Args request) {
+    if (current != null) {
+      current.requests.addFirst(request);
+      current = null;
+    }
+  }
+
   /// Answers requests while another session's script holds the thread, until `answer` returns null.
   void answerAtOnce(Function<Args, @Nullable Reply> answer) {
-    while (current == null && isOpen() && !isIdle() && unsent.isEmpty() && flow.acceptsOutput()) {
+    while (current == null && isOpen() && !isIdle() && outbox.isEmpty() && flow.acceptsOutput()) {
       Pipeline pipeline = pipelines.element();
       Reply reply = answer.apply(pipeline.requests.element());
       if (reply == null) {
@@ -303,10 +340,8 @@ public final class Session {
       current = pipeline;
       pipeline.requests.remove();
       reply(reply, Output.OnFailure.KEEP, null);
-      countOutput();
-      if (!unsent.isEmpty()) {
-        deliver(unsent.element(), pipeline.receivedAt, null);
-      }
+      outbox.count();
+      outbox.deliverFirst(pipeline.receivedAt);
     }
     if (flow.shouldResumeInput(loggedIn, blocked != null)) {
       transport.resumeInput();
@@ -318,6 +353,7 @@ public final class Session {
     return flow.acceptsOutput()
         && next != null
         && current == null
+        && (fetch == null || fetch.isDone())
         && isOpen()
         && !service.dispatcher.isPaused(this, next.requests.element());
   }
@@ -356,7 +392,7 @@ public final class Session {
     repliesToSkip -= skipped ? 1 : 0;
     // The confirmations of subscriptions are messages, which `CLIENT REPLY` does not silence.
     if (!skipped || reply instanceof Reply.Push || reply instanceof Reply.Sequence) {
-      append(reply, onFailure, shard);
+      outbox.append(reply, onFailure, shard);
     }
     endRequest();
   }
@@ -388,9 +424,8 @@ public final class Session {
 
   /// Answers the current request in pages, once the open batch of `shard` has committed.
   void stream(ReplyStream reply, Shard shard) {
-    Streaming started = new Streaming(reply, new Output(null, Output.OnFailure.KEEP, resp3));
-    unsent.add(started.place);
-    output = null;
+    Streaming started = new Streaming(this, reply, new Output(null, Output.OnFailure.KEEP, resp3));
+    outbox.reserve(started.place);
     streaming = started;
     flow.setStreaming(true);
     shard.afterCommit(
@@ -402,17 +437,11 @@ public final class Session {
 
   private void continueStream() {
     Streaming running = streaming;
-    if (running != null && isNext(running.place) && running.advance(this::sendPage)) {
+    if (running != null && outbox.isNext(running.place) && running.advance(this::sendPage)) {
       closeStream();
       releaseRequest();
-      deliver(running.place, waitingSince, null);
+      outbox.deliver(running.place, waitingSince, null);
       endRequest();
-    }
-  }
-
-  private boolean isNext(Output waiting) {
-    synchronized (unsent) {
-      return unsent.peek() == waiting;
     }
   }
 
@@ -440,7 +469,7 @@ public final class Session {
             + (multi == null ? 0 : multi.bytes);
     return bytes <= SMALL_REPLY_BYTES
         || repliesToSkip > 0
-        || account.fits(bytes + uncountedBytes - released);
+        || account.fits(bytes + outbox.uncountedBytes() - released);
   }
 
   /// Completes a request that was blocked or offloaded. Its wait does not count as latency.
@@ -462,69 +491,19 @@ public final class Session {
 
   /// Sends a message once the open batch of `shard`, if given, is durable.
   void send(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
-    append(reply, onFailure, shard);
-    countOutput();
+    outbox.append(reply, onFailure, shard);
+    outbox.count();
   }
 
-  private void countOutput() {
-    flow.addOutput(uncountedBytes);
-    uncountedBytes = 0;
-  }
-
-  private void append(Reply reply, Output.OnFailure onFailure, @Nullable Shard shard) {
-    if (isOpen()) {
-      long bytes = ReplyEncoder.size(reply);
-      Output open = output(onFailure, shard);
-      open.replies().add(reply);
-      open.bytes += bytes;
-      uncountedBytes += bytes;
-      if (uncountedBytes > UNCOUNTED_BYTES_MAX) {
-        countOutput();
-      }
-    }
-  }
-
-  private Output output(Output.OnFailure onFailure, @Nullable Shard shard) {
-    if (output == null
-        || !output.accepts(shard)
-        || output.onFailure != onFailure
-        || output.resp3() != resp3) {
-      Output created = new Output(shard, onFailure, resp3);
-      long since = current == null ? System.nanoTime() : waitingSince;
-      unsent.add(created);
-      if (shard == null) {
-        service.shard.execute(() -> deliver(created, since, null));
-      } else {
-        shard.afterCommit(failure -> deliver(created, since, failure));
-      }
-      output = created;
-    }
-    return output;
-  }
-
-  private void deliver(Output ready, long since, @Nullable CommitFailure failure) {
-    if (failure != null) {
-      ready.fail(failure);
-      service
-          .stats()
-          .errorReplies
-          .add(ready.onFailure == Output.OnFailure.REPLACE ? ready.replies().size() : 0);
-    }
-    if (ready.onFailure != Output.OnFailure.DROP) {
-      service.stats().latency().record(System.nanoTime() - since, ready.replies().size());
-    }
-    synchronized (unsent) {
-      ready.ready = true;
-      while (!unsent.isEmpty() && unsent.element().ready) {
-        transport.send(unsent.remove());
-      }
-    }
+  /// Returns since when the client has waited for a reply that is added now.
+  long waitingSince() {
+    return current == null ? System.nanoTime() : waitingSince;
   }
 
   /// Closes the connection after the replies so far.
   void end() {
     if (!ended) {
-      output(Output.OnFailure.KEEP, service.shard).last = true;
+      outbox.open(Output.OnFailure.KEEP, service.shard).last = true;
       release();
     }
   }

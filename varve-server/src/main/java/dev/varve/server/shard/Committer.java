@@ -28,7 +28,8 @@ public interface Committer {
   CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces);
 
   /// Returns whether a batch is visible in the store as soon as [#commit] returns. Otherwise the
-  /// shard keeps reading its own copy until the future completes.
+  /// shard keeps reading its own copy until the future completes. If it is, the shard reuses the
+  /// batch.
   boolean appliesImmediately();
 
   /// Returns whether the shard should keep filling its batch while another is in flight.

@@ -8,13 +8,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A keyspace under the overlays of the batches that the store has not applied yet.
 final class PendingTable implements Table {
+  private static final int EXPECTED_WRITES_MAX = 1024;
+
   private final PendingView view;
   private final Keyspace keyspace;
   private final @Nullable ReadCache cache;
@@ -24,6 +24,9 @@ final class PendingTable implements Table {
   private final Deque<Overlay> submitted = new ArrayDeque<>();
 
   private @Nullable Overlay open;
+
+  /// How many keys the previous overlay had, up to a limit.
+  private int lastWrites;
 
   /// @param cache null if others may write the keyspace
   PendingTable(PendingView view, Keyspace keyspace, @Nullable ReadCache cache) {
@@ -35,38 +38,43 @@ final class PendingTable implements Table {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    byte[] value = open == null ? null : open.get(key);
+    long hash = KeyHash.of(key);
+    byte[] value = open == null ? null : open.get(key, hash);
+    if (value == null && cache != null) {
+      value = cache.get(cacheOwner, key, hash);
+    }
     if (value == null) {
-      value = cache == null ? load(key) : loadThrough(cache, key);
+      value = load(key, hash);
     }
     return value == Overlay.ABSENT ? null : value;
   }
 
-  private byte[] loadThrough(ReadCache through, byte[] key) {
-    byte[] value = through.get(cacheOwner, key);
-    if (value == null) {
-      value = load(key);
-      through.add(cacheOwner, key, value);
+  @Override
+  public void prefetch(byte[][] keys, int count) {
+    if (cache != null) {
+      cache.prefetch(cacheOwner, keys, count);
     }
-    return value;
   }
 
-  private byte[] load(byte[] key) {
-    for (Overlay overlay : submitted) {
-      byte[] value = overlay.get(key);
-      if (value != null) {
-        return value;
-      }
+  private byte[] load(byte[] key, long hash) {
+    byte[] value = null;
+    for (var newer = submitted.iterator(); value == null && newer.hasNext(); ) {
+      value = newer.next().get(key, hash);
     }
-    byte[] stored = keyspace.get(key);
-    return stored == null ? Overlay.ABSENT : stored;
+    if (value == null) {
+      value = Objects.requireNonNullElse(view.read(keyspace, key), Overlay.ABSENT);
+    }
+    if (cache != null) {
+      cache.add(cacheOwner, key, hash, value);
+    }
+    return value;
   }
 
   @Override
   public void put(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Overlay overlay = writable();
-    view.recordWrite(overlay, key, overlay.entries.put(key, value), value);
+    view.write(overlay, overlay.entry(key, KeyHash.of(key)), value);
   }
 
   @Override
@@ -82,9 +90,8 @@ final class PendingTable implements Table {
     // An invalid range must fail this command, not the whole batch when it is committed.
     new WriteBatch().deleteRange(keyspace, range);
     Overlay overlay = writable();
-    NavigableMap<byte[], byte[]> covered = overlay.within(range);
-    for (var entry = covered.pollFirstEntry(); entry != null; entry = covered.pollFirstEntry()) {
-      view.recordWrite(overlay, entry.getKey(), entry.getValue(), null);
+    for (byte[] key : List.copyOf(overlay.within(range).keySet())) {
+      view.write(overlay, overlay.entry(key, KeyHash.of(key)), null);
     }
     overlay.deletedRanges.add(range);
     view.recordRangeDeletion(overlay);
@@ -105,7 +112,7 @@ final class PendingTable implements Table {
 
   private Overlay writable() {
     if (open == null) {
-      open = new Overlay();
+      open = new Overlay(lastWrites);
       view.recordTable(this);
     }
     return open;
@@ -120,11 +127,15 @@ final class PendingTable implements Table {
     Overlay overlay = Objects.requireNonNull(open);
     open = null;
     submitted.addFirst(overlay);
+    lastWrites = Math.min(overlay.writes.size(), EXPECTED_WRITES_MAX);
     if (!overlay.deletedRanges.isEmpty()) {
       invalidateCache();
     } else if (cache != null) {
-      for (Map.Entry<byte[], byte[]> entry : overlay.entries.entrySet()) {
-        cache.update(cacheOwner, entry.getKey(), entry.getValue());
+      for (int i = 0; i < overlay.writes.size(); i++) {
+        Overlay.Write write = overlay.writes.get(i);
+        if (write.value != null) {
+          cache.update(cacheOwner, write.key, write.hash, write.value);
+        }
       }
     }
   }

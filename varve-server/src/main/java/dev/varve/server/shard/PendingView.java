@@ -1,6 +1,7 @@
 package dev.varve.server.shard;
 
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.LimitException;
@@ -32,24 +33,27 @@ public final class PendingView implements View {
   /// Heap bytes of a deferred action besides the data that it holds.
   private static final int ACTION_OVERHEAD = 96;
 
+  private static final long WRITE_BUFFER_BYTES_MIN = 16 << 20;
+
   /// A step of the undo log.
   private sealed interface Undo {}
 
-  /// Reverses a write, or the overlay's last range deletion if `key` is null.
+  /// Reverses a write, or the overlay's last range deletion if `write` is null.
   private record UndoWrite(
-      Overlay overlay, byte @Nullable [] key, byte @Nullable [] previous, long bytesBefore)
+      Overlay overlay, Overlay.@Nullable Write write, byte @Nullable [] previous, long bytesBefore)
       implements Undo {}
 
   private record UndoAction(Runnable action) implements Undo {}
 
   private record Deferred(Runnable action, long bytes) {}
 
-  private record Written(Overlay overlay, ByteBuffer key) {}
-
   private final Store store;
   private final ReadCache cache;
+  private final StoreReads reads = new StoreReads();
+  private @Nullable Set<CacheMiss.Key> fetched;
   private final long bytesMax;
   private final Map<Integer, PendingTable> tables = new HashMap<>();
+  private final List<Keyspace> sized = new ArrayList<>();
   private final List<PendingTable> written = new ArrayList<>();
   private final List<Undo> undoLog = new ArrayList<>();
   private final List<Deferred> deferred = new ArrayList<>();
@@ -83,7 +87,25 @@ public final class PendingView implements View {
   @Override
   public Table table(String name, KeyspaceOptions options) {
     Keyspace keyspace = store.layerKeyspace(LAYER, name, options);
-    return tables.computeIfAbsent(keyspace.id(), _ -> new PendingTable(this, keyspace, cache));
+    return tables.computeIfAbsent(
+        keyspace.id(),
+        _ -> {
+          if (options.engine() == EngineKind.LSM) {
+            sized.add(keyspace);
+            sizeWriteBuffer(keyspace);
+          }
+          return new PendingTable(this, keyspace, cache);
+        });
+  }
+
+  /// Lets each table's memtable grow with the table, so that little data takes little memory.
+  public void sizeWriteBuffers() {
+    sized.forEach(PendingView::sizeWriteBuffer);
+  }
+
+  private static void sizeWriteBuffer(Keyspace keyspace) {
+    long bytes = Math.max(WRITE_BUFFER_BYTES_MIN, keyspace.stats().fileBytes() / 4);
+    keyspace.limitWriteBuffer(ByteSize.ofBytes(bytes));
   }
 
   /// Returns the table of one of the application's keyspaces, for the current command.
@@ -107,7 +129,7 @@ public final class PendingView implements View {
     return discards;
   }
 
-  /// Returns the heap bytes of the read cache.
+  /// Returns the heap bytes of the read cache. Any thread may ask.
   public long cacheBytes() {
     return cache.bytes();
   }
@@ -145,12 +167,10 @@ public final class PendingView implements View {
 
   private void undo(UndoWrite undo) {
     bytes = undo.bytesBefore;
-    if (undo.key == null) {
+    if (undo.write == null) {
       undo.overlay.deletedRanges.removeLast();
-    } else if (undo.previous == null) {
-      undo.overlay.entries.remove(undo.key);
     } else {
-      undo.overlay.entries.put(undo.key, undo.previous);
+      undo.overlay.set(undo.write, undo.previous);
     }
   }
 
@@ -220,13 +240,11 @@ public final class PendingView implements View {
 
     /// Undoing the first write of a key restores it, whatever followed.
     private void keepFirstWrites() {
-      Set<Written> seen = new HashSet<>();
+      Set<Overlay.Write> seen = new HashSet<>();
       List<Undo> steps = undoLog.subList(start, undoLog.size());
       List<Undo> kept = new ArrayList<>();
       for (Undo step : steps) {
-        if (!(step instanceof UndoWrite write)
-            || write.key == null
-            || seen.add(new Written(write.overlay, ByteBuffer.wrap(write.key)))) {
+        if (!(step instanceof UndoWrite undo) || undo.write == null || seen.add(undo.write)) {
           kept.add(step);
         }
       }
@@ -246,9 +264,35 @@ public final class PendingView implements View {
     written.add(table);
   }
 
-  void recordWrite(
-      Overlay overlay, byte[] key, byte @Nullable [] previous, byte @Nullable [] value) {
-    undoLog.add(new UndoWrite(overlay, key, previous, bytes));
+  /// Makes a read throw [CacheMiss] instead of waiting for the disk, until the current command
+  /// writes or this is called with null.
+  ///
+  /// @param known the keys that were fetched for the command, and are read in any case
+  public void reportMisses(@Nullable Set<CacheMiss.Key> known) {
+    fetched = known;
+  }
+
+  @Override
+  public void proceed() {
+    fetched = null;
+  }
+
+  byte @Nullable [] read(Keyspace keyspace, byte[] key) {
+    if (fetched != null && reads.areSlow() && undoLog.isEmpty()) {
+      CacheMiss.Key missed = new CacheMiss.Key(keyspace, ByteBuffer.wrap(key));
+      if (fetched.contains(missed)) {
+        return keyspace.get(key);
+      }
+      throw new CacheMiss(missed, reads);
+    }
+    return reads.get(keyspace, key);
+  }
+
+  void write(Overlay overlay, Overlay.Write write, byte @Nullable [] value) {
+    byte[] key = write.key;
+    byte[] previous = write.value;
+    undoLog.add(new UndoWrite(overlay, write, previous, bytes));
+    overlay.set(write, value);
     if (value == null || value == Overlay.ABSENT) {
       deletes++;
     } else {
@@ -292,15 +336,17 @@ public final class PendingView implements View {
     return usedPlainKeyspace;
   }
 
-  WriteBatch toBatch() {
-    WriteBatch batch = new WriteBatch();
-    written.forEach(table -> table.addTo(batch));
+  /// Adds the open batch's writes to an empty `batch`.
+  WriteBatch addTo(WriteBatch batch) {
+    for (int i = 0; i < written.size(); i++) {
+      written.get(i).addTo(batch);
+    }
     return puts == removalPuts ? batch.markFreesSpace() : batch;
   }
 
   /// Starts a new batch and returns the tables to retire once the store has applied the old one.
   List<PendingTable> submit() {
-    List<PendingTable> submitted = List.copyOf(written);
+    List<PendingTable> submitted = written.isEmpty() ? List.of() : List.copyOf(written);
     submitted.forEach(PendingTable::submit);
     startBatch();
     return submitted;

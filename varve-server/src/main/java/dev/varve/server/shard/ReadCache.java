@@ -1,45 +1,73 @@
 package dev.varve.server.shard;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Caches small entries, and the absence of keys, in a ring buffer of fixed size.
+/// Caches small entries, and the absence of keys, in a queue of segments that grows with use.
 ///
-/// New records overwrite the oldest, so the garbage collector has nothing to trace. The index is
+/// Records are appended to the newest segment. The oldest is reused at the size limit, or when most
+/// records have been replaced, so the garbage collector has nothing to trace. The index is
 /// set-associative: colliding keys evict each other and cannot make a lookup slow.
 final class ReadCache {
-  private static final int RECORD_BYTES_MAX = 2048;
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /// A page of a collection fits.
+  private static final int RECORD_BYTES_MAX = 2304;
+
+  private static final int SEGMENT_SHIFT = 16;
+  private static final int SEGMENT_BYTES = 1 << SEGMENT_SHIFT;
   private static final int WAYS = 8;
-  private static final int RING_BYTES_PER_SLOT = 64;
+  private static final int BYTES_PER_SLOT = 64;
 
-  // A record is its owner, the key's length, the value's length (-1 if absent), key and value.
-  private static final int KEY_LENGTH = 8;
-  private static final int VALUE_LENGTH = 10;
+  // A record is its owner, the space for its value, the lengths of key and value, key and value.
+  private static final int SPACE_BITS = 16;
+  private static final int LENGTHS = 8;
   private static final int HEADER = 12;
+  private static final int NO_VALUE = 0xffff;
 
-  /// A slot holds a record's position in the endless stream of records, then bits of its hash.
-  private static final int TAG_BITS = 8;
+  /// A slot holds a record's position in the stream of records, then the low bits of its hash.
+  private static final int HASH_BITS = 24;
 
-  private static final int TAG_MASK = (1 << TAG_BITS) - 1;
+  private static final long HASH_MASK = (1 << HASH_BITS) - 1;
+  private static final long POSITION_MAX = 1L << (Long.SIZE - 1 - HASH_BITS);
+  private static final byte[] UNUSED = {};
 
-  private final byte[] ring;
-  private final ByteBuffer fields;
-  private final long[] slots;
-  private long head;
+  private final int segmentsMax;
+  private final int slotsMax;
+
+  /// A ring, indexed by the high bits of a position.
+  private final byte[][] segments;
+
+  private final long[] prefetched = new long[32];
+  private long[] slots = new long[128 * WAYS];
+
+  /// Records lie between these positions. An empty slot refers to position 0, which is before them.
+  private long tail = SEGMENT_BYTES;
+
+  private long head = SEGMENT_BYTES;
+  private int segmentCount;
+  private int usedSlots;
+  private long replacedBytes;
   private long owners;
+  private volatile long bytes;
 
-  /// Creates a cache whose ring has at most `bytes`, but at least 64 KiB.
-  ReadCache(long bytes) {
-    ring = new byte[Integer.highestOneBit(Math.clamp(bytes, 1 << 16, 1 << 30))];
-    fields = ByteBuffer.wrap(ring);
-    slots = new long[ring.length / RING_BYTES_PER_SLOT];
-    head = 2L * ring.length; // An empty slot then refers to an overwritten position.
+  /// Creates a cache whose records take at most `bytesMax`, but at least 128 KiB.
+  ReadCache(long bytesMax) {
+    segmentsMax = Math.clamp(bytesMax >> SEGMENT_SHIFT, 2, 1 << 12);
+    slotsMax = Integer.highestOneBit(segmentsMax) * (SEGMENT_BYTES / BYTES_PER_SLOT);
+    segments = new byte[2 * Integer.highestOneBit(segmentsMax)][];
+    Arrays.fill(segments, UNUSED);
   }
 
+  /// Returns the heap bytes in use. Any thread may ask.
   long bytes() {
-    return ring.length + (long) Long.BYTES * slots.length;
+    return bytes;
   }
 
   /// Returns an unused namespace for keys. A table drops its entries by taking a new one.
@@ -48,89 +76,202 @@ final class ReadCache {
   }
 
   /// Returns the value, [Overlay#ABSENT], or null if the key is not cached.
-  byte @Nullable [] get(long owner, byte[] key) {
-    int slot = find(owner, key);
+  byte @Nullable [] get(long owner, byte[] key, long hash) {
+    int slot = find(owner, key, hash);
     if (slot < 0) {
       return null;
     }
-    int at = offset(slots[slot] >>> TAG_BITS);
-    int length = fields.getShort(at + VALUE_LENGTH);
-    int start = at + HEADER + key.length;
-    return length < 0 ? Overlay.ABSENT : Arrays.copyOfRange(ring, start, start + length);
+    long position = slots[slot] >>> HASH_BITS;
+    byte[] segment = segment(position);
+    int length = valueLength(segment, offset(position));
+    int start = offset(position) + HEADER + key.length;
+    return length == NO_VALUE ? Overlay.ABSENT : Arrays.copyOfRange(segment, start, start + length);
+  }
+
+  /// Loads the records of some keys into the processor's cache. Each loop is short and has no
+  /// dependent loads, so the processor waits for all of its misses at once.
+  void prefetch(long owner, byte[][] keys, int count) {
+    long[] found = prefetched;
+    int wanted = Math.min(count, found.length);
+    for (int i = 0; i < wanted; i++) {
+      found[i] = mix(owner, KeyHash.of(keys[i]));
+    }
+    long sum = 0;
+    for (int i = 0; i < wanted; i++) {
+      sum += slots[firstSlot(found[i])] + slots[firstSlot(found[i]) + WAYS - 1];
+    }
+    for (int i = 0; i < wanted; i++) {
+      long entry = 0;
+      for (int way = 0, first = firstSlot(found[i]); way < WAYS; way++) {
+        entry = ((slots[first + way] ^ found[i]) & HASH_MASK) == 0 ? slots[first + way] : entry;
+      }
+      found[i] = entry >>> HASH_BITS;
+    }
+    for (int i = 0; i < wanted; i++) {
+      if (found[i] >= tail) {
+        byte[] segment = segment(found[i]);
+        int at = offset(found[i]);
+        sum += segment[at] + segment[offset(at + 64L)] + segment[offset(at + 128L)];
+      }
+    }
+    found[0] = sum; // The compiler would drop loads whose results are unused.
   }
 
   /// Replaces the value of a key if it is cached.
-  void update(long owner, byte[] key, byte[] value) {
-    int slot = find(owner, key);
+  void update(long owner, byte[] key, long hash, byte[] value) {
+    int slot = find(owner, key, hash);
     if (slot < 0) {
       return;
     }
-    int at = offset(slots[slot] >>> TAG_BITS);
-    if (value.length <= fields.getShort(at + VALUE_LENGTH)) {
-      writeValue(at, key, value);
+    long position = slots[slot] >>> HASH_BITS;
+    int stored = valueLength(segment(position), offset(position));
+    int space = (char) (long) LONG.get(segment(position), offset(position));
+    if (value.length <= space) {
+      int change = Boolean.compare(value == Overlay.ABSENT, stored == NO_VALUE);
+      replacedBytes += (long) change * (HEADER + key.length + space);
+      writeValue(segment(position), offset(position), key, value);
     } else {
+      replacedBytes += stored == NO_VALUE && space > 0 ? 0 : HEADER + key.length + space;
       slots[slot] = 0;
-      add(owner, key, value);
+      usedSlots--;
+      // A value that has grown will probably grow again.
+      int wanted = Math.min(space + space / 2, RECORD_BYTES_MAX - HEADER - key.length);
+      add(owner, key, hash, value, Math.max(value.length, wanted));
     }
   }
 
   /// Adds a key that is not cached.
-  void add(long owner, byte[] key, byte[] value) {
-    int size = HEADER + key.length + value.length;
+  void add(long owner, byte[] key, long hash, byte[] value) {
+    add(owner, key, hash, value, value.length);
+  }
+
+  private void add(long owner, byte[] key, long hash, byte[] value, int space) {
+    long size = (long) HEADER + key.length + space;
     if (size > RECORD_BYTES_MAX) {
       return;
     }
-    if (offset(head) + size > ring.length) {
-      head += ring.length - offset(head);
+    if (head + size > end()) {
+      addSegment();
     }
+    if (usedSlots > slots.length / 8 * 3 && slots.length < slotsMax) {
+      growIndex();
+    }
+    byte[] segment = segment(head);
     int at = offset(head);
-    fields.putLong(at, owner).putShort(at + KEY_LENGTH, (short) key.length).put(at + HEADER, key);
-    writeValue(at, key, value);
-    long hash = hash(owner, key);
-    int first = firstSlot(hash);
+    LONG.set(segment, at, owner << SPACE_BITS | space);
+    System.arraycopy(key, 0, segment, at + HEADER, key.length);
+    writeValue(segment, at, key, value);
+    place((head << HASH_BITS) | (mix(owner, hash) & HASH_MASK));
+    head += size;
+  }
+
+  private long end() {
+    return tail + ((long) segmentCount << SEGMENT_SHIFT);
+  }
+
+  private void addSegment() {
+    if (end() + SEGMENT_BYTES >= POSITION_MAX) {
+      clear();
+    }
+    head = end();
+    if (segmentCount < segmentsMax && 3 * replacedBytes <= 2 * (head - tail)) {
+      segments[index(head)] = new byte[SEGMENT_BYTES];
+      segmentCount++;
+      measure();
+    } else {
+      segments[index(head)] = segment(tail);
+      segments[index(tail)] = UNUSED;
+      tail += SEGMENT_BYTES;
+      replacedBytes = Math.clamp(replacedBytes - SEGMENT_BYTES, 0, head - tail);
+    }
+  }
+
+  private void clear() {
+    Arrays.fill(segments, UNUSED);
+    Arrays.fill(slots, 0);
+    tail = SEGMENT_BYTES;
+    segmentCount = 0;
+    usedSlots = 0;
+    replacedBytes = 0;
+  }
+
+  private void growIndex() {
+    long[] old = slots;
+    slots = new long[2 * old.length];
+    usedSlots = 0;
+    for (long entry : old) {
+      if (entry >>> HASH_BITS >= tail) {
+        place(entry);
+      }
+    }
+    measure();
+  }
+
+  private void measure() {
+    bytes = (end() - tail) + (long) Long.BYTES * slots.length;
+  }
+
+  /// Puts an entry in the place of the oldest one of its set.
+  private void place(long entry) {
+    int first = firstSlot(entry);
     int oldest = first;
     for (int slot = first + 1; slot < first + WAYS; slot++) {
       oldest = slots[slot] < slots[oldest] ? slot : oldest;
     }
-    slots[oldest] = (head << TAG_BITS) | (hash & TAG_MASK);
-    head += size;
+    usedSlots += slots[oldest] == 0 ? 1 : 0;
+    slots[oldest] = entry;
   }
 
-  private void writeValue(int at, byte[] key, byte[] value) {
-    fields.putShort(at + VALUE_LENGTH, (short) (value == Overlay.ABSENT ? -1 : value.length));
-    fields.put(at + HEADER + key.length, value);
+  private static void writeValue(byte[] segment, int at, byte[] key, byte[] value) {
+    int length = value == Overlay.ABSENT ? NO_VALUE : value.length;
+    INT.set(segment, at + LENGTHS, length << Short.SIZE | key.length);
+    System.arraycopy(value, 0, segment, at + HEADER + key.length, value.length);
   }
 
-  private int find(long owner, byte[] key) {
-    long hash = hash(owner, key);
+  private static int valueLength(byte[] segment, int at) {
+    return (int) INT.get(segment, at + LENGTHS) >>> Short.SIZE;
+  }
+
+  private int find(long owner, byte[] key, long keyHash) {
+    long hash = mix(owner, keyHash);
     int first = firstSlot(hash);
     for (int slot = first; slot < first + WAYS; slot++) {
-      long position = slots[slot] >>> TAG_BITS;
-      if (((slots[slot] ^ hash) & TAG_MASK) == 0
-          && head - position <= ring.length
-          && matches(offset(position), owner, key)) {
+      long entry = slots[slot];
+      if (((entry ^ hash) & HASH_MASK) == 0 && matches(entry >>> HASH_BITS, owner, key)) {
         return slot;
       }
     }
     return -1;
   }
 
-  private boolean matches(int at, long owner, byte[] key) {
-    int end = at + HEADER + fields.getShort(at + KEY_LENGTH);
-    return fields.getLong(at) == owner && Arrays.equals(ring, at + HEADER, end, key, 0, key.length);
+  private boolean matches(long position, long owner, byte[] key) {
+    if (position < tail) {
+      return false;
+    }
+    byte[] segment = segment(position);
+    int at = offset(position);
+    int end = at + HEADER + (char) (int) INT.get(segment, at + LENGTHS);
+    return (long) LONG.get(segment, at) >>> SPACE_BITS == owner
+        && Arrays.equals(segment, at + HEADER, end, key, 0, key.length);
   }
 
-  private int offset(long position) {
-    return (int) position & (ring.length - 1);
+  private byte[] segment(long position) {
+    return segments[index(position)];
+  }
+
+  private int index(long position) {
+    return (int) (position >>> SEGMENT_SHIFT) & (segments.length - 1);
+  }
+
+  private static int offset(long position) {
+    return (int) position & (SEGMENT_BYTES - 1);
   }
 
   private int firstSlot(long hash) {
-    return (int) (hash >>> TAG_BITS) & (slots.length - WAYS);
+    return ((int) hash * WAYS) & (slots.length - 1);
   }
 
-  private static long hash(long owner, byte[] key) {
-    CRC32C crc = new CRC32C(); // `Arrays.hashCode` collides on keys made of small numbers.
-    crc.update(key, 0, key.length);
-    return ((crc.getValue() + (owner << 32)) * 0x9E3779B97F4A7C15L) >>> 28;
+  private static long mix(long owner, long hash) {
+    return (hash >>> 32) + owner * 0x9E3779B9L;
   }
 }

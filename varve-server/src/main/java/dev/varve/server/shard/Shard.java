@@ -14,13 +14,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs tasks on one thread against a [PendingView] and commits their writes in batches.
+/// Runs tasks one at a time against a [PendingView] and commits their writes in batches.
 ///
-/// A batch is submitted when no task is waiting or it is full. The next one is evaluated while the
-/// [Committer] makes it durable. The shards of a cluster's node share the first one's thread.
+/// A task runs on the caller's thread ([#tryRun]) or on the evaluator's own ([#execute]). "The
+/// shard's thread" is whichever runs the current task. A batch is submitted when no task is waiting
+/// or it is full. The next one is evaluated while the [Committer] makes it durable. The shards of a
+/// cluster's node share the first one's evaluator.
 ///
-/// @threads [#execute], [#call], [#lastRejection], [#hasCrashed] and [#close] are safe; the rest is
-///   for tasks
+/// @threads [#execute], [#tryRun], [#endRound], [#call], [#lastRejection], [#hasCrashed] and
+///   [#close] are safe; the rest is for tasks
 public final class Shard implements Executor, AutoCloseable {
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
@@ -29,7 +31,7 @@ public final class Shard implements Executor, AutoCloseable {
 
   /// While the committer is idle, a batch is submitted at this size, so that syncing and sending
   /// overlap with evaluation.
-  private static final int EARLY_COMMANDS = 128;
+  private static final int EARLY_COMMANDS = 256;
 
   private static final int IN_FLIGHT_MAX = 8;
 
@@ -52,6 +54,8 @@ public final class Shard implements Executor, AutoCloseable {
   private final Queue<Unapplied> unapplied = new ArrayDeque<>();
   private final InFlight inFlight = new InFlight(this::onCommit);
 
+  private final WriteBatch reusedBatch = new WriteBatch();
+
   private List<Completion> completions = new ArrayList<>();
   private int unhurried;
   private long unhurriedSince;
@@ -61,6 +65,7 @@ public final class Shard implements Executor, AutoCloseable {
   private long generation;
   private volatile @Nullable Throwable lastRejection;
   private volatile boolean awaitsCommit;
+  private volatile @Nullable Thread waiter;
   private boolean entered;
 
   /// Creates a shard. Until [#start], the calling thread may use its view.
@@ -111,6 +116,19 @@ public final class Shard implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     evaluator.execute(task);
+  }
+
+  /// Runs a short task on the calling thread, unless that would mean a long wait. The caller must
+  /// call [#endRound] once it has no more tasks.
+  ///
+  /// @return whether the task ran
+  public boolean tryRun(Runnable task) {
+    return evaluator.tryRun(task);
+  }
+
+  /// Commits what the tasks of [#tryRun] have written.
+  public void endRound() {
+    evaluator.endRound();
   }
 
   /// Runs `work` atomically on the shard's thread and returns its result once it is durable.
@@ -209,7 +227,8 @@ public final class Shard implements Executor, AutoCloseable {
   }
 
   private CompletableFuture<?> commit() {
-    WriteBatch batch = view.toBatch();
+    boolean reuses = committer.appliesImmediately() && view.bytes() < 2 * BATCH_BYTES;
+    WriteBatch batch = view.addTo(reuses ? reusedBatch.clear() : new WriteBatch());
     CompletableFuture<?> done = committer.commit(term, batch);
     if (!batch.freesSpace()) {
       lastRejection = null;
@@ -254,6 +273,27 @@ public final class Shard implements Executor, AutoCloseable {
     return true;
   }
 
+  /// Releases the replies of a batch that has only read, if nothing needs to confirm them.
+  void submitIfFree() {
+    if (view.bytes() == 0
+        && !isUnhurried()
+        && committer.appliesImmediately()
+        && inFlight.size() == 0) {
+      submit();
+    }
+  }
+
+  /// Returns whether every submitted batch has committed, so that [PendingView#freeze] shows only
+  /// durable data.
+  public boolean isSettled() {
+    return inFlight.size() == 0 && !inFlight.hasFailed(generation) && committer.term() == term;
+  }
+
+  /// Returns whether submitting more might have to wait for a commit.
+  boolean isCongested() {
+    return inFlight.size() >= IN_FLIGHT_MAX - 1;
+  }
+
   /// Brings the view up to date, and isolates it from other leaders until the task ends.
   public void enter() {
     if (entered) {
@@ -287,14 +327,18 @@ public final class Shard implements Executor, AutoCloseable {
   }
 
   private void awaitInFlight(int limit) {
-    awaitsCommit = true;
-    while (inFlight.size() > limit) {
-      LockSupport.park(this);
-    }
     awaitsCommit = false;
+    if (inFlight.size() > limit) {
+      waiter = Thread.currentThread();
+      while (inFlight.size() > limit) {
+        LockSupport.park(this);
+      }
+      waiter = null;
+    }
   }
 
   private void onCommit() {
+    LockSupport.unpark(waiter);
     if (awaitsCommit) {
       evaluator.wake();
     }

@@ -14,6 +14,9 @@ public interface Table {
   /// Returns the value of `key`, or null.
   byte @Nullable [] get(byte[] key);
 
+  /// Announces reads of the first `count` keys, so that the waits for main memory can overlap.
+  default void prefetch(byte[][] keys, int count) {}
+
   /// Sets the value of `key`.
   void put(byte[] key, byte[] value);
 

@@ -18,4 +18,8 @@ public interface View {
 
   /// Runs `action` if the writes made at this point of the current command are undone.
   default void onRollback(Runnable action) {}
+
+  /// Declares that the current command has changed state in memory, so that a [CacheMiss] must no
+  /// longer end it.
+  default void proceed() {}
 }

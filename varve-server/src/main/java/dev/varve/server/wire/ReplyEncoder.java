@@ -29,6 +29,16 @@ public final class ReplyEncoder {
 
   /// Returns an upper bound of the encoded size.
   public static long size(Reply reply) {
+    // Class checks are cheaper than a pattern switch for the most common replies.
+    if (reply instanceof Reply.Bulk bulk) {
+      return (long) HEADER_BYTES + bulk.length();
+    } else if (reply instanceof Reply.Simple simple) {
+      return (long) HEADER_BYTES + simple.text().length();
+    }
+    return reply instanceof Reply.Int ? HEADER_BYTES : sizeOfAny(reply);
+  }
+
+  private static long sizeOfAny(Reply reply) {
     return HEADER_BYTES
         + switch (reply) {
           case Reply.Bulk bulk -> bulk.length();
@@ -116,7 +126,22 @@ public final class ReplyEncoder {
   }
 
   private void header(char type, long number) {
-    line(type, Long.toString(number));
+    if (number < 0 || buffer.length - length < HEADER_BYTES) {
+      line(type, Long.toString(number));
+      return;
+    }
+    int end = length + 2;
+    for (long rest = number; rest >= 10; rest /= 10) {
+      end++;
+    }
+    buffer[length] = (byte) type;
+    long rest = number;
+    for (int at = end - 1; at > length; at--, rest /= 10) {
+      buffer[at] = (byte) ('0' + rest % 10);
+    }
+    buffer[end] = '\r';
+    buffer[end + 1] = '\n';
+    length = end + 2;
   }
 
   private void line(char type, String text) {

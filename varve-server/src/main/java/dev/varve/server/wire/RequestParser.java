@@ -35,6 +35,7 @@ public final class RequestParser {
   private final long bytesMax;
   private State state = State.START;
   private boolean anonymous;
+  private int cursor;
 
   private long number;
   private int digits;
@@ -74,6 +75,12 @@ public final class RequestParser {
   /// @param loggedIn if false, only small requests are accepted
   public @Nullable Args next(ByteBuffer input, boolean loggedIn) {
     anonymous = !loggedIn;
+    if (state == State.START && loggedIn && input.hasArray() && input.arrayOffset() == 0) {
+      Args whole = readWhole(input, input.array());
+      if (whole != null) {
+        return whole;
+      }
+    }
     while (input.hasRemaining()) {
       switch (state) {
         case START -> readStart(input);
@@ -95,6 +102,50 @@ public final class RequestParser {
       }
     }
     return null;
+  }
+
+  /// Reads an ordinary request that has arrived completely. Returns null, and consumes nothing, for
+  /// any other input, which the state machine then reads or rejects.
+  private @Nullable Args readWhole(ByteBuffer input, byte[] bytes) {
+    int limit = input.limit();
+    cursor = input.position();
+    int declared = readHeader(bytes, limit, '*');
+    // An argument takes at least six bytes.
+    if (declared <= 0 || declared > (limit - cursor) / 6) {
+      return null;
+    }
+    byte[][] values = new byte[declared][];
+    long total = 0;
+    for (int i = 0; i < declared; i++) {
+      int size = readHeader(bytes, limit, '$');
+      int end = cursor + size;
+      if (size < 0 || end + 2 > limit || bytes[end] != '\r' || bytes[end + 1] != '\n') {
+        return null;
+      }
+      values[i] = Arrays.copyOfRange(bytes, cursor, end);
+      total += size + ARGUMENT_OVERHEAD;
+      cursor = end + 2;
+    }
+    if (total > bytesMax) {
+      return null;
+    }
+    input.position(cursor);
+    return new Args(values);
+  }
+
+  /// Reads a line with a marker and a short number at [#cursor], or returns -1.
+  private int readHeader(byte[] bytes, int limit, char marker) {
+    int at = cursor;
+    if (at >= limit || bytes[at++] != marker) {
+      return -1;
+    }
+    int first = at;
+    int value = 0;
+    for (; at < limit && at - first < 7 && bytes[at] >= '0' && bytes[at] <= '9'; at++) {
+      value = 10 * value + (bytes[at] - '0');
+    }
+    cursor = at + 2;
+    return at > first && cursor <= limit && bytes[at] == '\r' && bytes[at + 1] == '\n' ? value : -1;
   }
 
   private void readStart(ByteBuffer input) {

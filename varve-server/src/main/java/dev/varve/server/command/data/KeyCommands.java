@@ -217,6 +217,7 @@ final class KeyCommands {
 
   private static Reply keys(Context context, Args args) {
     List<byte[]> keys = new ArrayList<>();
+    context.db().allowance().chargeScan(context.db().size());
     context
         .db()
         .scan(

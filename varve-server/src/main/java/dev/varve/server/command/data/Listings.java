@@ -4,13 +4,20 @@ import dev.varve.server.command.Listing;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Members;
 import dev.varve.server.reply.Reply;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the [Listing]s that several commands share.
 final class Listings {
+  /// Matching keys up to this size are kept, which saves a second scan.
+  private static final int KEPT_KEY_BYTES = 1 << 20;
+
+  private static final int KEY_OVERHEAD = 32;
+
   private Listings() {}
 
   /// Lists the names, the values, or both.
@@ -69,7 +76,30 @@ final class Listings {
   /// Lists the keys that match a pattern. A first pass counts them.
   static Listing ofKeys(Database db, byte[] pattern) {
     long[] count = {0};
-    db.scan(0, Long.MAX_VALUE, (key, _) -> count[0] += ScanPage.matches(pattern, key) ? 1 : 0);
+    long[] bytes = {0};
+    Queue<byte[]> few = new ArrayDeque<>();
+    db.scan(
+        0,
+        Long.MAX_VALUE,
+        (key, _) -> {
+          if (ScanPage.matches(pattern, key)) {
+            count[0]++;
+            bytes[0] += key.length + KEY_OVERHEAD;
+            if (bytes[0] <= KEPT_KEY_BYTES) {
+              few.add(key);
+            }
+          }
+        });
+    if (few.size() == count[0]) {
+      return new Listing(
+          Listing.Shape.ARRAY,
+          count[0],
+          sink -> {
+            for (boolean more = true; more && !few.isEmpty(); ) {
+              more = sink.test(Reply.bulk(few.remove()));
+            }
+          });
+    }
     return new Listing(
         Listing.Shape.ARRAY,
         count[0],

@@ -166,22 +166,30 @@ final class SortedSetCommands {
   }
 
   private static Reply add(Context context, Args args, Set<String> implied) {
-    Set<String> options = new HashSet<>(implied);
+    Set<String> options = implied;
     int at = 2;
-    while (ADD_OPTIONS.contains(args.word(at))) {
+    while (!startsWithDigit(args.get(at)) && ADD_OPTIONS.contains(args.word(at))) {
+      options = new HashSet<>(options);
       options.add(args.word(at++));
     }
     checkOptions(options, args.size() - at);
-    List<Scored> members = new ArrayList<>();
+    List<Scored> members = new ArrayList<>((args.size() - at) / 2);
     for (; at < args.size(); at += 2) {
       members.add(new Scored(args.get(at + 1), args.decimal(at)));
     }
     return addAll(open(context, args), members, options);
   }
 
+  private static boolean startsWithDigit(byte[] word) {
+    return word.length > 0 && word[0] >= '0' && word[0] <= '9';
+  }
+
   private static void checkOptions(Set<String> options, int remaining) {
     if (remaining % 2 != 0) {
       throw syntax();
+    }
+    if (options.isEmpty()) {
+      return;
     }
     if (options.contains("nx") && options.contains("xx")) {
       throw error("XX and NX options at the same time are not compatible");

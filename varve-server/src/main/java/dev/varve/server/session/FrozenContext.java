@@ -1,0 +1,37 @@
+package dev.varve.server.session;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.command.Context;
+import dev.varve.server.datatype.Databases;
+import dev.varve.server.datatype.KeyListener;
+import dev.varve.server.shard.FrozenView;
+import java.util.List;
+
+/// A client's settings with the data of a snapshot.
+record FrozenContext(Databases databases, int selected, boolean resp3) implements Context {
+  private static final KeyListener NOBODY =
+      new KeyListener() {
+        @Override
+        public void changed(int database, byte[] key) {}
+
+        @Override
+        public void replaced(int database) {}
+      };
+
+  static Databases open(FrozenView view, long readLimitBytes) {
+    return new Databases(view, NOBODY, readLimitBytes);
+  }
+
+  @Override
+  public boolean mayReadAllKeys() {
+    return false;
+  }
+
+  @Override
+  public void block(List<byte[]> keys, long timeoutMillis, Args retry) {}
+
+  @Override
+  public boolean isRetry() {
+    return false;
+  }
+}

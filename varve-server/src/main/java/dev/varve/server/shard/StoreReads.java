@@ -1,0 +1,40 @@
+package dev.varve.server.shard;
+
+import dev.varve.kv.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/// Times the reads that reach the store, to tell whether the next may wait for the disk. A read
+/// from memory costs less than handing it to another thread.
+///
+/// @threads safe; a lost update only changes the estimate
+final class StoreReads {
+  private static final long SLOW_NANOS = 60_000;
+  private static final long NANOS_PER_BYTE = 2;
+
+  /// Each slow read takes as long as this many hand-offs, at most.
+  private static final int SLOW_WEIGHT_MAX = 64;
+
+  private static final long HAND_OFF_NANOS = 15_000;
+  private static final int THRESHOLD = 4 * SLOW_WEIGHT_MAX;
+
+  /// Rises by the hand-offs that a slow read was worth, and falls by one with every other read. A
+  /// few pauses of the thread therefore change nothing.
+  private volatile int score;
+
+  boolean areSlow() {
+    return score >= THRESHOLD;
+  }
+
+  byte @Nullable [] get(Keyspace keyspace, byte[] key) {
+    long began = System.nanoTime();
+    byte[] value = keyspace.get(key);
+    long waited = System.nanoTime() - began - (value == null ? 0 : NANOS_PER_BYTE * value.length);
+    long change = waited < SLOW_NANOS ? -1 : Math.min(SLOW_WEIGHT_MAX, waited / HAND_OFF_NANOS);
+    int before = score;
+    int after = Math.clamp(before + change, 0, 2 * THRESHOLD);
+    if (after != before) {
+      score = after;
+    }
+    return value;
+  }
+}

@@ -1,0 +1,177 @@
+package dev.varve.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.Varve;
+import dev.varve.kv.Change;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.shard.Committer;
+import dev.varve.server.shard.LocalCommitter;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Checks which thread runs a request, and that slow requests hold up no other keys.
+class SlowWorkTest {
+  private final Store store = Varve.inMemory();
+  private final Map<String, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  private final Set<String> committers = ConcurrentHashMap.newKeySet();
+  private final Set<String> readers = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> disk = new CompletableFuture<>();
+
+  @Test
+  void event_loop_commits_short_commands() {
+    try (TestServer server = serve()) {
+      TestClient client = server.connect();
+      // A periodic task can take a request to the evaluator's own thread.
+      TestServer.await(
+          () ->
+              client.call("set k v").equals("OK")
+                  && committers.stream().anyMatch(name -> name.startsWith("varve-resp")));
+    }
+  }
+
+  @Test
+  void read_from_a_slow_disk_holds_up_only_its_client() {
+    try (TestServer server = serve()) {
+      TestClient slow = server.connect();
+      TestClient other = server.connect();
+      other.expect("set warm 1", "OK");
+      for (int i = 0; i < 8; i++) {
+        slow.expect("exists slow" + i, "0");
+      }
+      try {
+        slow.send("mget stuck1 warm stuck2", "incr warm");
+        TestServer.await(() -> readers.size() == 2);
+        assertTrue(readers.stream().allMatch(name -> name.startsWith("varve-fetch")), "" + readers);
+        other.expect("incr warm", "2");
+        other.expect("set fresh v", "OK");
+      } finally {
+        disk.complete(true);
+      }
+      assertEquals("[null, 2, null]", slow.read());
+      assertEquals("3", slow.read());
+      slow.expectPart("info commandstats", "cmdstat_mget:calls=1,");
+      slow.expectPart("info stats", "keyspace_hits:1\r");
+    }
+  }
+
+  @Test
+  void long_script_lets_other_keys_be_read_and_shows_none_of_its_writes() {
+    try (TestServer server = new TestServer("busy-reply-threshold=90000", "script-timeout=0")) {
+      TestClient script = server.connect();
+      TestClient reader = server.connect();
+      TestClient waiter = server.connect();
+      reader.expect("mset own old undeclared old other old", "OK");
+      script.send(
+          "eval \"redis.call('mset', KEYS[1], 'new', 'undeclared', 'new') while true do end\" 1"
+              + " own");
+      TestServer.await(() -> server.service().isRunningScript());
+      waiter.send("get own");
+      reader.expect("mget other undeclared", "[old, old]");
+      reader.expect("script kill", "OK");
+      assertTrue(script.read().contains("killed"));
+      assertEquals("old", waiter.read());
+    }
+  }
+
+  @Test
+  void keys_of_a_large_database_are_listed_from_a_snapshot() {
+    try (TestServer server = new TestServer()) {
+      TestClient client = server.connect();
+      String pairs = String.join(" ", IntStream.range(0, 25_000).mapToObj(i -> i + " v").toList());
+      client.expect("mset " + pairs, "OK");
+      client.send("keys 2499?", "keys none", "del 24990", "keys 24990");
+      assertEquals(10, client.read().split(",", -1).length);
+      assertEquals("[]", client.read());
+      assertEquals("1", client.read());
+      assertEquals("[]", client.read());
+    }
+  }
+
+  /// Serves a store in which keys with `slow` take a while to read, and those with `stuck` wait.
+  private TestServer serve() {
+    Store slowStore =
+        (Store)
+            Proxy.newProxyInstance(
+                Store.class.getClassLoader(),
+                new Class<?>[] {Store.class},
+                (_, method, arguments) -> {
+                  Object result = invoke(store, method, arguments);
+                  boolean own = method.getName().equals("layerKeyspace");
+                  return own && arguments[0].equals("redis") ? slow((Keyspace) result) : result;
+                });
+    return new TestServer(slowStore, new Unwrapping());
+  }
+
+  private Object slow(Keyspace keyspace) {
+    keyspaces.put(keyspace.name(), keyspace);
+    return Proxy.newProxyInstance(
+        Keyspace.class.getClassLoader(),
+        new Class<?>[] {Keyspace.class},
+        (_, method, arguments) -> {
+          if (method.getName().equals("get") && arguments[0] instanceof byte[] bytes) {
+            String key = new String(bytes, ISO_8859_1);
+            if (key.contains("slow")) {
+              for (long end = System.nanoTime() + 2_000_000; System.nanoTime() < end; ) {
+                LockSupport.parkNanos(2_000_000);
+              }
+            } else if (key.contains("stuck") && !disk.isDone()) {
+              readers.add(Thread.currentThread().getName());
+              disk.join();
+            }
+          }
+          return invoke(keyspace, method, arguments);
+        });
+  }
+
+  private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  /// Commits batches with the store's own keyspaces in place of their proxies.
+  private final class Unwrapping implements Committer {
+    private final LocalCommitter local = new LocalCommitter(store);
+
+    @Override
+    public long term() {
+      return 0;
+    }
+
+    @Override
+    public CompletableFuture<?> commit(long term, WriteBatch batch) {
+      committers.add(Thread.currentThread().getName());
+      WriteBatch own = new WriteBatch();
+      for (Change change : batch.changes()) {
+        Change.Put put = (Change.Put) change;
+        own.put(keyspaces.get(put.keyspace()), put.key(), put.value());
+      }
+      return local.commit(term, own);
+    }
+
+    @Override
+    public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {
+      return local.readBarrier(term, plainKeyspaces);
+    }
+
+    @Override
+    public boolean appliesImmediately() {
+      return true;
+    }
+  }
+}
