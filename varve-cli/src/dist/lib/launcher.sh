@@ -73,17 +73,40 @@ find_subcommand() {
   done
 }
 
-# Writes the cache under a temporary name, so that no JVM maps an incomplete file.
-train() {
-  trap '' HUP
-  nice "$jdk/bin/java" --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC \
-    -XX:TieredStopAtLevel=1 "-XX:AOTCacheOutput=$attempt/new" \
-    -cp "$classpath" dev.varve.cli.StartupTraining &&
-    sync "$attempt/new" && mv "$attempt/new" "$attempt/varve.aot"
+# record CLASS FILE OPTION...: runs a training class and writes its start-up cache. The cache has a
+# temporary name at first, so that no JVM maps an incomplete file.
+record() {
+  main=$1 file=$2
+  shift 2
+  $priority "$jdk/bin/java" --enable-native-access=ALL-UNNAMED "$@" "-XX:AOTCacheOutput=$file.new" \
+    -cp "$classpath" "dev.varve.cli.$main" && sync "$file.new" && mv "$file.new" "$file"
 }
 
-# Sets $aot if a start-up cache exists for these jars, this JDK and this machine. Otherwise starts
-# building one in the background. A failed attempt is repeated after an hour.
+# The cache holds no machine code, so that an image can be built on another processor.
+record_server() {
+  # shellcheck disable=SC2086
+  record ServerTraining "$1" -XX:+UseG1GC -Xmx512m $server_jit \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+}
+
+# A server's training takes CPU time, so it waits until the server has run for a while.
+train() {
+  trap '' HUP
+  priority=nice
+  if [ "$kind" = aot ]; then
+    record StartupTraining "$attempt/varve.aot" -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+    return
+  fi
+  waited=0
+  while [ $((waited += 1)) -le 90 ]; do
+    kill -0 $$ || { rm -rf "$attempt" && return; }
+    sleep 1
+  done
+  record_server "$attempt/varve.aot"
+}
+
+# Sets $aot if a start-up cache of $kind exists for these jars, this JDK and this machine. Otherwise
+# starts building one in the background. A failed attempt is repeated after an hour.
 find_cache() {
   if [ -O "$base" ] && [ -w "$base" ]; then
     caches=$base/cache
@@ -92,17 +115,39 @@ find_cache() {
     caches=${XDG_CACHE_HOME:-$HOME/.cache}/varve/$(printf %s "$base" | cksum | tr ' ' -)
   fi
   id=$({ uname -nm && TZ=UTC LC_ALL=C ls -niL "$jdk/lib/modules" "$jar" "$base"/lib/*.jar; } | cksum)
-  attempt=$caches/aot-${id%% *}
+  attempt=$caches/$kind-${id%% *}
   if [ "$attempt/varve.aot" -nt "$jar" ]; then
     aot=-XX:AOTCache=$attempt/varve.aot
     return
   fi
   mkdir -p "$caches" || return
-  find "$caches"/aot-* -prune -mmin +60 -exec rm -rf {} +
+  find "$caches/$kind"-* -prune -mmin +60 -exec rm -rf {} +
   if mkdir "$attempt"; then
     (exec < /dev/null > "$attempt/log" 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- && train) &
   fi
 }
+
+# Sets $tuning for serve and cluster. The heap starts small, and G1 enlarges it only when it is full
+# or collections take much time. An idle server returns memory to the system.
+tune_server() {
+  tuning="$server_jit -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50"
+  tuning="$tuning -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
+  tuning="$tuning -XX:G1PeriodicGCInterval=300000"
+  # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
+  case $options in
+    *-Xm[sx]* | *RAM* | *HeapSize* | *@*) tuning="$tuning -XX:InitialRAMPercentage=0" ;;
+    *) tuning="$tuning -Xms160m -XX:G1HeapRegionSize=1m" ;;
+  esac
+  # Leak detection would wrap a sample of the network buffers.
+  tuning="$tuning -Dio.netty.leakDetection.level=disabled"
+  [ ! -e /proc/self/status ] || tuning="$tuning -XX:TrimNativeHeapInterval=5000"
+  if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    tuning="$tuning -XX:+UseTransparentHugePages"
+  fi
+}
+
+# With its default limits the optimizing compiler spends twice as long on the same long call chains.
+server_jit='-XX:FreqInlineSize=120 -XX:InlineSmallCode=800'
 
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
 # The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,
@@ -111,13 +156,18 @@ launch() {
   how=$1
   shift
   aot=
+  kind=aot
+  options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
   tuning=
   gc=-XX:+UseSerialGC
   case $subcommand in
-    # A server needs short pauses, so it gets the JVM's default collector.
-    serve) gc= ;;
+    # A server needs short pauses.
+    serve) gc=-XX:+UseG1GC kind=server && tune_server ;;
     # The Raft library uses sun.misc.Unsafe.
-    cluster) gc= tuning=--sun-misc-unsafe-memory-access=allow ;;
+    cluster)
+      gc=-XX:+UseG1GC kind=server && tune_server
+      tuning="$tuning --sun-misc-unsafe-memory-access=allow"
+      ;;
     # These end before most just-in-time compilation pays off.
     get | put | delete | drop | consumers | help | version | completion)
       tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'
@@ -132,15 +182,25 @@ launch() {
     on) tuning="$tuning --add-modules=jdk.incubator.vector" wants_cache=off ;;
     off) tuning="$tuning -XX:-UseSuperWord" ;;
   esac
-  options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
   case $options in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC* | *+UseEpsilonGC*)
       gc= wants_cache=off ;;
     *-Xshare* | *SharedArchive* | *AOT* | *agent*) wants_cache=off ;;
   esac
+  if [ "${VARVE_AOT:-}:$subcommand" = install:serve ]; then
+    priority=
+    mkdir -p "$base/cache" && record_server "$base/cache/server.aot" >&2
+    exit
+  fi
   case $wants_cache:$subcommand in
-    off:* | *:serve | *:cluster | *:bench | *:load | *:quickstart) ;;
-    *) find_cache 2> /dev/null ;;
+    off:* | *:bench | *:load | *:quickstart) ;;
+    *)
+      if [ $kind = server ] && [ "$base/cache/server.aot" -nt "$jar" ]; then
+        aot=-XX:AOTCache=$base/cache/server.aot
+      elif [ "$wants_cache" != installed ]; then
+        find_cache 2> /dev/null
+      fi
+      ;;
   esac
   # Plugins come last: they cannot replace Varve's classes, and the start-up cache stays valid.
   installed=${VARVE_PLUGINS:-}
