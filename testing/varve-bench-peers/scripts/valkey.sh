@@ -16,13 +16,13 @@ info() { cli info | tr -d '\r' | grep -E "^($1):" | paste -sd' '; }
 await() {
   until valkey-cli -p "$1" info server 2>/dev/null | tr -d '\r' | grep -x "process_id:$!" >/dev/null; do
     kill -0 $!
-    sleep 0.3
+    sleep 0.05
   done
 }
 
-# start_varve HEAP
+# start_varve [HEAP]
 start_varve() {
-  VARVE_HTTP_PORT=off VARVE_OPTS="-Xmx$1 ${VARVE_OPTS:-}" \
+  VARVE_HTTP_PORT=0 VARVE_OPTS="${1:+-Xmx$1} ${VARVE_OPTS:-}" \
     "$varve" -q -d "$work/varve" serve --port "$port" >/dev/null &
   await "$port"
 }
@@ -40,28 +40,78 @@ measure() {
 
 median() { sort -n "$1" | awk '{ line[NR] = $0 } END { print line[int((NR + 1) / 2)] }'; }
 
-speed() {
-  start_varve 2g
-  start_valkey
-  local common=(-c 50 -d 100 -r 100000) tests=${TESTS:-set get incr hset lpush}
-  # Round 0 warms up both servers and is not counted.
+# run PORT COMMAND PIPELINE REQUESTS: measures the common workload.
+run() { measure "$1" -c 50 -d 100 -r 100000 -t "$2" -P "$3" -n "$4"; }
+
+# memory PID: prints the resident memory and its peak in MiB.
+memory() { awk '/^VmHWM/ { peak = $2 } /^VmRSS/ { printf "%d | %d", $2 / 1024, peak / 1024 }' "/proc/$1/status"; }
+
+millis() { echo $(($(date +%s%N) / 1000000)); }
+
+# rounds COMMAND...: measures both servers in turn. Round 0 warms them up and is not counted.
+rounds() {
   for round in $(seq 0 "${ROUNDS:-3}"); do
     for pipeline in 16 1; do
-      for test in $tests; do
+      for test in "$@"; do
         for each in "$port" "$peer_port"; do
-          measure "$each" "${common[@]}" -t "$test" -P "$pipeline" \
-            -n $((pipeline == 1 ? ${REQUESTS:-50000} : 12 * ${REQUESTS:-50000})) >>"$work/$((round > 0))-$test-$pipeline-$each"
+          run "$each" "$test" "$pipeline" $(((pipeline == 1 ? 1 : 12) * ${REQUESTS:-40000})) \
+            >>"$work/$((round > 0))-$test-$pipeline-$each"
         done
       done
     done
   done
-  echo 'command pipeline varve/s p99 valkey/s p99 ratio'
+}
+
+# cold COMMAND PIPELINE: restarts Varve and loads it with short runs for five seconds from its
+# launch. Prints the time until it answered, and the mean rate of all runs and of the last second's.
+cold() {
+  local began full
+  read -r full _ < <(median "$work/1-$1-$2-$port")
+  began=$(millis)
+  start_varve
+  local pid=$! ready=$(($(millis) - began))
+  while [ $(($(millis) - began)) -lt 5000 ]; do
+    echo "$(run "$port" "$1" "$2" $((full / 5))) $(($(millis) - began))"
+  done | awk -v name="$1" -v pipeline="$2" -v ready="$ready" -v full="$full" '
+    { runs++; time += 1 / $1 }
+    $3 > 4000 { late++; lateTime += 1 / $1 }
+    END { printf "| `%s` | %d | %.1f | %d %% | %d %% |\n", toupper(name), pipeline, ready / 1000,
+      100 * runs / time / full, 100 * late / lateTime / full }'
+  kill "$pid"
+  wait "$pid" || true
+}
+
+speed() {
+  # The packages come with a start-up cache, which other installations build after a while.
+  [ -n "${VARVE_AOT:-}" ] || VARVE_AOT=install "$varve" serve >/dev/null 2>&1
+  start_varve
+  local pid=$!
+  start_valkey
+  local peer_pid=$! fixed growing
+  read -ra fixed <<<"${TESTS-set get hset zadd}"
+  read -ra growing <<<"${LATER_TESTS-incr lpush}"
+  rounds "${fixed[@]}"
+  local resident="| ${fixed[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
+  rounds "${growing[@]}"
+  echo '| Command | Pipeline | Varve, requests/s | p99, ms | Valkey, requests/s | p99, ms | Ratio | Ratio of p99 |'
+  echo '|---|--:|--:|--:|--:|--:|--:|--:|'
   for pipeline in 1 16; do
-    for test in $tests; do
+    for test in "${fixed[@]}" "${growing[@]}"; do
       results=$work/1-$test-$pipeline
       echo "$test $pipeline $(median "$results-$port") $(median "$results-$peer_port")"
     done
-  done | awk '{ printf "%s %.2f\n", $0, $3 / $5 }'
+  done | awk '{ printf "| `%s` | %d | %d | %.1f | %d | %.1f | %.2f | %.2f |\n",
+    toupper($1), $2, $3, $4, $5, $6, $3 / $5, $4 / $6 }'
+  printf '\n| Resident MiB after | Varve | peak | Valkey | peak |\n|---|--:|--:|--:|--:|\n%s\n' "$resident"
+  [ ${#growing[@]} = 0 ] || echo "| ${growing[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
+  kill "$pid" "$peer_pid"
+  wait
+  [ -n "${COLD_TESTS-set get}" ] || return 0
+  printf '\n| Command | Pipeline | First reply, s | Speed until second 5 | In second 5 |\n|---|--:|--:|--:|--:|\n'
+  for test in ${COLD_TESTS-set get}; do
+    cold "$test" 1
+    cold "$test" 16
+  done
 }
 
 # fill SIZE: creates a hash, a set, a sorted set and a list of SIZE elements.
@@ -79,7 +129,7 @@ fill() {
 }
 
 collections() {
-  start_varve 2g
+  start_varve
   fill 1000
   fill 1000000
   echo 'small/s p99 large/s p99 cost command'
@@ -123,7 +173,7 @@ cpu() {
 }
 
 scripts() {
-  start_varve 2g
+  start_varve
   start_valkey
   local jobs=${JOBS:-20000} before
   node "$(dirname "$0")/bullmq.cjs" "$port" $((6 * jobs)) # Warms up the JIT compiler.
