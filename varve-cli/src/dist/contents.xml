@@ -49,6 +49,10 @@
       <outputDirectory>share</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>src/dist/conf</directory>
+      <outputDirectory>conf</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>src/dist/plugins</directory>
       <outputDirectory>plugins</outputDirectory>
     </fileSet>

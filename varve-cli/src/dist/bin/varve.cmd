@@ -12,5 +12,7 @@ exit /b 3
 
 :run
 if not defined VARVE_PLUGINS set "VARVE_PLUGINS=%~dp0..\plugins"
-"%JAVA%" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dvarve.terminals=detect "-Dvarve.plugins=%VARVE_PLUGINS%" %VARVE_OPTS% -cp "%~dp0..\lib\*;%~dp0..\lib\import\*;%VARVE_PLUGINS%\*" dev.varve.cli.Main %*
+set SMALL=
+if "%~1"=="--small" set SMALL="@%~dp0..\conf\small.args"
+"%JAVA%" %SMALL% --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dvarve.terminals=detect "-Dvarve.plugins=%VARVE_PLUGINS%" %VARVE_OPTS% -cp "%~dp0..\lib\*;%~dp0..\lib\import\*;%VARVE_PLUGINS%\*" dev.varve.cli.Main %*
 exit /b %ERRORLEVEL%

@@ -60,12 +60,14 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
     ;;
 esac
 
-# Sets $subcommand to the first argument after the global options.
+# Sets $subcommand to the first argument after the global options, and $small if they have --small.
 find_subcommand() {
   subcommand=help
+  small=
   while [ $# -gt 0 ]; do
     case $1 in
       -d | --dir | --server | --user | --tls-ca | --key-file | --key-provider) [ $# -lt 2 ] || shift ;;
+      --small) small=@$conf/small.args ;;
       -*) ;;
       *) subcommand=$1 && return ;;
     esac
@@ -176,6 +178,11 @@ launch() {
   # Only the optimizing compiler uses the processor's AES instructions.
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
   wants_cache=${VARVE_AOT:-on}
+  case ${small:+small}:$subcommand in
+    small:serve) gc= tuning= wants_cache=off ;;
+    small:cluster) gc= tuning=--sun-misc-unsafe-memory-access=allow wants_cache=off ;;
+    small:*) gc= ;;
+  esac
   # Varve's own vector loops use SIMD without a flag. Lucene's need an incubator module, which
   # prints a warning and rules out the start-up cache.
   case ${VARVE_SIMD:-} in
@@ -210,7 +217,7 @@ launch() {
   # The option lists are split at spaces but not expanded as file names.
   set -f
   # shellcheck disable=SC2086
-  set -- --enable-native-access=ALL-UNNAMED $gc $tuning $flags \
+  set -- ${small:+"$small"} --enable-native-access=ALL-UNNAMED $gc $tuning $flags \
     -Xlog:disable '-Xlog:all=warning,aot*=off,cds*=off:stderr' ${aot:+"$aot"} \
     "-Dvarve.command=$0" "-Dvarve.terminals=$terminals" ${VARVE_OPTS:-} \
     ${installed:+"-Dvarve.plugins=$installed"} \

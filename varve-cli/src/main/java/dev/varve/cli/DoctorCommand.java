@@ -44,18 +44,22 @@ final class DoctorCommand implements Callable<Integer> {
     try (StoreAccess.Lease lease = root.access().reading()) {
       StoreStats stats = lease.store().stats();
       List<Advice> advice = lease.store().advice();
+      DiskWrites writes = DiskWrites.of(lease.store());
       if (console.isJson()) {
-        console.json(
+        JsonLine summary =
             new JsonLine()
                 .put("keyspaces", stats.keyspaces().size())
                 .put("diskBytes", stats.diskBytes())
                 .put("memoryBytesMax", stats.memoryBytesMax())
                 .put("advice", advice.size())
-                .put("useIsKnown", root.isLongRunning()));
+                .put("useIsKnown", root.isLongRunning());
+        console.json(writes.addTo(summary));
         advice.forEach(each -> console.json(json(each)));
         return ExitCode.DONE;
       }
       console.table(table(stats));
+      console.line("");
+      console.line("written per day: " + writes.text());
       for (Advice each : advice) {
         console.line("");
         console.line(subject(each) + ": " + each.change());

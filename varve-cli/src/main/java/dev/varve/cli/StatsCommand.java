@@ -32,12 +32,13 @@ final class StatsCommand implements Callable<Integer> {
     try (StoreAccess.Lease lease = root.access().reading()) {
       StoreStats stats = lease.store().stats();
       RecoveryReport recovery = lease.store().recovery();
+      DiskWrites writes = DiskWrites.of(lease.store());
       if (console.isJson()) {
-        console.json(json(stats, recovery));
+        console.json(writes.addTo(json(stats, recovery)));
         LsmTables.each(stats, (name, lsm) -> console.json(LsmTables.json(name, lsm)));
         BtreeTables.each(stats, (name, btree) -> console.json(BtreeTables.json(name, btree)));
       } else {
-        console.table(table(stats, recovery));
+        console.table(table(stats, recovery).row("written per day", writes.text()));
         LsmTables.each(
             stats,
             (name, lsm) -> {

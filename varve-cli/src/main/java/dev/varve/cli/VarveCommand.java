@@ -81,6 +81,9 @@ final class VarveCommand implements Runnable {
       description = "Show the version.")
   private boolean version;
 
+  @Option(names = "--small", description = "Use the JVM options for a small device. Give it first.")
+  private boolean small;
+
   @Mixin private ServerChoice server = new ServerChoice();
 
   @Mixin private KeyChoice keys = new KeyChoice();
@@ -104,6 +107,11 @@ final class VarveCommand implements Runnable {
   void configure() {
     if (shared != null && directory != null) {
       throw new UsageException("the shell already has a store open; omit -d");
+    }
+    if (small && System.getProperty("varve.memory") == null) {
+      throw new UsageException(
+          "--small must be the first argument of the varve script; without that script, use java"
+              + " @conf/small.args");
     }
     server.check(shared != null || directory != null);
     keys.check(commandName(), shared != null || server.isGiven());

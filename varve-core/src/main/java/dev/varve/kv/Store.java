@@ -3,6 +3,7 @@ package dev.varve.kv;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -458,6 +459,17 @@ public interface Store extends AutoCloseable {
   /// Measures how much disk space the store uses and may still use.
   default DiskSpace diskSpace() {
     return new DiskSpace(Long.MAX_VALUE, stats().diskBytes(), 0, Long.MAX_VALUE);
+  }
+
+  /// Returns what the store has written to its files since it was opened.
+  default WriteVolume writeVolume() {
+    return new WriteVolume(0, 0, Duration.ZERO);
+  }
+
+  /// Returns the write volume that was last saved in the directory. A process saves its own once it
+  /// has had the store open for ten minutes, so this can describe an earlier process.
+  default Optional<WriteVolume> savedWriteVolume() {
+    return Optional.empty();
   }
 
   /// Returns tuning recommendations with their evidence, or an empty list. They use statistics

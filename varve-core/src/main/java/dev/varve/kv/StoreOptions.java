@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Options of a store. Each has a default and a `name=value` text form, in which it is stored.
 ///
@@ -71,6 +72,9 @@ public record StoreOptions(
           "history-age",
           "history-held",
           "disk");
+
+  /// The system property that lowers the default [#memory].
+  private static final String MEMORY_PROPERTY = "varve.memory";
 
   private static final Duration SNAPSHOT_AGE_MAX = Duration.ofDays(365);
   private static final ByteSize MEMORY_MIN = ByteSize.ofMebibytes(1);
@@ -177,7 +181,7 @@ public record StoreOptions(
         1000,
         Duration.ZERO,
         Duration.ofMillis(50),
-        shareOfJvm(1, 2),
+        defaultMemory(System.getProperty(MEMORY_PROPERTY)),
         ByteSize.ofMebibytes(16),
         1,
         ByteSize.ofMebibytes(256),
@@ -187,6 +191,20 @@ public record StoreOptions(
         Duration.ZERO,
         ByteSize.ofBytes(0),
         HistoryOptions.defaults());
+  }
+
+  static ByteSize defaultMemory(@Nullable String text) {
+    ByteSize half = shareOfJvm(1, 2);
+    if (text == null) {
+      return half;
+    }
+    try {
+      ByteSize wanted = ByteSize.parse(text);
+      require(wanted.compareTo(MEMORY_MIN) >= 0, "memory", wanted);
+      return wanted.compareTo(half) < 0 ? wanted : half;
+    } catch (UsageException e) {
+      throw new UsageException("-D" + MEMORY_PROPERTY + "=" + text + ": " + e.getMessage());
+    }
   }
 
   /** The JVM takes its own limit from the container's, so this follows the container as well. */

@@ -38,6 +38,7 @@ import dev.varve.kv.TypedMap;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import dev.varve.kv.WriteBatch;
+import dev.varve.kv.WriteVolume;
 import dev.varve.store.advice.Advisor;
 import dev.varve.store.advice.Observation;
 import dev.varve.store.commit.AsyncSyncs;
@@ -560,6 +561,16 @@ public final class OpenStore implements ImportJournal.Host {
   public DiskSpace diskSpace() {
     core.pipeline().requireOpen();
     return core.disk().space();
+  }
+
+  @Override
+  public WriteVolume writeVolume() {
+    return core.writes().current();
+  }
+
+  @Override
+  public Optional<WriteVolume> savedWriteVolume() {
+    return core.writes().saved();
   }
 
   @Override

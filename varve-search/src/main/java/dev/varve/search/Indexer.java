@@ -35,6 +35,11 @@ final class Indexer {
 
   private static final int CHANGES_PER_COMMIT = 16_384;
   private static final long DELAY_MILLIS = 10_000;
+
+  /// While changes keep coming, fewer than [#BACKLOG_DUE] wait this long at most. Small segments
+  /// would be written again by each level of merges.
+  private static final long TRICKLE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
   private static final long POLL_MILLIS = 20;
   private static final long CLOSE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -55,6 +60,9 @@ final class Indexer {
 
   private @Nullable SegmentWriter writer;
   private @Nullable ScheduledFuture<?> scheduled;
+  private volatile long changedNanos;
+  private volatile long appliedNanos = System.nanoTime();
+  private volatile boolean merged;
   private volatile boolean compacting;
   private volatile boolean failing;
   private volatile boolean closed;
@@ -70,6 +78,7 @@ final class Indexer {
 
   void committed(int changes) {
     try {
+      changedNanos = System.nanoTime();
       // The first count includes the changes that an earlier process left.
       long total =
           backlog.addAndGet(
@@ -114,12 +123,29 @@ final class Indexer {
   private void inBackground() {
     unschedule();
     try {
-      if (!tryCatchUp()) {
+      if (isTrickle()) {
+        schedule(DELAY_MILLIS);
+      } else if (!tryCatchUp()) {
         schedule(10 * POLL_MILLIS);
       }
     } catch (RuntimeException | Error e) {
       failed(e);
     }
+  }
+
+  private boolean isTrickle() {
+    long now = System.nanoTime();
+    long waiting = backlog.get();
+    return waiting > 0
+        && waiting < BACKLOG_DUE
+        && !merged
+        && now - changedNanos < TimeUnit.MILLISECONDS.toNanos(DELAY_MILLIS / 2)
+        && now - appliedNanos < TRICKLE_NANOS;
+  }
+
+  private void afterMerge() {
+    merged = true;
+    schedule(failing ? DELAY_MILLIS : 0);
   }
 
   private boolean tryCatchUp() {
@@ -166,6 +192,8 @@ final class Indexer {
     List<DerivedView.Change> applied;
     do {
       backlog.set(0);
+      merged = false;
+      appliedNanos = System.nanoTime();
       applied =
           storage.read(
               view -> {
@@ -249,8 +277,7 @@ final class Indexer {
     try (MemoryReservation memory = storage.store().memoryReservation()) {
       memory.reserve(SegmentWriter.bufferBytes(storage.store()));
       if (writer == null) {
-        writer =
-            new SegmentWriter(layout, storage, files, () -> schedule(failing ? DELAY_MILLIS : 0));
+        writer = new SegmentWriter(layout, storage, files, this::afterMerge);
       }
       work.run(writer);
       succeeded = true;

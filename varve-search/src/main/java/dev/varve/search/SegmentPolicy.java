@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.lucene.index.FilterMergePolicy;
 import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.LogByteSizeMergePolicy;
+import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.SegmentCommitInfo;
 import org.apache.lucene.index.SegmentInfos;
@@ -13,20 +15,34 @@ import org.jspecify.annotations.Nullable;
 
 /// Lucene's tiered merging, plus a compaction that runs one merge at a time to bound its heap.
 final class SegmentPolicy extends FilterMergePolicy {
+  private static final double MIB = 1 << 20;
+  private static final double FIRST_LEVEL_MIB = 1.0 / 16;
+
   /// Flushed segments are incomplete and must all be merged, but not yet.
   volatile boolean bulk;
 
   volatile boolean compacting;
   private final long segmentBytesMax;
 
-  SegmentPolicy(long segmentBytesMax) {
-    super(
-        new TieredMergePolicy()
-            .setMaxMergedSegmentMB(segmentBytesMax / (double) (1 << 20))
-            .setFloorSegmentMB(1));
+  /// @param expiring whether rows are deleted in the order in which they came
+  SegmentPolicy(long segmentBytesMax, boolean expiring) {
+    super(expiring ? inOrder(segmentBytesMax / MIB) : tiered(segmentBytesMax / MIB));
     this.segmentBytesMax = segmentBytesMax;
     // Separate files let a query copy only those that it reads often.
     in.setNoCFSRatio(0);
+  }
+
+  private static MergePolicy tiered(double mebibytesMax) {
+    return new TieredMergePolicy().setMaxMergedSegmentMB(mebibytesMax).setFloorSegmentMB(1);
+  }
+
+  /// Merges only neighbours, and never to reclaim deletes: the oldest segment empties by itself.
+  private static MergePolicy inOrder(double mebibytesMax) {
+    LogByteSizeMergePolicy policy = new LogByteSizeMergePolicy();
+    policy.setMaxMergeMB(mebibytesMax);
+    policy.setMinMergeMB(FIRST_LEVEL_MIB);
+    policy.setCalibrateSizeByDeletes(false);
+    return policy;
   }
 
   @Override

@@ -44,7 +44,7 @@ final class SegmentWriter {
     long mergeHeap = store.options().memory().bytes() / MERGE_BUDGET_SHARE;
     long segmentBytes = layout.segmentBytesMax(mergeHeap);
     directory = new WriterDirectory(storage, files);
-    policy = new SegmentPolicy(segmentBytes);
+    policy = new SegmentPolicy(segmentBytes, storage.expiresRows());
     merges = new Merges(store, (double) mergeHeap / segmentBytes, afterMerge);
     writer =
         new IndexWriter(

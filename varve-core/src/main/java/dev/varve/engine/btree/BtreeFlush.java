@@ -64,6 +64,9 @@ final class BtreeFlush {
   private final FlushTally tally = new FlushTally();
   private volatile long begunNanos;
 
+  /// What [#writtenBytes] was at the last look.
+  private volatile long writtenSeen;
+
   /** What was written of keys and values in the epoch that is sealed. The flush's. */
   private long sealedBytes;
 
@@ -141,6 +144,11 @@ final class BtreeFlush {
             elapsed,
             settings.dirtyBytesMax(),
             settings.logBytesMax());
+    long written = writtenBytes.get();
+    if (due == FlushPace.NANOS_MAX && FlushPace.isTrickle(written, writtenSeen, elapsed)) {
+      due = Math.max(due, elapsed + FlushPace.NANOS_MAX);
+    }
+    writtenSeen = written;
     waiting.set(false);
     if (elapsed >= due || sweeping) {
       request();
@@ -246,6 +254,7 @@ final class BtreeFlush {
     sweeping = writer.sweep();
     begunNanos = context.clock().nanos();
     sealedBytes = writtenBytes.getAndSet(0);
+    writtenSeen = 0;
     long cut = context.visibility().visibleThrough();
     if (epochs.isClean()) {
       flushedThrough = cut;

@@ -11,7 +11,23 @@ final class FlushPace {
   static final long NANOS_MIN = 50_000_000;
   static final long NANOS_MAX = 2_000_000_000;
 
+  /// A steady, slow writer's flush waits until this much was written, or for this long.
+  private static final long TRICKLE_BYTES = 4 << 20;
+
+  private static final long TRICKLE_NANOS = 120_000_000_000L;
+
   private FlushPace() {}
+
+  /// Returns whether to put off a flush that only [#NANOS_MAX] asks for. Each flush rewrites the
+  /// partly filled leaves and syncs twice, which is many times the data of a slow writer.
+  ///
+  /// @param writtenBefore what `writtenBytes` was at the last look; a writer that has stopped gets
+  ///   its flush
+  static boolean isTrickle(long writtenBytes, long writtenBefore, long elapsedNanos) {
+    return writtenBytes > writtenBefore
+        && writtenBytes < TRICKLE_BYTES
+        && elapsedNanos < TRICKLE_NANOS;
+  }
 
   /// How long to wait for the next flush, from when the one before began, in nanoseconds.
   ///

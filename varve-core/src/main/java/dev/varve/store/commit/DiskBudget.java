@@ -29,6 +29,12 @@ public final class DiskBudget {
   /// Default segments stay this small until the log grows between flushes.
   private static final long SHORT_LOG_SEGMENT_BYTES = 2 << 20;
 
+  private static final long SMALL_BUDGET_BYTES = 32 << 20;
+
+  /// The default `checkpoint-after` with a small budget. Its segments keep one size, and so can be
+  /// reused.
+  private static final long SMALL_LOG_BYTES = 12 << 20;
+
   private static final long CREDIT_BYTES_MAX = 4 << 20;
 
   /// The header and padding of a log record.
@@ -43,6 +49,7 @@ public final class DiskBudget {
   private final StoreCore store;
   private final MeteredFiles files;
   private final DiskReclaimer reclaimer;
+  private final long checkpointAfter;
 
   /// The bytes logged since the store opened.
   private final AtomicLong logged = new AtomicLong();
@@ -59,13 +66,21 @@ public final class DiskBudget {
     this.store = store;
     this.files = files;
     this.reclaimer = new DiskReclaimer(store, this, files);
+    this.checkpointAfter = checkpointAfter(store.options());
+  }
+
+  /// A small memory budget means a slow machine, on which a long log would delay the next start.
+  private static long checkpointAfter(StoreOptions options) {
+    long set = options.checkpointAfter().bytes();
+    return set == StoreOptions.defaults().checkpointAfter().bytes()
+            && options.memory().bytes() <= SMALL_BUDGET_BYTES
+        ? SMALL_LOG_BYTES
+        : set;
   }
 
   /// Returns the log size that triggers a flush of the store.
   long logBytesMax() {
-    return Math.min(
-        store.options().checkpointAfter().bytes(),
-        Math.max(LOG_BYTES_MIN, files.capacity() / LOG_SHARE));
+    return Math.min(checkpointAfter, Math.max(LOG_BYTES_MIN, files.capacity() / LOG_SHARE));
   }
 
   long reserve() {
@@ -121,6 +136,7 @@ public final class DiskBudget {
   /// Measures, adapts the log, grants new credit, and returns [#available].
   long measure() {
     files.measure();
+    store.writes().saveIfDue(store.background());
     return grant();
   }
 

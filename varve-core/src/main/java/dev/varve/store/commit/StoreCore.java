@@ -33,6 +33,7 @@ import dev.varve.store.state.SnapshotLimits;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.state.Strays;
 import dev.varve.store.state.WriteBuffers;
+import dev.varve.store.state.WriteHistory;
 import dev.varve.txn.LockTable;
 import dev.varve.txn.RecentCommits;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class StoreCore {
   private final StoreId id;
   private final MeteredFiles files;
   private final DiskBudget disk;
+  private final WriteHistory writes;
   private final FailureLatch failure = new FailureLatch();
   private final ResourcePool pool;
   private final ResourcePool.Lease lease;
@@ -107,6 +109,7 @@ public final class StoreCore {
     this.options = options;
     this.id = id;
     this.files = new MeteredFiles(environment.fileSystem(), directory, options.disk().bytes());
+    this.writes = new WriteHistory(files, directory, environment.clock());
     this.disk = new DiskBudget(this, files);
     this.directoryLock = directoryLock;
     this.pool = environment.pools().apply(options);
@@ -413,6 +416,11 @@ public final class StoreCore {
         each);
   }
 
+  /// Returns the meter of the store's write volume.
+  public WriteHistory writes() {
+    return writes;
+  }
+
   // The end.
 
   /// Closes everything, in order, going on past failures. A second call does nothing.
@@ -472,6 +480,7 @@ public final class StoreCore {
   private void writeCatalog() throws IOException {
     if (!failure.isFailed() && !isReadOnly()) {
       flusher().writeLast();
+      writes.save();
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the size of a store's directory, and fails a write that would exceed the `disk` option.
@@ -53,6 +54,8 @@ public final class MeteredFiles extends ForwardingFileSystem {
   private final Path directory;
   private final long bound;
   private final Map<String, Usage> files = new HashMap<>();
+  private final AtomicLong logWritten = new AtomicLong();
+  private final AtomicLong dataWritten = new AtomicLong();
   private long used;
 
   /// The size of the directory plus the free space of the volume, when last measured.
@@ -110,6 +113,16 @@ public final class MeteredFiles extends ForwardingFileSystem {
   /// Returns the size of the directory's files.
   public synchronized long used() {
     return used;
+  }
+
+  /// Returns the bytes written to log segments, in whole pages for each sync.
+  public long logWritten() {
+    return logWritten.get();
+  }
+
+  /// Returns the bytes written to all other files, in whole pages.
+  public long dataWritten() {
+    return dataWritten.get();
   }
 
   /// Returns how large the directory could become.
@@ -249,11 +262,14 @@ public final class MeteredFiles extends ForwardingFileSystem {
     /// The least size since it was opened.
     private long base;
 
+    private final PageCounter pages;
+
     MeteredFile(StoreFile file, Usage usage, Role role) {
       this.file = file;
       this.usage = usage;
       this.role = role;
       this.base = usage.bytes;
+      this.pages = new PageCounter(role == Role.LOG ? logWritten : dataWritten);
     }
 
     private void grow(long size) throws NoSpaceException {
@@ -279,6 +295,7 @@ public final class MeteredFiles extends ForwardingFileSystem {
       grow(position + source.byteSize());
       try {
         file.write(position, source);
+        pages.written(position, position + source.byteSize());
       } catch (NoSpaceException full) {
         throw noted(full);
       }
@@ -286,9 +303,11 @@ public final class MeteredFiles extends ForwardingFileSystem {
 
     @Override
     public void preallocate(long size) throws IOException {
+      long before = usage.bytes;
       grow(size);
       try {
         file.preallocate(size);
+        pages.written(before, size);
       } catch (NoSpaceException full) {
         throw noted(full);
       }
@@ -319,11 +338,13 @@ public final class MeteredFiles extends ForwardingFileSystem {
     @Override
     public void sync(SyncMode mode) throws IOException {
       file.sync(mode);
+      pages.synced();
     }
 
     @Override
     public MappedRegion map(MapMode mode) throws IOException {
-      return file.map(mode);
+      MappedRegion region = file.map(mode);
+      return mode == MapMode.READ_WRITE ? pages.counting(region) : region;
     }
 
     @Override

@@ -31,7 +31,9 @@ public record Strays(
     for (String name : names) {
       switch (StoreFileName.parse(name)) {
         case StoreFileName.Foreign _ -> {
-          if (!name.equals(NewDirectory.LOST_AND_FOUND) && !name.equals(AUDIT)) {
+          if (!name.equals(NewDirectory.LOST_AND_FOUND)
+              && !name.equals(AUDIT)
+              && !name.equals(WriteHistory.NAME)) {
             found.foreign.add(name);
           }
         }

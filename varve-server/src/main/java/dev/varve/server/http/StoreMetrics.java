@@ -7,6 +7,7 @@ import dev.varve.kv.LsmStats;
 import dev.varve.kv.StallStats;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreStats;
+import dev.varve.kv.WriteVolume;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,6 +35,12 @@ final class StoreMetrics {
     samples.gauge("store.memory.bytes", "Memory budget in use.", stats.memoryBytes());
     samples.gauge("store.memory.limit.bytes", "The memory budget.", stats.memoryBytesMax());
     samples.gauge("store.disk.bytes", "Size of the log and data files.", stats.diskBytes());
+    WriteVolume written = store.writeVolume();
+    samples.counter("store.written.bytes", "Estimated bytes written to disk.", written.bytes());
+    samples.gauge(
+        "store.written.daily.bytes",
+        "Bytes written to disk per day, at the average rate since opening.",
+        written.bytesPerDay());
     samples.gauge("store.snapshots", "Open snapshots and cursors.", stats.snapshots());
     samples.counter("log.written.bytes", "Bytes appended to the log.", stats.log().bytes());
     samples.counter("log.syncs", "Log syncs.", stats.log().syncs());

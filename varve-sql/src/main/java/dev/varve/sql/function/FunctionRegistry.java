@@ -196,6 +196,10 @@ public final class FunctionRegistry {
   }
 
   private static Stream<ScalarFunction> reserved(String name) {
+    if (!ReservedFunctions.isScalar(name) && !ReservedFunctions.isAggregate(name)) {
+      // Loading the built-in functions takes a thousand classes, which opening must not wait for.
+      return Stream.empty();
+    }
     return builtIn(name).stream().filter(f -> ReservedFunctions.contains(name, f.parameters()));
   }
 

@@ -95,6 +95,11 @@ final class ArrivalOrder {
     return evictedSamples == ids.length;
   }
 
+  /// Returns about how many bytes of the scanned rows have not been chosen.
+  long remainingBytes() {
+    return (long) ((ids.length - evictedSamples) * sampleBytes);
+  }
+
   /// Chooses about `bytes` more of the earliest rows for eviction.
   void choose(long bytes) {
     samplesBefore = evictedSamples;

@@ -76,6 +76,12 @@ public final class DerivedStorage {
     }
   }
 
+  /// Returns whether the table is a time series that deletes its oldest rows.
+  public boolean expiresRows() {
+    Table table = store.schema().findTable(tableId);
+    return table != null && table.series() != null && table.series().hasRetention();
+  }
+
   /// Returns whether the committed schema no longer has this index in this space.
   public boolean isDropped() {
     return !isIn(store.schema());

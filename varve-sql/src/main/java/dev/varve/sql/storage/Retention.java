@@ -2,6 +2,8 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Cursor;
+import dev.varve.kv.Durability;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// Deletes rows of time series: by their time for `TTL`, and in order of arrival for `max_size`. It
 /// uses ordinary transactions, so indexes, snapshots and recovery need no special case.
 ///
+/// Where commits do not wait for a sync, eviction is *paced*: a commit deletes only what exceeds
+/// the limit, and the timer frees the headroom in short transactions.
+///
 /// @threads safe
 final class Retention {
   private static final int CHUNK_ROWS = 16_384;
@@ -35,9 +40,13 @@ final class Retention {
   /// A table over its limit frees this fraction more, so that not every commit has to delete.
   private static final int HEADROOM_SHARE = 16;
 
+  /// A paced transaction stops collecting deletes after this time.
+  private static final long PACED_NANOS = 2_000_000;
+
   private final SqlStore store;
   private final EvictedSpace evicted;
   private final Map<Space, ArrivalOrder> orders = new HashMap<>();
+  private final Map<Space, Long> sizesSeen = new HashMap<>();
   private final Map<Space, ExpiryClock> announced = new HashMap<>();
   private final Map<Space, List<PinAccess.Range>> spared = new HashMap<>();
   private final Set<Space> overPinned = new HashSet<>();
@@ -48,6 +57,11 @@ final class Retention {
   Retention(SqlStore store) {
     this.store = store;
     this.evicted = new EvictedSpace(store);
+  }
+
+  private boolean isPaced() {
+    Durability level = store.storage.store().options().durability();
+    return store.storage.isLocal() && (level == Durability.PERIODIC || level == Durability.NONE);
   }
 
   /// Returns the time before which rows have expired.
@@ -63,26 +77,69 @@ final class Retention {
     if (Thread.holdsLock(this)) {
       return;
     }
+    enforceAll(false);
+  }
+
+  private void enforceAll(boolean onTimer) {
     for (Table table : store.schema().catalog().timeSeries()) {
       if (table.series() != null && table.series().hasRetention()) {
-        enforce(table);
+        enforce(table, onTimer);
+        if (onTimer && isPaced()) {
+          prepareOrder(table);
+        }
       }
     }
   }
 
-  private synchronized void enforce(Table table) {
+  /// Scans a growing table shortly before it reaches its limit, so that no commit has to.
+  private void prepareOrder(Table table) {
+    long maxBytes = requireNonNull(table.series()).maxBytes();
+    if (maxBytes == 0 || closed) {
+      return;
+    }
+    try {
+      ReadView view = store.view();
+      try {
+        SeriesView series = view.series(table.space());
+        if (needsOrder(table.space(), series.size(), maxBytes)) {
+          List<PinAccess.Range> pins = Pins.committed(store, table.id());
+          ArrivalOrder order = new ArrivalOrder(series);
+          synchronized (this) {
+            orders.put(table.space(), order);
+            spared.put(table.space(), pins);
+          }
+        }
+      } finally {
+        view.release();
+      }
+    } catch (RuntimeException _) {
+      // The eviction that needs the summary scans again, and reports the error.
+    }
+  }
+
+  private synchronized boolean needsOrder(Space space, long size, long maxBytes) {
+    Long before = sizesSeen.put(space, size);
+    ArrivalOrder order = orders.get(space);
+    return before != null
+        && size > before
+        && size + 4 * (size - before) > maxBytes - maxBytes / HEADROOM_SHARE / 2
+        && (order == null || order.remainingBytes() < maxBytes / HEADROOM_SHARE);
+  }
+
+  private synchronized void enforce(Table table, boolean onTimer) {
     if (closed || store.storage.store().isReadOnly()) {
       return;
     }
     startTimer();
     orders.keySet().removeIf(space -> store.find(space) == null);
+    sizesSeen.keySet().removeIf(space -> store.find(space) == null);
     announced.keySet().removeIf(space -> store.find(space) == null);
     spared.keySet().removeIf(space -> store.find(space) == null);
     try {
       long horizon = store.rollUps.coarsen(table, checkedHorizon(table));
       SeriesView latest =
           new SeriesView(table.space(), store.keyspace(table.space().engine()), false);
-      for (boolean more = true; more && !closed; ) {
+      for (boolean more = true; more && !closed; more = more && letCommitsPass(onTimer)) {
         try (SqlTransaction transaction =
             store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
           transaction.waits = false;
@@ -93,7 +150,9 @@ final class Retention {
                   0,
                   context ->
                       store.rollUps.retiring(
-                          context, table, () -> attempt(context, table, horizon, attempts)));
+                          context,
+                          table,
+                          () -> attempt(context, table, horizon, attempts, onTimer)));
           long before = transaction.hasWrites() ? latest.size() : 0;
           transaction.commit();
           if (before > 0) {
@@ -107,8 +166,26 @@ final class Retention {
     }
   }
 
+  /// Releases the monitor between two paced transactions. Returns false if interrupted.
+  private synchronized boolean letCommitsPass(boolean onTimer) {
+    try {
+      long end = System.nanoTime() + PACED_NANOS;
+      while (onTimer && isPaced() && System.nanoTime() < end) {
+        wait(1);
+      }
+      return true;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   private boolean attempt(
-      StatementContext context, Table table, long horizon, AtomicInteger attempts) {
+      StatementContext context,
+      Table table,
+      long horizon,
+      AtomicInteger attempts,
+      boolean onTimer) {
     if (attempts.getAndIncrement() > 0) {
       // The summary has noted deletes that were undone.
       orders.remove(table.space());
@@ -120,8 +197,8 @@ final class Retention {
       // The summary leaves out the rows that were pinned.
       orders.remove(table.space());
     }
-    Chunk chunk = new Chunk(context, table, pins);
-    boolean more = deleteChunk(context, table, horizon - lag, chunk);
+    Chunk chunk = new Chunk(context, table, pins, isPaced());
+    boolean more = deleteChunk(context, table, horizon - lag, chunk, onTimer);
     if (chunk.deleted > 0 && !new Pins(context).hold(table).equals(pins)) {
       throw context.transaction.conflict();
     }
@@ -154,7 +231,7 @@ final class Retention {
       timer =
           Executors.newSingleThreadScheduledExecutor(
               Thread.ofPlatform().daemon().name("varve-sql-retention").factory());
-      timer.scheduleWithFixedDelay(this::enforce, 1, 1, TimeUnit.SECONDS);
+      timer.scheduleWithFixedDelay(() -> enforceAll(true), 1, 1, TimeUnit.SECONDS);
     }
   }
 
@@ -228,7 +305,8 @@ final class Retention {
 
   /// Deletes rows that have expired, or else rows over the size limit. Returns whether more may be
   /// due.
-  private boolean deleteChunk(StatementContext context, Table table, long horizon, Chunk chunk) {
+  private boolean deleteChunk(
+      StatementContext context, Table table, long horizon, Chunk chunk, boolean onTimer) {
     if (context.schema().findTable(table.id()) != table) {
       // The commit that changed the table checks it again.
       return false;
@@ -242,7 +320,7 @@ final class Retention {
       return chunk.full || over;
     }
     ArrivalOrder order = orders.get(table.space());
-    if (order != null && maxBytes > 0) {
+    if (order != null && maxBytes > 0 && (over || onTimer || !isPaced())) {
       evict(order, chunk);
     }
     // Rows that the summary knows may be gone, so only a new one can show that nothing is left.
@@ -282,14 +360,36 @@ final class Retention {
     private final StatementContext context;
     private final Table table;
     final List<PinAccess.Range> pins;
+    private final boolean paced;
+    private long firstNanos;
+    private @Nullable SeriesKey last;
     int deleted;
     boolean full;
     long greatestLockedId;
 
-    Chunk(StatementContext context, Table table, List<PinAccess.Range> pins) {
+    Chunk(StatementContext context, Table table, List<PinAccess.Range> pins, boolean paced) {
       this.pins = pins;
       this.context = context;
       this.table = table;
+      this.paced = paced;
+    }
+
+    /// Returns whether the time is up. The chunk still finishes its segment, because a part of one
+    /// would be written again.
+    private boolean isOverdue(SeriesKey row) {
+      if (deleted == 1) {
+        firstNanos = System.nanoTime();
+      }
+      if (last == null && System.nanoTime() - firstNanos > PACED_NANOS) {
+        SeriesView view = context.view.series(table.space());
+        try (Cursor segments = view.segments()) {
+          last =
+              segments.seek(row.bytes(view.segmentPrefix))
+                  ? SeriesKey.of(segments.borrowKey())
+                  : row;
+        }
+      }
+      return last != null && row.time() >= last.time();
     }
 
     /// Deletes the unpinned rows of a range up to an id, and returns the least id of those that it
@@ -309,7 +409,10 @@ final class Retention {
           byte[] key = rows.key();
           long id = SeriesKey.of(key).id();
           if (id <= throughId && Retention.delete(context.writer(table), key)) {
-            full = ++deleted == CHUNK_ROWS || context.transaction.isLarge();
+            full =
+                ++deleted == CHUNK_ROWS
+                    || context.transaction.isLarge()
+                    || (paced && isOverdue(SeriesKey.of(key)));
           } else {
             greatestLockedId = Math.max(greatestLockedId, id <= throughId ? id : 0);
             leastLeft = Math.min(leastLeft, id);
