@@ -18,7 +18,6 @@ import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsWriter;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
-import org.apache.lucene.search.TaskExecutor;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.util.quantization.QuantizedByteVectorValues.ScalarEncoding;
 
@@ -27,8 +26,6 @@ import org.apache.lucene.util.quantization.QuantizedByteVectorValues.ScalarEncod
 final class GraphFormat extends KnnVectorsFormat {
   /// Segments that are small in relation to the threshold get no graph.
   private static final int NO_GRAPH = Integer.MAX_VALUE / 64;
-
-  private static final int THREADS_MAX = 16;
 
   private final VectorLayout layout;
   private final BooleanSupplier bulk;
@@ -52,8 +49,9 @@ final class GraphFormat extends KnnVectorsFormat {
     GraphScorers scorers = new GraphScorers(layout, merge);
     FlatVectorsFormat flat =
         layout.options.quantized ? new Quantized(scorers) : new Lucene99FlatVectorsFormat(scorers);
-    // Only a statement that creates an index takes several processors.
-    int threads = building ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : 1;
+    if (building && merge) {
+      return new BulkGraphWriter(state, flat, scorers);
+    }
     return new RebuildingWriter(
         new Lucene99HnswVectorsWriter(
             state,
@@ -61,20 +59,10 @@ final class GraphFormat extends KnnVectorsFormat {
             layout.options.efConstruction,
             flat,
             flat.fieldsWriter(state),
-            threads,
-            threads == 1 ? null : new TaskExecutor(task -> start(task, scorers)),
-            building && !merge ? NO_GRAPH : Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD),
-        building,
+            1,
+            null,
+            building ? NO_GRAPH : Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD),
         scorers);
-  }
-
-  /// A task that runs at once adds all nodes in order, and leaves nothing for the others.
-  private static void start(Runnable task, GraphScorers scorers) {
-    if (scorers.needOrder()) {
-      task.run();
-    } else {
-      Thread.ofPlatform().daemon().name("varve-graph-builder").start(task);
-    }
   }
 
   @Override

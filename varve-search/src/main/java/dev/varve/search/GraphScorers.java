@@ -10,13 +10,14 @@ import org.apache.lucene.codecs.lucene104.Lucene104ScalarQuantizedVectorScorer;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.index.VectorSimilarityFunction;
+import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.IOUtils;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/// Gives Lucene the scorers with which it builds the graph of one segment.
+/// Provides the scorers with which the graph of one segment is built.
 ///
 /// @threads the flush or the merge; each scorer of a merge may run on another thread
 final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements Closeable {
@@ -28,7 +29,6 @@ final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements
   private final boolean complete;
 
   private final List<CodeTable> tables = new ArrayList<>();
-  private boolean needOrder;
 
   GraphScorers(VectorLayout layout, boolean complete) {
     super(STANDARD);
@@ -36,9 +36,12 @@ final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements
     this.complete = complete;
   }
 
-  /// Returns whether the nodes must be added in order. It is known once a scorer exists.
-  boolean needOrder() {
-    return needOrder;
+  /// Builds a graph without Lucene.
+  Graph buildGraph(KnnVectorValues vectors, IORunnable checkAborted) throws IOException {
+    Supplier supplier = new Supplier(vectors);
+    supplier.prepare();
+    supplier.repeats.readAll();
+    return GraphBuilder.build(layout.options, supplier.repeats, supplier::plain, checkAborted);
   }
 
   @Override
@@ -72,10 +75,6 @@ final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements
           codes = complete ? table(quantizer, floats) : new Codes.Growing(quantizer, floats);
         }
       }
-      if (complete) {
-        repeats.readAll();
-        needOrder = repeats.needsOrder();
-      }
       prepared = true;
     }
 
@@ -90,19 +89,22 @@ final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements
     }
 
     @Override
-    public synchronized UpdateableRandomVectorScorer scorer() throws IOException {
+    public UpdateableRandomVectorScorer scorer() throws IOException {
       if (!prepared) {
         prepare();
       }
+      return repeats.adjusting(plain());
+    }
+
+    private UpdateableRandomVectorScorer plain() throws IOException {
       KnnVectorValues own = vectors.copy();
       if (own instanceof QuantizedByteVectorValues bytes) {
-        return repeats.adjusting(new ByteScorer(layout.space, bytes));
+        return new ByteScorer(layout.space, bytes);
       }
       FloatVectorValues floats = (FloatVectorValues) own;
-      return repeats.adjusting(
-          codes == null
+      return codes == null
               ? new SpaceScorer(layout.space, floats)
-              : new CodeScorer(layout.space, floats, codes));
+              : new CodeScorer(layout.space, floats, codes);
     }
 
     @Override

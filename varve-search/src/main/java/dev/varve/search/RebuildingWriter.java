@@ -21,21 +21,22 @@ import org.jspecify.annotations.Nullable;
 /// Makes a merge build a new graph if a vector has many copies. Lucene otherwise joins the old
 /// graphs, which adds the copies out of the order that [Repeats] needs.
 final class RebuildingWriter extends KnnVectorsWriter {
+  /// A chain of this length is shorter than any useful beam, so no search gets lost in it.
+  private static final int COPIES_MAX = 4;
+
   private final KnnVectorsWriter writer;
-  private final boolean always;
   private final Closeable scorers;
 
-  /// Wraps a writer, and closes its scorers with it. With `always`, no old graph is used.
-  RebuildingWriter(KnnVectorsWriter writer, boolean always, Closeable scorers) {
+  /// Wraps a writer, and closes its scorers with it.
+  RebuildingWriter(KnnVectorsWriter writer, Closeable scorers) {
     this.writer = writer;
-    this.always = always;
     this.scorers = scorers;
   }
 
   @Override
   public @Nullable IORunnable mergeOneField(FieldInfo field, MergeState merge) throws IOException {
     KnnVectorsReader[] readers = merge.knnVectorsReaders;
-    if (always || hasManyCopies(field, merge)) {
+    if (hasManyCopies(field, merge)) {
       Arrays.setAll(readers, i -> readers[i] == null ? null : new WithoutGraph(readers[i]));
     }
     return writer.mergeOneField(field, merge);
@@ -52,8 +53,8 @@ final class RebuildingWriter extends KnnVectorsWriter {
       }
     }
     Arrays.sort(fingerprints, 0, count);
-    for (int i = Repeats.UNORDERED_MAX; i < count; i++) {
-      if (fingerprints[i] == fingerprints[i - Repeats.UNORDERED_MAX]) {
+    for (int i = COPIES_MAX; i < count; i++) {
+      if (fingerprints[i] == fingerprints[i - COPIES_MAX]) {
         return true;
       }
     }

@@ -1,6 +1,7 @@
 package dev.varve.search;
 
 import java.io.IOException;
+import java.util.BitSet;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.util.ArrayUtil;
@@ -15,10 +16,6 @@ import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
 ///
 /// @threads one at a time; any after [#readAll]
 final class Repeats {
-  /// A chain of this length is shorter than any useful beam, so no search gets lost in it. A longer
-  /// one must be added to the graph in order.
-  static final int UNORDERED_MAX = 4;
-
   /// Lets a search that has reached a late copy return to the first.
   private static final float PENALTY_PER_COPY = 1e-6f;
 
@@ -29,7 +26,11 @@ final class Repeats {
 
   private int[] copies = {};
   private int known;
-  private int copiesMax;
+
+  /// For each ordinal, that of the copy before it, or -1; and whether a copy follows.
+  private int[] previous = {};
+
+  private final BitSet copied = new BitSet();
 
   /// An open hash table of the latest ordinal of each fingerprint, plus one.
   private int[] latest = {};
@@ -49,8 +50,20 @@ final class Repeats {
     readThrough(vectors.size() - 1);
   }
 
-  boolean needsOrder() {
-    return copiesMax >= UNORDERED_MAX;
+  int size() {
+    return vectors.size();
+  }
+
+  boolean isCopy(int ordinal) {
+    return copies[ordinal] > 0;
+  }
+
+  boolean hasCopy(int ordinal) {
+    return copied.get(ordinal);
+  }
+
+  int previousCopy(int ordinal) {
+    return previous[ordinal];
   }
 
   /// While a segment is being written, its vectors arrive one by one.
@@ -72,7 +85,11 @@ final class Repeats {
     fingerprints[known] = fingerprint;
     int slot = slot(fingerprint);
     copies[known] = latest[slot] == 0 ? 0 : copies[latest[slot] - 1] + 1;
-    copiesMax = Math.max(copiesMax, copies[known]);
+    previous = ArrayUtil.grow(previous, known + 1);
+    previous[known] = latest[slot] - 1;
+    if (previous[known] >= 0) {
+      copied.set(previous[known]);
+    }
     latest[slot] = ++known;
   }
 
@@ -97,7 +114,7 @@ final class Repeats {
 
   private float adjust(int a, int b, float score) throws IOException {
     readThrough(Math.max(a, b));
-    if (copiesMax == 0 || copies[a] + copies[b] == 0) {
+    if (copied.isEmpty() || copies[a] + copies[b] == 0) {
       return score;
     }
     return fingerprints[a] == fingerprints[b]
