@@ -14,5 +14,6 @@ module dev.varve.core {
       dev.varve.zstd;
 
   uses dev.varve.codec.BlockCodec;
+  uses dev.varve.kv.AdviceSource;
   uses dev.varve.kv.KeyProviderFactory;
 }

@@ -31,7 +31,9 @@ public record Advice(
     /// Space use in a keyspace's files.
     FILES,
     /// Snapshots, cursors and transactions that stay open.
-    HANDLES
+    HANDLES,
+    /// The options of the JVM.
+    JVM
   }
 
   /// The unit of a statistic.

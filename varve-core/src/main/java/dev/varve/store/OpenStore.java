@@ -576,7 +576,7 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public List<Advice> advice() {
     core.pipeline().requireOpen();
-    return Advisor.advise(Observation.of(core, recovery, openedNanos));
+    return Advisor.advise(Observation.of(core, recovery, openedNanos), this);
   }
 
   @Override

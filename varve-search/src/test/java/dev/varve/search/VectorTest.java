@@ -3,7 +3,11 @@ package dev.varve.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.kv.Advice;
+import dev.varve.kv.Store;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +143,24 @@ class VectorTest {
     double low = Datasets.recall(sql.ids(query, target), exact);
     sql.run("SET ef_search = 1000");
     assertTrue(Datasets.recall(sql.ids(query, target), exact) > low);
+  }
+
+  @Test
+  void advice_names_the_option_that_turns_simd_off() {
+    Map<String, String> jvm = new HashMap<>(Map.of("TieredStopAtLevel", "1"));
+    SimdAdvice advice = new SimdAdvice(name -> jvm.getOrDefault(name, "true"));
+    Store store = sql.database().store();
+    assertEquals(List.of(), advice.advise(store));
+    sql.run("CREATE TABLE e (v VECTOR(2))");
+    sql.run("CREATE VECTOR INDEX ON e (v)");
+    assertTrue(advice.advise(store).getFirst().change().contains("TieredStopAtLevel=1"));
+    jvm.put("TieredStopAtLevel", "4");
+    assertEquals(List.of(), advice.advise(store));
+    jvm.put("UseSuperWord", "false");
+    assertTrue(advice.advise(store).getFirst().change().contains("-UseSuperWord"));
+    assertEquals(
+        new SimdAdvice().advise(store),
+        store.advice().stream().filter(each -> each.topic() == Advice.Topic.JVM).toList());
   }
 
   @Test

@@ -8,6 +8,7 @@ import static dev.varve.kv.Advice.Unit.PERCENT;
 import dev.varve.kv.Advice;
 import dev.varve.kv.Advice.Figure;
 import dev.varve.kv.Advice.Topic;
+import dev.varve.kv.AdviceSource;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.CacheStats;
 import dev.varve.kv.Durability;
@@ -15,10 +16,12 @@ import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LogStats;
 import dev.varve.kv.PreparedStats;
 import dev.varve.kv.RecoveryReport;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceLoader;
 
 /// Says what would serve a store better. It looks at figures and at nothing else, so the same
 /// figures give the same advice.
@@ -56,6 +59,14 @@ public final class Advisor {
     for (KeyspaceStats keyspace : seen.stats().keyspaces()) {
       KeyspaceAdvisor.advise(seen, keyspace, advice);
     }
+    return advice;
+  }
+
+  /// Returns the same, followed by the advice of the installed layers.
+  public static List<Advice> advise(Observation seen, Store store) {
+    List<Advice> advice = advise(seen);
+    ServiceLoader.load(AdviceSource.class, AdviceSource.class.getClassLoader())
+        .forEach(source -> advice.addAll(source.advise(store)));
     return advice;
   }
 

@@ -114,6 +114,19 @@ public final class SqlStore {
         .orElse(null);
   }
 
+  /// Counts the indexes of one kind in a store whose tables need not be open.
+  public static long countIndexes(Store store, String kind) {
+    return store.findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME).stream()
+        .map(CatalogRecords::new)
+        .map(
+            records ->
+                records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet))
+        .flatMap(catalog -> new Schema(catalog, SearchPath.PUBLIC).tablesOfAllDatabases().stream())
+        .flatMap(table -> table.indexes().stream())
+        .filter(index -> index.kind().equals(kind))
+        .count();
+  }
+
   private void load(CatalogRecords catalog) {
     lastId.set(catalog.readHeader());
     schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
