@@ -21,7 +21,7 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
   private final Quantizer quantizer;
   private final SpaceScorer exact;
   private final int words;
-  private final int[] code;
+  private final int[] scratch;
 
   /// The target's even and odd bytes, each pair exchanged.
   private final int[] even;
@@ -53,7 +53,7 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
     this.exact = exact;
     quantizer = codes.quantizer();
     words = quantizer.words;
-    code = new int[quantizer.codeLength()];
+    scratch = new int[quantizer.codeLength()];
     even = new int[words];
     odd = new int[words];
   }
@@ -71,37 +71,39 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
         scaled[i] = (float) (target[i] * scale);
       }
     }
-    aim(quantizer.encode(scaled));
+    aim(quantizer.encode(scaled), 0);
   }
 
   @Override
   public void setScoringOrdinal(int ordinal) throws IOException {
-    codes.read(ordinal, code);
-    aim(code);
+    aim(codes.array(ordinal, scratch), codes.offset(ordinal));
     unread = ordinal;
   }
 
-  private void aim(int[] target) {
-    exchange(target, 0, even);
-    exchange(target, 8, odd);
-    step = Float.intBitsToFloat(target[words + Quantizer.STEP]);
-    sum = target[words + Quantizer.SUM];
-    squares = step * step * target[words + Quantizer.SQUARES];
-    squaredLength = Float.intBitsToFloat(target[words + Quantizer.SQUARED_LENGTH]);
+  private void aim(int[] target, int offset) {
+    exchange(target, offset, 0, even);
+    exchange(target, offset, 8, odd);
+    int fields = offset + words;
+    step = Float.intBitsToFloat(target[fields + Quantizer.STEP]);
+    sum = target[fields + Quantizer.SUM];
+    squares = step * step * target[fields + Quantizer.SQUARES];
+    squaredLength = Float.intBitsToFloat(target[fields + Quantizer.SQUARED_LENGTH]);
   }
 
-  private static void exchange(int[] target, int shift, int[] pairs) {
+  private static void exchange(int[] target, int offset, int shift, int[] pairs) {
+    // A loop that reads one int array at an offset and writes another is not vectorized.
+    System.arraycopy(target, offset, pairs, 0, pairs.length);
     for (int i = 0; i < pairs.length; i++) {
-      pairs[i] = Integer.rotateLeft((target[i] >>> shift) & EVEN_BYTES, 16);
+      pairs[i] = Integer.rotateLeft((pairs[i] >>> shift) & EVEN_BYTES, 16);
     }
   }
 
   /// Returns the sum of the products of all bytes. Each multiplication yields two of them, added up
   /// in its upper half. The JIT compiler vectorizes this loop, but not a larger one.
-  private static int dot(int[] code, int[] even, int[] odd) {
+  private static int dot(int[] code, int offset, int[] even, int[] odd) {
     int sum = 0;
     for (int i = 0; i < even.length; i++) {
-      int word = code[i];
+      int word = code[offset + i];
       sum +=
           (((word & EVEN_BYTES) * even[i]) >>> 16)
               + ((((word >>> 8) & EVEN_BYTES) * odd[i]) >>> 16);
@@ -128,14 +130,16 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
   }
 
   private float estimate(int ordinal, boolean optimistic) throws IOException {
-    codes.read(ordinal, code);
+    int[] code = codes.array(ordinal, scratch);
+    int offset = codes.offset(ordinal);
+    int fields = offset + words;
     int elements = Integer.BYTES * words;
     int products =
-        dot(code, even, odd)
-            - Quantizer.ZERO * (sum + code[words + Quantizer.SUM] + Quantizer.ZERO * elements);
-    double otherStep = Float.intBitsToFloat(code[words + Quantizer.STEP]);
+        dot(code, offset, even, odd)
+            - Quantizer.ZERO * (sum + code[fields + Quantizer.SUM] + Quantizer.ZERO * elements);
+    double otherStep = Float.intBitsToFloat(code[fields + Quantizer.STEP]);
     double distance =
-        squares + otherStep * (otherStep * code[words + Quantizer.SQUARES] - 2 * step * products);
+        squares + otherStep * (otherStep * code[fields + Quantizer.SQUARES] - 2 * step * products);
     // Rounding to a step adds a twelfth of its square to the variance of each element.
     double variance = (step * step + otherStep * otherStep) * (1.0 / 12);
     if (distance <= SIGNAL_MIN * elements * variance) {
@@ -148,7 +152,7 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
         switch (space.metric) {
           case COSINE -> 1 - distance / 2;
           case DOT -> {
-            float other = Float.intBitsToFloat(code[words + Quantizer.SQUARED_LENGTH]);
+            float other = Float.intBitsToFloat(code[fields + Quantizer.SQUARED_LENGTH]);
             yield (squaredLength + other - distance) / (2 * scale);
           }
           default -> distance;

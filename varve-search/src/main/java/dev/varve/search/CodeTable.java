@@ -7,36 +7,27 @@ import dev.varve.kv.Store;
 import dev.varve.kv.VarveException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.apache.lucene.index.FloatVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/// The codes of a complete segment, outside the heap: in a native buffer if the memory budget
-/// allows, otherwise in a mapped spill file, which the operating system can page out.
+/// The codes of a complete segment: on the heap if the memory budget allows, otherwise in a mapped
+/// spill file, which the operating system can page out.
 ///
-/// @threads any, until [#close]
-final class CodeTable implements Codes, Closeable {
-  private static final int CACHE_LINE = 64;
+/// @threads any, until it is closed
+interface CodeTable extends Codes, Closeable {
+  long HEAP_BYTES_MAX = 1L << 30;
+  int INTS_PER_CACHE_LINE = 16;
 
   /// Sees each vector as it is encoded, and may throw to cancel.
   interface Observer {
     void accept(int ordinal, float[] vector);
   }
 
-  private final Quantizer quantizer;
-  private final MemorySegment memory;
-  private final Runnable free;
-  private final int codeBytes;
-
-  private CodeTable(Quantizer quantizer, MemorySegment memory, Runnable free) {
-    this.quantizer = quantizer;
-    this.memory = memory;
-    this.free = free;
-    codeBytes = Integer.BYTES * quantizer.codeLength();
-  }
+  @Override
+  void close();
 
   /// Encodes all vectors. Returns null if there is neither memory nor disk space for the codes.
   static @Nullable CodeTable of(
@@ -48,43 +39,28 @@ final class CodeTable implements Codes, Closeable {
       throws IOException {
     long bytes = (long) Integer.BYTES * quantizer.codeLength() * vectors.size();
     // As much again must stay free for the other caches.
-    if (resources.tryReserve(store, 2 * bytes)) {
-      resources.release(bytes);
-      return inBuffer(quantizer, vectors, bytes, resources, observer);
+    if (bytes > HEAP_BYTES_MAX || !resources.tryReserve(store, 2 * bytes)) {
+      return store.keyProvider().isPresent() ? null : inFile(quantizer, vectors, store, observer);
     }
-    return store.keyProvider().isPresent() ? null : inFile(quantizer, vectors, store, observer);
-  }
-
-  private static CodeTable inBuffer(
-      Quantizer quantizer,
-      FloatVectorValues vectors,
-      long bytes,
-      Resources resources,
-      Observer observer)
-      throws IOException {
-    Arena arena = Arena.ofShared();
-    Runnable free =
-        () -> {
-          arena.close();
-          resources.release(bytes);
-        };
     CodeTable table = null;
     try {
-      MemorySegment memory = arena.allocate(bytes, CACHE_LINE);
-      for (int i = 0; i < vectors.size(); i++) {
-        float[] vector = vectors.vectorValue(i);
-        observer.accept(i, vector);
-        int[] code = quantizer.encode(vector);
-        long offset = (long) Integer.BYTES * code.length * i;
-        MemorySegment.copy(code, 0, memory, JAVA_INT, offset, code.length);
-      }
-      table = new CodeTable(quantizer, memory, free);
+      table = new OnHeap(quantizer, encode(quantizer, vectors, observer), resources);
       return table;
     } finally {
-      if (table == null) {
-        free.run();
-      }
+      resources.release(table == null ? 2 * bytes : bytes);
     }
+  }
+
+  private static int[] encode(Quantizer quantizer, FloatVectorValues vectors, Observer observer)
+      throws IOException {
+    int length = quantizer.codeLength();
+    int[] codes = new int[length * vectors.size()];
+    for (int i = 0; i < vectors.size(); i++) {
+      float[] vector = vectors.vectorValue(i);
+      observer.accept(i, vector);
+      System.arraycopy(quantizer.encode(vector), 0, codes, i * length, length);
+    }
+    return codes;
   }
 
   private static @Nullable CodeTable inFile(
@@ -101,7 +77,7 @@ final class CodeTable implements Codes, Closeable {
         code.asIntBuffer().put(quantizer.encode(vector));
         spill.output().write(code.array());
       }
-      table = new CodeTable(quantizer, spill.map(), spill::close);
+      table = new Mapped(quantizer, spill.map(), spill);
     } catch (IOException | VarveException _) {
       // The caller scores the vectors themselves, which report their own errors.
     } finally {
@@ -112,24 +88,54 @@ final class CodeTable implements Codes, Closeable {
     return table;
   }
 
-  @Override
-  public Quantizer quantizer() {
-    return quantizer;
+  /// Codes that are scored in place.
+  record OnHeap(Quantizer quantizer, int[] codes, Resources resources) implements CodeTable {
+    @Override
+    public int[] array(int ordinal, int[] scratch) {
+      return codes;
+    }
+
+    @Override
+    public int offset(int ordinal) {
+      return ordinal * quantizer.codeLength();
+    }
+
+    @Override
+    public int prefetch(int ordinal) {
+      int start = offset(ordinal);
+      int last = start + quantizer.codeLength() - 1;
+      int loaded = codes[last];
+      // A step that is not a constant keeps the compiler from unrolling so short a loop.
+      for (int at = start; at < last; at = Math.min(last, at + INTS_PER_CACHE_LINE)) {
+        loaded += codes[at];
+      }
+      return loaded;
+    }
+
+    @Override
+    public void close() {
+      resources.release((long) Integer.BYTES * codes.length);
+    }
   }
 
-  @Override
-  public void read(int ordinal, int[] into) {
-    MemorySegment.copy(memory, JAVA_INT, (long) ordinal * codeBytes, into, 0, into.length);
-  }
+  /// Codes that are copied before they are scored, since only loops over arrays are vectorized
+  /// reliably.
+  record Mapped(Quantizer quantizer, MemorySegment memory, SpillFile file) implements CodeTable {
+    @Override
+    public int[] array(int ordinal, int[] scratch) {
+      long offset = (long) Integer.BYTES * scratch.length * ordinal;
+      MemorySegment.copy(memory, JAVA_INT, offset, scratch, 0, scratch.length);
+      return scratch;
+    }
 
-  @Override
-  public int prefetch(int ordinal) {
-    long start = (long) ordinal * codeBytes;
-    return memory.get(JAVA_INT, start) + memory.get(JAVA_INT, start + codeBytes - Integer.BYTES);
-  }
+    @Override
+    public int prefetch(int ordinal) {
+      return memory.getAtIndex(JAVA_INT, (long) ordinal * quantizer.codeLength());
+    }
 
-  @Override
-  public void close() {
-    free.run();
+    @Override
+    public void close() {
+      file.close();
+    }
   }
 }

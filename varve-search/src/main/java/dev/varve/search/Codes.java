@@ -9,7 +9,13 @@ import org.apache.lucene.index.FloatVectorValues;
 interface Codes {
   Quantizer quantizer();
 
-  void read(int ordinal, int[] into) throws IOException;
+  /// Returns the array that holds a code at its [#offset]. That may be `scratch`, filled with a
+  /// copy.
+  int[] array(int ordinal, int[] scratch) throws IOException;
+
+  default int offset(int ordinal) {
+    return 0;
+  }
 
   /// Starts loading a code into the processor's cache. The result means nothing, but the caller
   /// must keep it, or the compiler removes the load.
@@ -36,11 +42,11 @@ interface Codes {
     }
 
     @Override
-    public void read(int ordinal, int[] into) throws IOException {
+    public int[] array(int ordinal, int[] scratch) throws IOException {
       while (codes.size() <= ordinal) {
         codes.add(quantizer.encode(vectors.vectorValue(codes.size())));
       }
-      System.arraycopy(codes.get(ordinal), 0, into, 0, into.length);
+      return codes.get(ordinal);
     }
   }
 }

@@ -40,7 +40,8 @@ final class GraphBuilder {
   private final long[] overflow;
   private final int[] batch = new int[BATCH];
 
-  private GraphBuilder(Graph graph, Repeats repeats, UpdateableRandomVectorScorer scorer, int width) {
+  private GraphBuilder(
+      Graph graph, Repeats repeats, UpdateableRandomVectorScorer scorer, int width) {
     this.graph = graph;
     this.repeats = repeats;
     this.scorer = scorer;
@@ -53,7 +54,10 @@ final class GraphBuilder {
 
   /// Builds a graph on all processors.
   static Graph build(
-      VectorOptions options, Repeats repeats, IOSupplier<UpdateableRandomVectorScorer> scorers, IORunnable checkAborted)
+      VectorOptions options,
+      Repeats repeats,
+      IOSupplier<UpdateableRandomVectorScorer> scorers,
+      IORunnable checkAborted)
       throws IOException {
     Graph graph = new Graph(repeats.size(), options.links, repeats::isCopy);
     int processors = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());

@@ -103,8 +103,8 @@ final class GraphScorers extends Lucene104ScalarQuantizedVectorScorer implements
       }
       FloatVectorValues floats = (FloatVectorValues) own;
       return codes == null
-              ? new SpaceScorer(layout.space, floats)
-              : new CodeScorer(layout.space, floats, codes);
+          ? new SpaceScorer(layout.space, floats)
+          : new CodeScorer(layout.space, floats, codes);
     }
 
     @Override

@@ -40,6 +40,8 @@ public final class PgvectorBenchmark {
   private record DataSet(
       String name, List<float[]> base, List<float[]> queries, String operator, String opClass) {}
 
+  private static boolean warm;
+
   private final List<Connection> servers;
   private final DataSet data;
 
@@ -228,7 +230,10 @@ public final class PgvectorBenchmark {
       searches.add(text -> SearchBenchmark.ids(query, text));
     }
     List<String> texts = data.queries().stream().map(Values::toText).toList();
-    SearchBenchmark.rates(texts, searches, beam == BEAMS.getFirst() ? 2 * SECONDS : 0.1);
+    // The JIT compiler needs some seconds for Varve's first queries.
+    SearchBenchmark.rates(texts, searches.subList(0, 1), warm ? SECONDS : 8 * SECONDS);
+    SearchBenchmark.rates(texts, searches, SECONDS / 4);
+    warm = true;
     double[] rates = SearchBenchmark.rates(texts, searches, SECONDS);
     List<String> cells = new ArrayList<>();
     for (int i = 0; i < rates.length; i++) {

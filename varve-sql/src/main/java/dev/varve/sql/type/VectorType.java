@@ -103,7 +103,13 @@ final class VectorType extends DataType {
     float[] vector = allocate(in.getInt() >>> 16);
     in.asFloatBuffer().get(vector);
     in.position(in.position() + 4 * vector.length);
+    // Without a branch for each element, the loop is vectorized. A NaN stays the largest.
+    float largest = 0;
     for (int i = 0; i < vector.length; i++) {
+      vector[i] += 0f;
+      largest = Math.max(largest, Math.abs(vector[i]));
+    }
+    for (int i = 0; i < vector.length && !Float.isFinite(largest); i++) {
       vector[i] = element(vector[i]);
     }
     return vector;

@@ -26,6 +26,9 @@ final class RankedSearch {
   /// A hit costs about as much as scanning this many rows.
   private static final int HIT_COST = 4;
 
+  /// The weight that earlier executions keep when another one starts.
+  private static final double MEMORY = 0.75;
+
   private final Environment environment;
   private final Table table;
   private final Access.Ranking ranking;
@@ -34,6 +37,12 @@ final class RankedSearch {
   private final Evaluator condition;
   private final int[] columns;
   private final Batch row;
+
+  /// The hits that recent executions tested, and those that passed. Starting as wide as they
+  /// suggest saves a repeated query the searches that would be too narrow.
+  private double tested = 1;
+
+  private double passed = 1;
 
   RankedSearch(
       Environment environment, OperatorBuilder builder, Rel.Scan scan, Access.Ranking ranking) {
@@ -73,7 +82,14 @@ final class RankedSearch {
     }
     DerivedIndex.Reader reader = statement.derived(table, ranking.index());
     int needed = reader.candidates((int) wanted);
-    return widen(reader, value, needed, (long) (needed * hitsPerRow) + 1, hitsMax, allowed);
+    long width = (long) (needed * hitsPerRow) + 1;
+    // The margin is about one and a half standard deviations of the number that passes.
+    double margin = 1.5 * Math.sqrt(needed * (1 - passed / tested));
+    long usual =
+        Math.min((long) ((needed + margin) * tested / passed), Math.min(HITS_MIN, hitsMax));
+    tested = 1 + (tested - 1) * MEMORY;
+    passed = 1 + (passed - 1) * MEMORY;
+    return widen(reader, value, needed, Math.max(width, usual), hitsMax, allowed);
   }
 
   private @Nullable List<byte[]> widen(
@@ -92,7 +108,9 @@ final class RankedSearch {
         if (found.size() >= needed && !(keepsTies && hit.score() == last)) {
           return found;
         }
+        tested++;
         if (allowed.mayContain(hit.rowKey()) && passes(hit.rowKey())) {
+          passed++;
           found.add(hit.rowKey());
           last = hit.score();
         }
