@@ -20,9 +20,13 @@ public final class Limits {
   ///
   /// @throws LimitException if it is empty or too long
   public static void checkKey(byte[] key) {
-    if ((key.length - 1) >>> 16 != 0) {
+    checkKeyLength(key.length);
+  }
+
+  static void checkKeyLength(int length) {
+    if ((length - 1) >>> 16 != 0) {
       throw new LimitException(
-          "a key must have 1 to " + KEY_BYTES_MAX + " bytes, this one has " + key.length);
+          "a key must have 1 to " + KEY_BYTES_MAX + " bytes, this one has " + length);
     }
   }
 
@@ -30,9 +34,13 @@ public final class Limits {
   ///
   /// @throws LimitException if it is too long
   public static void checkValue(byte[] value) {
-    if (value.length > VALUE_BYTES_MAX) {
+    checkValueLength(value.length);
+  }
+
+  static void checkValueLength(int length) {
+    if (length > VALUE_BYTES_MAX) {
       throw new LimitException(
-          "a value can have at most " + VALUE_BYTES_MAX + " bytes, this one has " + value.length);
+          "a value can have at most " + VALUE_BYTES_MAX + " bytes, this one has " + length);
     }
   }
 }

@@ -92,15 +92,26 @@ public final class MutationWriter {
   ///
   /// @throws LimitException if the encoding would exceed [Limits#BATCH_BYTES_MAX]
   public void put(int keyspace, byte[] key, byte[] value) {
-    ensure((long) key.length + value.length);
-    byte[] a = array;
-    int at = begin(PUT, keyspace);
-    at = Varints.write(a, at, key.length);
-    at = Varints.write(a, at, value.length);
-    System.arraycopy(key, 0, a, at, key.length);
+    int at = beginPut(keyspace, key.length, value.length);
+    System.arraycopy(key, 0, array, at, key.length);
     at += key.length;
-    System.arraycopy(value, 0, a, at, value.length);
+    System.arraycopy(value, 0, array, at, value.length);
     finish(at + value.length);
+  }
+
+  void put(int keyspace, ByteSlice key, ByteSlice value) {
+    int at = beginPut(keyspace, key.length(), value.length());
+    System.arraycopy(key.array(), key.offset(), array, at, key.length());
+    at += key.length();
+    System.arraycopy(value.array(), value.offset(), array, at, value.length());
+    finish(at + value.length());
+  }
+
+  /// Returns the offset of the key.
+  private int beginPut(int keyspace, int keyLength, int valueLength) {
+    ensure((long) keyLength + valueLength);
+    int at = begin(PUT, keyspace);
+    return Varints.write(array, Varints.write(array, at, keyLength), valueLength);
   }
 
   /// Writes a delete. The key must be within [Limits].

@@ -61,6 +61,16 @@ public final class WriteBatch {
     return this;
   }
 
+  /// Like [#put], for parts of arrays.
+  public WriteBatch putSlices(Keyspace keyspace, ByteSlice key, ByteSlice value) {
+    Limits.checkKeyLength(key.length());
+    Limits.checkValueLength(value.length());
+    writer.put(keyspace.id(), key, value);
+    onlyDeletes = false;
+    note(keyspace);
+    return this;
+  }
+
   /// Adds a delete. The key is copied.
   ///
   /// @throws LimitException if the key or the batch gets too long

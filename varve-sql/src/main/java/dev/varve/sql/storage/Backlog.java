@@ -72,7 +72,7 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
   private void store() {
     if (file == null) {
       file = transaction.store.storage.store().createSpillFile();
-      transaction.spillFiles.add(file);
+      transaction.spillFiles = Lazy.add(transaction.spillFiles, file);
     }
     try {
       DataOutputStream out = new DataOutputStream(file.output());

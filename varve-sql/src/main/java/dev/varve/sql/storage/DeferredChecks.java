@@ -49,8 +49,8 @@ final class DeferredChecks {
   /// A `SET CONSTRAINTS`. The name is null for `ALL`.
   private record Mode(int statement, int tableId, @Nullable String name, boolean deferred) {}
 
-  private final List<Pending> pending = new ArrayList<>(0);
-  private final List<Mode> modes = new ArrayList<>(0);
+  private List<Pending> pending = Lazy.list();
+  private List<Mode> modes = Lazy.list();
 
   /// The checks before this position have passed or are deferred.
   private int examined;
@@ -69,7 +69,8 @@ final class DeferredChecks {
       String name,
       Deferral deferral,
       Consumer<StatementContext> check) {
-    pending.add(new Pending(context.statement, table, other, name, deferral, check));
+    pending =
+        Lazy.add(pending, new Pending(context.statement, table, other, name, deferral, check));
   }
 
   int count() {
@@ -160,11 +161,11 @@ final class DeferredChecks {
 
   void set(StatementContext context, List<Name> names, boolean deferred) {
     if (names.isEmpty()) {
-      modes.add(new Mode(context.statement, 0, null, deferred));
+      modes = Lazy.add(modes, new Mode(context.statement, 0, null, deferred));
     }
     for (Name name : names) {
       for (Table table : tablesWith(context.schema(), name, deferred)) {
-        modes.add(new Mode(context.statement, table.id(), name.text(), deferred));
+        modes = Lazy.add(modes, new Mode(context.statement, table.id(), name.text(), deferred));
       }
     }
     context.transaction.charge(64L * (1 + names.size()));

@@ -5,7 +5,6 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// The others share the caller's snapshot.
 public final class Nesting {
   private final SqlTransaction transaction;
-  private final List<StatementContext> callers = new ArrayList<>(0);
+  private List<StatementContext> callers = Lazy.list();
 
   /// The ids of the tables whose rows a schema change is reading.
-  final List<Integer> scanned = new ArrayList<>(0);
+  List<Integer> scanned = Lazy.list();
 
   Nesting(SqlTransaction transaction) {
     this.transaction = transaction;
@@ -38,7 +37,7 @@ public final class Nesting {
 
   /// Returns the context of a routine, which must be passed to [#leave].
   public StatementContext enter(StatementContext caller) {
-    callers.add(caller);
+    callers = Lazy.add(callers, caller);
     caller.suspendedAt = transaction.lastStatement();
     return new StatementContext(caller);
   }

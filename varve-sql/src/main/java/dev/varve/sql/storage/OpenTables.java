@@ -1,10 +1,9 @@
 package dev.varve.sql.storage;
 
-import dev.varve.sql.catalog.Space;
-
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
@@ -18,7 +17,7 @@ final class OpenTables {
   Map<Space, SeriesChanges> seriesChanges = Map.of();
 
   private final SqlTransaction transaction;
-  private final Map<Integer, TableRows> tables = new HashMap<>();
+  private Map<Integer, TableRows> tables = Map.of();
 
   OpenTables(SqlTransaction transaction) {
     this.transaction = transaction;
@@ -48,6 +47,7 @@ final class OpenTables {
     }
     TableRows rows = new TableRows(transaction, table, writes, schema);
     rows.hold = hold;
+    tables = tables.isEmpty() ? new HashMap<>() : tables;
     tables.put(table.id(), rows);
     return rows;
   }

@@ -35,6 +35,7 @@ final class RowCodec {
   private record Large(int at, byte[] bytes, int from, int length) {}
 
   private static final int LARGE_BYTES = 32 << 10;
+  private static final int SHORT_TEXT = 24;
 
   private final List<Large> large = new ArrayList<>(0);
   private int largeBytes;
@@ -62,7 +63,7 @@ final class RowCodec {
       } else if (column.type().layout() == SqlType.Layout.LONG) {
         long number = column.type().toLong(value);
         putBits(number, length(number));
-      } else {
+      } else if (!(value instanceof String text && putShortAscii(text))) {
         putBytes(ValueCodec.toBytes(value), column);
       }
     }
@@ -126,6 +127,26 @@ final class RowCodec {
     buffer[size] = (byte) (length + 1);
     LONG.set(buffer, size + 1, bits);
     size += length + 1;
+  }
+
+  /// Adds text without an intermediate array, or returns false.
+  private boolean putShortAscii(String text) {
+    int length = text.length();
+    if (length > SHORT_TEXT || largeBytes > 0) {
+      return false;
+    }
+    reserve(1 + length);
+    int seen = 0;
+    for (int i = 0; i < length; i++) {
+      seen |= text.charAt(i);
+      buffer[size + 1 + i] = (byte) text.charAt(i);
+    }
+    if (seen >= 0x80) {
+      return false;
+    }
+    buffer[size] = (byte) (length + 1);
+    size += 1 + length;
+    return true;
   }
 
   private void putBytes(byte[] bytes, Column column) {

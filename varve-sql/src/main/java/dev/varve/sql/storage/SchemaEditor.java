@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import java.util.HashSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,9 @@ public final class SchemaEditor {
   /// Allocates an empty space, optionally for the rows of a time series.
   public Space newSpace(EngineKind engine, boolean columnar) {
     Space space = transaction.store.open(new Space(newId(), engine, columnar)).space;
+    if (transaction.obsolete.isEmpty()) {
+      transaction.obsolete = new HashSet<>();
+    }
     transaction.obsolete.add(space);
     return space;
   }
@@ -268,7 +272,7 @@ public final class SchemaEditor {
 
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
     context.advance();
-    transaction.nesting.scanned.add(table.id());
+    transaction.nesting.scanned = Lazy.add(transaction.nesting.scanned, table.id());
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       while (cursor.next()) {
         action.accept(cursor.key(), cursor.row());

@@ -45,7 +45,7 @@ record Sequences(StatementContext context) implements SequenceAccess {
   private SequenceCounter change(Sequence sequence) {
     SequenceCounter counter = records().counter(sequence);
     if (!context.transaction.sequences.contains(counter)) {
-      context.transaction.sequences.add(counter);
+      context.transaction.sequences = Lazy.add(context.transaction.sequences, counter);
     }
     return counter;
   }

@@ -22,7 +22,6 @@ import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +59,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   @Nullable Schema changedSchema;
 
   /// The spaces to forget at the end: those created here, or after a commit those it dropped.
-  Set<Space> obsolete = new HashSet<>(0);
+  Set<Space> obsolete = Set.of();
 
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
@@ -76,12 +75,12 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   final TriggerQueue triggers = new TriggerQueue();
 
   /// The files of backlogs, which close with the transaction.
-  final List<SpillFile> spillFiles = new ArrayList<>(0);
+  List<SpillFile> spillFiles = Lazy.list();
 
   final Nesting nesting = new Nesting(this);
 
   /// The sequences whose positions the commit stores.
-  final List<SequenceCounter> sequences = new ArrayList<>(0);
+  List<SequenceCounter> sequences = Lazy.list();
 
   private final TransactionLocks locks = new TransactionLocks(this);
 

@@ -62,8 +62,8 @@ public final class StatementContext extends CallingContext implements AutoClosea
   Map<Integer, TimeRanges> staleBuckets = Map.of();
 
   private final long lastInsertId;
-  private final List<RowCursor> cursors = new ArrayList<>();
-  private final List<TableWriter> writers = new ArrayList<>();
+  private List<RowCursor> cursors = Lazy.list();
+  private List<TableWriter> writers = Lazy.list();
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
   private final boolean startsClock;
@@ -463,7 +463,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
                 ? new VirtualColumns(this, table, entries)
                 : entries,
             columns);
-    cursors.add(cursor);
+    cursors = Lazy.add(cursors, cursor);
     return cursor;
   }
 
@@ -509,7 +509,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
     transaction.nesting.requireUnscanned(table);
     TableWriter writer =
         new TableWriter(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
-    writers.add(writer);
+    writers = Lazy.add(writers, writer);
     return writer;
   }
 

@@ -6,7 +6,6 @@ import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.type.Names;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ public final class TransactionLocks {
   }
 
   private final SqlTransaction transaction;
-  private final List<ModeLock.Hold> holds = new ArrayList<>(0);
+  private List<ModeLock.Hold> holds = Lazy.list();
 
   /// Null unless a statement of this transaction has used advisory locks.
   private @Nullable AdvisoryLocks advisory;
@@ -101,7 +100,7 @@ public final class TransactionLocks {
             ? table.tableLock.acquire(transaction.interrupts, mode, transaction.store.lockWaits)
             : table.tableLock.tryAcquire(transaction.interrupts, mode);
     if (hold != null) {
-      holds.add(hold);
+      holds = Lazy.add(holds, hold);
     }
     return hold;
   }

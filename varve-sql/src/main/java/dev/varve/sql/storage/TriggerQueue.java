@@ -91,8 +91,8 @@ final class TriggerQueue {
 
   private record Firings(Group group, List<Trigger> triggers) {}
 
-  private final List<Group> groups = new ArrayList<>(0);
-  private final List<Run> runs = new ArrayList<>(0);
+  private List<Group> groups = Lazy.list();
+  private List<Run> runs = Lazy.list();
 
   private static boolean belongs(int statement, StatementContext context) {
     return !context.isNested() || statement >= context.statement;
@@ -114,7 +114,7 @@ final class TriggerQueue {
       Event event,
       List<Trigger> triggers,
       boolean keepsRows) {
-    groups.add(new Group(context, relation, event, triggers, keepsRows));
+    groups = Lazy.add(groups, new Group(context, relation, event, triggers, keepsRows));
     return groups.getLast();
   }
 
@@ -127,7 +127,7 @@ final class TriggerQueue {
     if (runs.isEmpty()
         || runs.getLast().statement != context.statement
         || !runs.getLast().caller.equals(context.caller())) {
-      runs.add(new Run(context));
+      runs = Lazy.add(runs, new Run(context));
     }
     Run run = runs.getLast();
     Firings firings = new Firings(group, triggers);

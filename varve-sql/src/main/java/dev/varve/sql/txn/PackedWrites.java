@@ -1,5 +1,8 @@
 package dev.varve.sql.txn;
 
+import dev.varve.kv.ByteSlice;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -253,6 +256,18 @@ final class PackedWrites {
   /// Returns an entry as the write at a position.
   WriteSet.Version version(int entry, long position) {
     return new WriteSet.Version(value(entry), statement(entry), rowDelta, position, null);
+  }
+
+  /// Adds the entries to a batch in the order of their keys, and returns the greatest key.
+  byte[] addTo(WriteBatch batch, Keyspace keyspace) {
+    ByteSlice key = new ByteSlice();
+    ByteSlice value = new ByteSlice();
+    for (int entry : order()) {
+      key.wrap(chunk(entry), offset(entry) + HEADER_BYTES, keyLength(entry));
+      value.wrap(key.array(), key.offset() + key.length(), valueLength(entry));
+      batch.putSlices(keyspace, key, value);
+    }
+    return key.toArray();
   }
 
   /// Returns the numbers of the entries in the order of their keys.

@@ -33,7 +33,7 @@ public abstract class Transaction {
 
   final LockOwner session;
   final LockWaits lockWaits;
-  private final Map<Space, WriteSet> sets = new HashMap<>();
+  private Map<Space, WriteSet> sets = Map.of();
   private final List<WriteSet> counted = new ArrayList<>();
   private final ArrayList<WriteSet.Node> written = new ArrayList<>();
   private final ArrayList<WriteSet.Node> locked = new ArrayList<>();
@@ -91,6 +91,7 @@ public abstract class Transaction {
     WriteSet writes = sets.get(state.space);
     if (writes == null) {
       writes = state.join(this);
+      sets = sets.isEmpty() ? new HashMap<>() : sets;
       sets.put(state.space, writes);
       if (sets.size() == 1) {
         startedWriting();
@@ -439,11 +440,8 @@ public abstract class Transaction {
       }
       PackedWrites packed = writes.packed;
       if (packed != null) {
-        int[] order = packed.order();
-        for (int entry : order) {
-          batch.put(writes.space.keyspace, packed.key(entry), packed.value(entry));
-        }
-        lastWrites.add(new WriteSet.Node(writes, packed.key(order[order.length - 1]), 0));
+        byte[] greatest = packed.addTo(batch, writes.space.keyspace);
+        lastWrites.add(new WriteSet.Node(writes, greatest, 0));
       }
     }
     return lastWrites;
