@@ -11,7 +11,7 @@
   </parent>
   <artifactId>varve-mcap</artifactId>
   <name>Varve MCAP</name>
-  <description>Imports and exports MCAP recordings, and decodes ROS 2 messages.</description>
+  <description>Imports MCAP recordings and ROS bags, decodes their messages, and exports MCAP.</description>
 
   <dependencies>
     <dependency>
@@ -35,6 +35,20 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>1.28.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>3.25.5</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -59,6 +59,7 @@ final class FileLoad {
             case PARQUET -> PARQUET.contains(name) ? null : "a Parquet file";
             case SQLITE -> SQLITE.contains(name) ? null : "a SQLite file";
             case MCAP -> "an MCAP file";
+            case ROSBAG -> "a ROS bag";
             case XLSX -> TEXT_ONLY.contains(name) ? "a workbook" : null;
             default -> null;
           };
@@ -72,8 +73,8 @@ final class FileLoad {
     if (input.format() == LoadFormat.SQLITE) {
       return new SqliteImport(destination, settings, listener).run(input);
     }
-    if (input.format() == LoadFormat.MCAP) {
-      return RecordingImport.load(destination.session(), input.path(), listener);
+    if (input.format().isRecording()) {
+      return RecordingImport.load(destination.session(), input, listener);
     }
     String table = settings.tableFor(input);
     Rejections rejections = new Rejections(listener, settings.strict());

@@ -14,7 +14,7 @@ import dev.varve.kv.ImportMode;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
-import dev.varve.mcap.file.McapReader;
+import dev.varve.mcap.BagDirectory;
 import dev.varve.server.sql.FileLoader.Listener;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -33,14 +33,14 @@ import picocli.CommandLine.Parameters;
 /// Takes an export, or another product's store, into a store.
 @Command(
     name = "import",
-    header = "Import an export, an RDB or MCAP file, or another database.",
+    header = "Import an export, an RDB file, a recording or another database.",
     description =
         "Import a Varve export (plain or compressed), or a RocksDB, LMDB, MapDB, H2 MVStore or"
             + " Xodus database. Missing keyspaces are created. Existing ones keep their engine and"
             + " must be empty unless --overwrite is given. The source is never modified, and a"
-            + " failed import leaves the target as it was. An MCAP recording, or a directory of"
-            + " them, becomes one SQL table per topic; repeat an interrupted MCAP import to"
-            + " complete it. A SQLite database, or its .dump, becomes SQL tables. A Redis or Valkey"
+            + " failed import leaves the target as it was. An MCAP file or a ROS bag, or a directory of"
+            + " them, becomes one SQL table per topic; repeat its import to complete an"
+            + " interrupted one. A SQLite database, or its .dump, becomes SQL tables. A Redis or Valkey"
             + " RDB file, or a directory of them, becomes the Redis data of a store that has none.")
 final class ImportCommand implements Callable<Integer> {
   /// A shorter file may be an export that was cut off.
@@ -65,7 +65,7 @@ final class ImportCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "The export, RDB or MCAP file, - for standard input, or another product's directory or"
+          "The export, RDB file or recording, - for standard input, or another product's directory or"
               + " file.")
   private String file = "";
 
@@ -106,10 +106,12 @@ final class ImportCommand implements Callable<Integer> {
       checkNoOptions("RDB");
       return staged(access, target -> RedisImport.run(snapshots, target, root.console()));
     }
-    List<Path> recordings = standard ? List.of() : RecordingImport.find(path);
-    if (!recordings.isEmpty()) {
-      checkNoOptions("MCAP");
-      return fromRecordings(access, recordings);
+    BagDirectory bag = standard ? null : RecordingImport.find(path);
+    if (bag != null && !bag.files().isEmpty()) {
+      checkNoOptions("MCAP or ROS bag");
+      int code = fromRecordings(access, bag.files());
+      bag.problems().forEach(root.console()::error);
+      return bag.problems().isEmpty() ? code : Math.max(code, ExitCode.DIFFERS);
     }
     if (foreign.isAsked() && (standard || Files.exists(path))) {
       throw new UsageException(
@@ -143,10 +145,11 @@ final class ImportCommand implements Callable<Integer> {
     }
     if (isSqlite(signature)
         || signature == Signature.MCAP
+        || signature == Signature.ROS_BAG
         || (signature == Signature.ZIP
             && regular != null
             && hasTables(regular, InputFile.Choice.of(null)))) {
-      checkNoOptions(signature == Signature.MCAP ? "MCAP" : "SQLite");
+      checkNoOptions(isSqlite(signature) ? "SQLite" : "MCAP, ROS bag or zip");
       TableLoading loading = TableLoading.withDefaults(root, access);
       return regular == null ? loading.run(name, in) : loading.run(regular);
     }
@@ -209,10 +212,9 @@ final class ImportCommand implements Callable<Integer> {
     }
     int code = ExitCode.DONE;
     for (Path recording : recordings) {
-      if (McapReader.isMcap(recording)) {
+      if (!RecordingImport.skips(recording, root.console())) {
         code = Math.max(code, TableLoading.withDefaults(root, access).run(recording));
       } else {
-        root.console().error("skipped " + recording + ": it is empty or not an MCAP file");
         code = ExitCode.DIFFERS;
       }
     }

@@ -1,5 +1,10 @@
 package dev.varve.cli;
 
+import dev.varve.cli.input.Inputs;
+import dev.varve.cli.load.InputFile;
+import dev.varve.mcap.BagDirectory;
+import dev.varve.mcap.RecordingFormat;
+import java.io.BufferedInputStream;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
@@ -21,7 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The part of `import` that reads MCAP recordings.
+/// The part of `import` that reads MCAP recordings and ROS bags.
 final class RecordingImport {
   private RecordingImport() {}
 
@@ -29,20 +34,37 @@ final class RecordingImport {
     return file.toString().toLowerCase(Locale.ROOT).endsWith(".mcap");
   }
 
-  /// Returns the recording at this path, or those in this directory; empty if there are none.
-  static List<Path> find(Path path) throws IOException {
+  /// Returns the recording at this path, or those of a bag's directory or its `metadata.yaml`. The
+  /// list of files is empty if there are none.
+  static BagDirectory find(Path path) throws IOException {
     if (Files.isDirectory(path)) {
-      try (Stream<Path> files = Files.list(path)) {
-        return files
-            .filter(RecordingImport::hasMcapName)
-            .filter(Files::isRegularFile)
-            .sorted()
-            .toList();
-      }
+      return BagDirectory.of(path);
+    }
+    if (path.endsWith(BagDirectory.METADATA) && Files.isRegularFile(path)) {
+      return BagDirectory.of(path.toAbsolutePath().resolveSibling(""));
     }
     // A power loss can leave a recording empty.
-    boolean isEmpty = hasMcapName(path) && Files.isRegularFile(path) && Files.size(path) == 0;
-    return isEmpty || McapReader.isMcap(path) ? List.of(path) : List.of();
+    boolean byName =
+        BagDirectory.hasRecordingName(path)
+            && Files.isRegularFile(path)
+            && (Files.size(path) == 0 || isCompressed(path));
+    return new BagDirectory(
+        byName || RecordingFormat.of(path) != null ? List.of(path) : List.of(), List.of());
+  }
+
+  private static boolean isCompressed(Path file) throws IOException {
+    try (BufferedInputStream in = new BufferedInputStream(Inputs.open(file))) {
+      return Inputs.isCompressed(in);
+    }
+  }
+
+  /// Reports a file that is neither a recording nor compressed, and returns whether it did.
+  static boolean skips(Path file, Console console) throws IOException {
+    boolean other = !isCompressed(file) && RecordingFormat.of(file) == null;
+    if (other) {
+      console.error("skipped " + file + ": it is empty, or not an MCAP file or a ROS bag");
+    }
+    return other;
   }
 
   static int run(List<Path> files, StoreAccess access, Console console) throws IOException {
@@ -60,11 +82,12 @@ final class RecordingImport {
   }
 
   /// Imports a recording as `load` does, here or on a server.
-  static List<Loaded> load(Session session, Path file, Listener listener) throws IOException {
+  static List<Loaded> load(Session session, InputFile input, Listener listener) throws IOException {
     McapImport.Report report =
         McapImport.runIn(
             session,
-            file,
+            input.path(),
+            input.name(),
             step -> {
               listener.progress(step.task(), step.unit(), step.done(), step.total());
               return true;
@@ -80,13 +103,15 @@ final class RecordingImport {
 
   private static boolean importFile(Database database, Path file, Console console)
       throws IOException {
-    if (!McapReader.isMcap(file)) {
-      console.error("skipped " + file + ": it is empty or not an MCAP file");
+    if (skips(file, console)) {
       return false;
     }
     McapImport.Report report;
-    try (Meter meter = console.meter()) {
-      report = McapImport.run(database, file, meter);
+    String name = String.valueOf(file.getFileName());
+    try (LoadMessages unpacking = new LoadMessages(console);
+        InputFile input = InputFile.open(file, name, InputFile.Choice.of(null), unpacking);
+        Session session = database.session()) {
+      report = McapImport.runIn(session, input.path(), name, unpacking.meter);
     }
     if (console.isJson()) {
       console.json(

@@ -1,5 +1,9 @@
 package dev.varve.cli;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.zip.GZIPOutputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Imports and exports MCAP files on the command line.
+/// Imports and exports recordings on the command line.
 final class RecordingCommandsTest {
   @TempDir Path temporary;
 
@@ -68,6 +72,32 @@ final class RecordingCommandsTest {
     assertEquals(
         List.of("x", "4", "5", "6"),
         Ran.varve("-d", path("b"), "sql", "--csv", "SELECT x FROM odom").lines());
+  }
+
+  @Test
+  void tells_a_bag_from_another_sqlite_database_also_when_compressed() throws Exception {
+    Path bag = Files.createDirectory(temporary.resolve("bag"));
+    Path file = temporary.resolve("run.db3");
+    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+        Statement sql = connection.createStatement()) {
+      sql.execute("CREATE TABLE topics (id, name, type, serialization_format)");
+      sql.execute("INSERT INTO topics VALUES (1, '/ok', 'std_msgs/msg/Bool', 'cdr')");
+      assertRuns(0, "into table topics", "import", file.toString(), path("a"));
+      sql.execute("CREATE TABLE messages AS SELECT 1 id, 1 topic_id, 5 timestamp, x'0001000001' data");
+    }
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(temporary.resolve("run.gz")))) {
+      Files.copy(file, out);
+    }
+    assertRuns(0, "1 row into table ok", "import", path("run.gz"), path("b"));
+    assertEquals(
+        List.of("data", "true"), Ran.varve("-d", path("b"), "sql", "--csv", "SELECT data FROM ok").lines());
+    assertRuns(0, "into table messages", "-d", path("c"), "load", "--format", "sqlite", file.toString());
+    Files.move(file, bag.resolve("run_0.db3"));
+    Path metadata = bag.resolve("metadata.yaml");
+    Files.writeString(metadata, "relative_file_paths:\n- run_0.db3\n");
+    assertRuns(0, "1 already present", "import", metadata.toString(), path("b"));
+    Files.writeString(metadata, "relative_file_paths:\n- run_1.db3\n");
+    assertRuns(1, "run_1.db3, which is missing", "import", bag.toString(), path("b"));
   }
 
   @Test

@@ -1,7 +1,14 @@
 package dev.varve.mcap;
 
+import dev.varve.kv.FormatException;
+import dev.varve.kv.UsageException;
+import dev.varve.mcap.file.Compressed;
+import dev.varve.mcap.file.Db3Reader;
+import dev.varve.mcap.file.RecordSource;
+import dev.varve.mcap.message.StandardTypes;
+import java.io.SequenceInputStream;
+import org.jspecify.annotations.Nullable;
 import dev.varve.kv.ProgressListener;
-import dev.varve.mcap.file.McapReader;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.mcap.message.DecodeException;
@@ -25,7 +32,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Imports an MCAP recording into one table per topic.
+/// Imports a recording into one table per topic: an MCAP file, a ROS 1 bag or a ROS 2 bag.
 ///
 /// Rows commit in batches. A message is identified by the file's hash and its place in the file, so
 /// repeating an import adds only the missing rows.
@@ -43,7 +50,7 @@ public final class McapImport {
   public record Topic(
       String name, String table, long messages, long added, long undecoded, String reason) {}
 
-  /// The outcome for one file.
+  /// The outcome for one file or directory.
   ///
   /// @param cutOff whether the recorder did not finish the file
   /// @param problems the first 20 corrupt or oversized parts
@@ -78,7 +85,7 @@ public final class McapImport {
     }
   }
 
-  private record Channel(long id, Decoder decoder, Target target) {}
+  private record Channel(long id, boolean isCdr, Decoder decoder, Target target) {}
 
   private final Sql sql;
   private final Catalog catalog;
@@ -86,6 +93,7 @@ public final class McapImport {
   private final Map<Long, McapRecord> schemas = new HashMap<>();
   private final Map<Long, Channel> channels = new HashMap<>();
   private final Map<String, Target> targets = new TreeMap<>();
+  private final StandardTypes standardTypes = new StandardTypes();
   private long ordinal;
   private boolean missedChannel;
 
@@ -95,18 +103,69 @@ public final class McapImport {
     this.problems = problems;
   }
 
-  /// Imports a file. Run one import at a time on a database.
+  /// Imports a file, which may be compressed with Zstandard, or the recordings in a directory. Run
+  /// one import at a time on a database.
   ///
   /// @throws java.util.concurrent.CancellationException if the listener returns false
   public static Report run(Database database, Path file, ProgressListener listener)
       throws IOException {
     try (Session session = database.session()) {
-      return runIn(session, file, listener);
+      return Files.isDirectory(file)
+          ? directory(session, file, listener)
+          : runIn(session, file, String.valueOf(file.getFileName()), listener);
     }
   }
 
-  /// Like [#run], in a session in auto-commit mode.
-  public static Report runIn(Session session, Path file, ProgressListener listener)
+  private static Report directory(Session session, Path directory, ProgressListener listener)
+      throws IOException {
+    BagDirectory bag = BagDirectory.of(directory);
+    if (bag.files().isEmpty()) {
+      throw new UsageException(directory + " has no .mcap, .db3 or .bag file");
+    }
+    Map<String, Topic> topics = new TreeMap<>();
+    List<String> problems = new ArrayList<>(bag.problems());
+    boolean cutOff = false;
+    for (Path file : bag.files()) {
+      String name = String.valueOf(file.getFileName());
+      try {
+        Report part = runIn(session, file, name, listener);
+        part.topics().forEach(topic -> topics.merge(topic.name(), topic, McapImport::sum));
+        part.problems().forEach(problem -> problems.add(name + ": " + problem));
+        cutOff |= part.cutOff();
+      } catch (FormatException _) {
+        problems.add("skipped " + name + ": it is empty or not a recording");
+      }
+    }
+    return new Report(
+        List.copyOf(topics.values()), cutOff, problems.stream().limit(PROBLEMS_MAX).toList());
+  }
+
+  private static Topic sum(Topic a, Topic b) {
+    return new Topic(
+        a.name(),
+        a.table(),
+        a.messages() + b.messages(),
+        a.added() + b.added(),
+        a.undecoded() + b.undecoded(),
+        a.reason().isEmpty() ? b.reason() : a.reason());
+  }
+
+  /// Imports one file in a session in auto-commit mode.
+  ///
+  /// @param name the file's name in messages and in `mcap_files`
+  public static Report runIn(Session session, Path file, String name, ProgressListener listener)
+      throws IOException {
+    try (Unpacked content = Unpacked.of(file, listener)) {
+      RecordingFormat format = RecordingFormat.of(content.path());
+      if (format == null) {
+        throw new FormatException(file, name + " is not an MCAP file or a ROS bag");
+      }
+      return runIn(session, content.path(), format, name, listener);
+    }
+  }
+
+  private static Report runIn(
+      Session session, Path file, RecordingFormat format, String name, ProgressListener listener)
       throws IOException {
     List<String> found = new ArrayList<>();
     Consumer<String> problems =
@@ -115,17 +174,18 @@ public final class McapImport {
             found.add(problem);
           }
         };
-    try (McapReader reader = new McapReader(file, problems)) {
-      byte[] hash = sha256(file, new Ticker(listener, "hashing", "bytes", Files.size(file)));
+    try (RecordSource reader = format.open(file, name, problems)) {
+      Path log = format == RecordingFormat.DB3 ? Db3Reader.log(file) : null;
+      byte[] hash = sha256(file, log, new Ticker(listener, "hashing", "bytes", Files.size(file)));
       session.autoCommit(false);
       Sql sql = new Sql(session);
       McapImport job =
-          new McapImport(sql, new Catalog(sql, String.valueOf(file.getFileName()), hash), problems);
+          new McapImport(sql, new Catalog(sql, name, hash), problems);
       job.read(reader, new Ticker(listener, "importing", "bytes", Files.size(file)));
       if (job.missedChannel) {
         // The definitions of a corrupt chunk are repeated in the summary, which is known now.
         job.targets.values().forEach(target -> target.messages = target.undecoded = 0);
-        try (McapReader again = new McapReader(file, problems)) {
+        try (RecordSource again = format.open(file, name, problems)) {
           job.read(again, new Ticker(listener, "recovering", "bytes", Files.size(file)));
         }
       }
@@ -139,8 +199,9 @@ public final class McapImport {
     }
   }
 
-  private static byte[] sha256(Path file, Ticker ticker) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+  private static byte[] sha256(Path file, @Nullable Path log, Ticker ticker) throws IOException {
+    try (InputStream first = Files.newInputStream(file);
+        InputStream in = log == null ? first : new SequenceInputStream(first, Files.newInputStream(log))) {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       byte[] buffer = new byte[1 << 16];
       long done = 0;
@@ -154,7 +215,7 @@ public final class McapImport {
     }
   }
 
-  private void read(McapReader reader, Ticker ticker) throws IOException {
+  private void read(RecordSource reader, Ticker ticker) throws IOException {
     ordinal = 0;
     missedChannel = false;
     for (McapRecord record; (record = reader.next()) != null; ) {
@@ -198,31 +259,52 @@ public final class McapImport {
 
   private Channel channel(McapRecord record) {
     McapRecord schema = schemas.getOrDefault(record.number("schema_id"), NO_SCHEMA);
+    boolean isCdr = record.text("message_encoding").equals("cdr");
+    McapRecord usable = isCdr ? withDefinition(schema) : schema;
     Decoder decoder =
         Decoder.of(
             record.text("message_encoding"),
-            schema.text("name"),
-            schema.text("encoding"),
-            schema.bytes("data"));
+            usable.text("name"),
+            usable.text("encoding"),
+            usable.bytes("data"));
     Target target =
         targets.computeIfAbsent(
             record.text("topic"),
             topic -> new Target(new TopicTable(sql, topic, catalog.tableOf(topic))));
-    return new Channel(catalog.channel(record, schema), decoder, target);
+    long id = catalog.channel(record, schema.bytes("data").length == 0 ? usable : schema);
+    return new Channel(id, isCdr, decoder, target);
   }
 
-  private void message(McapRecord message) {
-    Channel channel = channels.get(message.number("channel_id"));
+  /// Supplies the definition of a ROS 2 type if the recording has none that can be read.
+  private McapRecord withDefinition(McapRecord schema) {
+    if (schema.text("encoding").equals("ros2msg") && schema.bytes("data").length > 0) {
+      return schema;
+    }
+    byte[] known = standardTypes.schema(schema.text("name"));
+    return known == null
+        ? schema
+        : new McapRecord(
+            RecordKind.SCHEMA, List.of(schema.get("id"), schema.get("name"), "ros2msg", known));
+  }
+
+  private void message(McapRecord recorded) {
+    Channel channel = channels.get(recorded.number("channel_id"));
     if (channel == null) {
       missedChannel = true;
       return;
     }
     Target target = channel.target();
     target.messages++;
+    McapRecord message = recorded;
     try {
+      if (channel.isCdr() && Compressed.isZstd(recorded.bytes("data"))) {
+        List<Object> values = new ArrayList<>(recorded.values());
+        values.set(values.size() - 1, Compressed.message(recorded.bytes("data")));
+        message = new McapRecord(RecordKind.MESSAGE, values);
+      }
       insert(channel, message, channel.decoder().decode(message.bytes("data")));
       return;
-    } catch (DecodeException e) {
+    } catch (DecodeException | IOException e) {
       target.undecoded(String.valueOf(e.getMessage()));
     } catch (SqlException e) {
       boolean isBadValue =

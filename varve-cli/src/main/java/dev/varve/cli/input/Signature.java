@@ -46,7 +46,7 @@ public enum Signature {
   NUMPY("\\x93NUMPY", "a NumPy array", Signature.CONVERT),
   SPSS("\\$FL[23]@", "an SPSS file", Signature.CONVERT),
   SHAPEFILE("\\x00\\x00\\x27\\x0a", "a shapefile", "convert it to GeoJSON"),
-  ROS_BAG("#ROSBAG V", "a ROS 1 bag", "convert it to MCAP"),
+  ROS_BAG("#ROSBAG V", "a ROS 1 bag", Signature.IMPORT),
   PG_ARCHIVE(
       "PGDMP\\x01", "a pg_dump archive", "restore it with pg_restore through serve --pg-port"),
   PG_DUMP("--\\r?\\n-- PostgreSQL database", "a PostgreSQL dump", "run it with varve sql -f FILE"),

@@ -1,5 +1,6 @@
 package dev.varve.cli.load;
 
+import dev.varve.mcap.RecordingFormat;
 import dev.varve.cli.console.TemporaryDirectory;
 import dev.varve.cli.input.CountingInput;
 import dev.varve.cli.input.Expansion;
@@ -183,18 +184,29 @@ public final class InputFile implements AutoCloseable {
     // A first line of text may look like a signature by chance.
     boolean isText = named != null && named.compareTo(LoadFormat.GEOJSON) <= 0;
     if (signature == null || (isText && !Signature.isBinary(stream))) {
-      if (named == LoadFormat.XLSX || named == LoadFormat.MCAP) {
-        throw new UsageException(
-            name + " is not an " + named.text() + " file; if it is text, give its --format");
+      if (named == LoadFormat.XLSX || (named != null && named.isRecording())) {
+        String kind = named == LoadFormat.ROSBAG ? "a ROS bag" : "an " + named.text() + " file";
+        throw new UsageException(name + " is not " + kind + "; if it is text, give its --format");
       }
       return named != null ? named : LoadFormat.ofFileName(name);
     }
     return switch (signature) {
       case PARQUET -> LoadFormat.PARQUET;
-      case SQLITE, SQLITE_DUMP, SQLITE_SCRIPT -> LoadFormat.SQLITE;
+      case SQLITE ->
+          choice.format() != LoadFormat.SQLITE && isBag() ? LoadFormat.ROSBAG : LoadFormat.SQLITE;
+      case SQLITE_DUMP, SQLITE_SCRIPT -> LoadFormat.SQLITE;
+      case ROS_BAG -> LoadFormat.ROSBAG;
       case MCAP -> LoadFormat.MCAP;
       default -> throw signature.unsupported(name);
     };
+  }
+
+  private boolean isBag() throws IOException {
+    if (content == null) {
+      Path copy = path();
+      restart(Files.newInputStream(copy), Files.size(copy), copy);
+    }
+    return RecordingFormat.of(path()) != null;
   }
 
   private void convertSheet() throws IOException {

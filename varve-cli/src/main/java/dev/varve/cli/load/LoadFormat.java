@@ -25,8 +25,10 @@ public enum LoadFormat {
   PARQUET("parquet", "parq", "pq"),
   /// A SQLite database, or the output of its `.dump`.
   SQLITE("sqlite", "sqlite3"),
-  /// A robot's recording.
-  MCAP("mcap");
+  /// A robot's recording in MCAP.
+  MCAP("mcap"),
+  /// A bag of ROS 1, or of ROS 2 in a SQLite database.
+  ROSBAG("rosbag", "bag", "db3");
 
   private static final String CHOICES = "csv, tsv, jsonl, geojson, xlsx, parquet, sqlite or kv";
 
@@ -84,7 +86,12 @@ public enum LoadFormat {
 
   /// Returns whether the format's files name their own tables.
   public boolean hasTables() {
-    return this == SQLITE || this == MCAP;
+    return this == SQLITE || isRecording();
+  }
+
+  /// Returns whether the format's files hold a robot's messages.
+  public boolean isRecording() {
+    return this == MCAP || this == ROSBAG;
   }
 
   /// Returns the format's name.

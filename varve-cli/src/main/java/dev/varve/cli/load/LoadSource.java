@@ -64,7 +64,7 @@ public final class LoadSource implements AutoCloseable {
           case KV -> null;
           case PARQUET ->
               throw new UsageException("a Parquet file is loaded into a table; give --table NAME");
-          case SQLITE, MCAP ->
+          case SQLITE, MCAP, ROSBAG ->
               throw new UsageException(input.name() + " holds tables; read it with varve import");
         };
     this.rows = records == null ? new KvRows(in, key, options) : new KeyedRows(records, key, notes);

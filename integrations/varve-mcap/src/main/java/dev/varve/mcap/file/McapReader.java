@@ -2,7 +2,6 @@ package dev.varve.mcap.file;
 
 import dev.varve.kv.FormatException;
 import java.io.BufferedInputStream;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.BufferUnderflowException;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// indexes and unknown records are skipped.
 ///
 /// @threads one at a time
-public final class McapReader implements Closeable {
+public final class McapReader implements RecordSource {
   static final int RECORD_BYTES_MAX = 256 << 20;
   static final String TOO_LARGE = "it exceeds the limit of 256 MiB";
   static final byte[] MAGIC = {(byte) 0x89, 'M', 'C', 'A', 'P', '0', '\r', '\n'};
@@ -65,13 +64,13 @@ public final class McapReader implements Closeable {
     }
   }
 
-  private static byte[] readAt(SeekableByteChannel channel, long offset, int length)
+  static byte[] readAt(SeekableByteChannel channel, long offset, int length)
       throws IOException {
     return Channels.newInputStream(channel.position(offset)).readNBytes(length);
   }
 
   /// After a power loss a file may end in sectors of zeros, which must not complete a message.
-  private static long writtenSize(SeekableByteChannel channel) throws IOException {
+  static long writtenSize(SeekableByteChannel channel) throws IOException {
     long written = channel.size();
     while (written > SECTOR_BYTES) {
       long start = (written - 1) / SECTOR_BYTES * SECTOR_BYTES;
@@ -85,16 +84,17 @@ public final class McapReader implements Closeable {
   }
 
   /// Returns whether the file lacks its closing magic number.
+  @Override
   public boolean isCutOff() {
     return cutOff;
   }
 
-  /// Returns the number of bytes read.
+  @Override
   public long position() {
     return position;
   }
 
-  /// Returns the next record, or null after the last complete one.
+  @Override
   public @Nullable McapRecord next() throws IOException {
     if (position == 0) {
       read(MAGIC.length);

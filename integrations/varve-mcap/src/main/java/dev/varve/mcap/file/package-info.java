@@ -1,4 +1,4 @@
-/// Reads and writes the MCAP container format.
+/// Reads and writes MCAP files, and reads ROS bags as the same records.
 @NullMarked
 package dev.varve.mcap.file;
 

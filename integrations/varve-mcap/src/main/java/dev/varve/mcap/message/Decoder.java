@@ -12,6 +12,9 @@ public interface Decoder {
   /// The maximum number of fields outside arrays, in a message and in a table.
   int FIELDS_MAX = 1000;
 
+  /// The maximum length of a field's path in a JSON or Protobuf message.
+  int PATH_LENGTH_MAX = 1000;
+
   /// Returns the fields of a message in their order. Nested objects are flattened.
   Map<Field, Object> decode(byte[] message) throws DecodeException;
 
@@ -22,14 +25,24 @@ public interface Decoder {
       if (encoding.equals("json")) {
         return new JsonDecoder();
       }
-      if (!encoding.equals("cdr")) {
-        throw new DecodeException("there is no decoder for the encoding '" + encoding + "'");
+      String needed =
+          switch (encoding) {
+            case "cdr" -> "ros2msg";
+            case "ros1" -> "ros1msg";
+            case "protobuf" -> "protobuf";
+            default ->
+                throw new DecodeException("there is no decoder for the encoding '" + encoding + "'");
+          };
+      if (!schemaEncoding.equals(needed)) {
+        throw new DecodeException(
+            "the recording has no " + needed + " definition of the type " + schemaName);
       }
-      if (!schemaEncoding.equals("ros2msg")) {
-        throw new DecodeException("the recording has no ros2msg definition of the type");
+      if (encoding.equals("protobuf")) {
+        return new ProtobufDecoder(ProtobufSchema.find(schemaName, schema));
       }
-      RosSchema types = new RosSchema(schemaName, new String(schema, UTF_8));
-      return message -> new CdrMessage(types, message).decode();
+      RosSchema types =
+          new RosSchema(schemaName, new String(schema, UTF_8), encoding.equals("ros1"));
+      return message -> new RosMessage(types, message).decode();
     } catch (DecodeException e) {
       return _ -> {
         throw e;

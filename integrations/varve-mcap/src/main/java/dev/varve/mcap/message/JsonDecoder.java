@@ -16,7 +16,6 @@ import tools.jackson.core.json.JsonFactory;
 /// Decodes JSON by its values, because recordings often have no schema or an incomplete one.
 public final class JsonDecoder implements Decoder {
   private static final JsonFactory FACTORY = new JsonFactory();
-  private static final int PATH_LENGTH_MAX = 1000;
 
   @Override
   public Map<Field, Object> decode(byte[] message) throws DecodeException {

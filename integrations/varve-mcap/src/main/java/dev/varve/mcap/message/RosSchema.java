@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A parsed `ros2msg` schema: the definition of a type, followed by those that it uses.
+/// A parsed `ros1msg` or `ros2msg` schema: the definition of a type, followed by those that it uses.
 final class RosSchema {
   static final int SCALAR = -1;
   static final int SEQUENCE = -2;
@@ -20,13 +20,15 @@ final class RosSchema {
   record Member(String name, String type, int count) {}
 
   final String root;
+  final boolean ros1;
   private final Map<String, List<Member>> types = new HashMap<>();
 
-  RosSchema(String name, String text) throws DecodeException {
+  RosSchema(String name, String text, boolean ros1) throws DecodeException {
+    this.ros1 = ros1;
     root = qualify(name, "");
     // Recorders may leave out the built-in types.
-    parse("builtin_interfaces/Time", "int32 sec\nuint32 nanosec");
-    parse("builtin_interfaces/Duration", "int32 sec\nuint32 nanosec");
+    parse("builtin_interfaces/Time", (ros1 ? "uint32" : "int32") + " sec\nuint32 nanosec");
+    parse("builtin_interfaces/Duration", "int32 sec\n" + (ros1 ? "int32" : "uint32") + " nanosec");
     // A definition without a final newline has the separator on its last line.
     parse(root, text.replace("=".repeat(80) + "\nMSG:", "\nMSG:"));
   }
@@ -51,9 +53,11 @@ final class RosSchema {
         members = defineServiceEvent(owner, members);
       } else if (member.lookingAt()) {
         if (member.group("constant") == null) {
+          String type = member.group("type");
+          // A byte is signed in ROS 1. An array of them is stored as bytes all the same.
+          boolean signed = ros1 && type.equals("byte") && count(member) == SCALAR;
           members.add(
-              new Member(
-                  member.group("name"), qualify(member.group("type"), owner), count(member)));
+              new Member(member.group("name"), signed ? "int8" : qualify(type, owner), count(member)));
         }
       } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith("==")) {
         throw new DecodeException("the definition of " + owner + " has an invalid line: " + line);
@@ -96,10 +100,20 @@ final class RosSchema {
         : member.group("array") == null ? SCALAR : SEQUENCE;
   }
 
+  /// Turns `package/msg/Type` into `package/Type`.
+  static String withoutFolder(String type) {
+    return type.contains("/")
+        ? type.substring(0, type.indexOf('/')) + type.substring(type.lastIndexOf('/'))
+        : type;
+  }
+
   /// Returns `package/Type`, or the name of a primitive, which has no slash.
-  private static String qualify(String type, String owner) {
+  private String qualify(String type, String owner) {
     if (type.contains("/")) {
-      return type.substring(0, type.indexOf('/')) + type.substring(type.lastIndexOf('/'));
+      return withoutFolder(type);
+    }
+    if (ros1 && type.equals("Header")) {
+      return "std_msgs/Header";
     }
     return switch (type) {
       case "time" -> "builtin_interfaces/Time";

@@ -1,4 +1,4 @@
-/// Decodes ROS 2 and JSON messages into SQL values.
+/// Decodes ROS, Protobuf and JSON messages into SQL values.
 @NullMarked
 package dev.varve.mcap.message;
 

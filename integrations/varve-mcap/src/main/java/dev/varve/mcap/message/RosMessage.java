@@ -12,8 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Decodes one ROS 2 message from plain CDR in either byte order.
-final class CdrMessage {
+/// Decodes one ROS message. ROS 2 uses plain CDR in either byte order. ROS 1 has the same layout in
+/// little-endian order, without a header, padding or string terminators.
+final class RosMessage {
   private static final int HEADER_BYTES = 4;
   private static final int JSON_CHARS_MAX = 16 << 20;
 
@@ -24,11 +25,19 @@ final class CdrMessage {
   /// The text of all arrays so far, so that one limit covers the message.
   private final StringBuilder json = new StringBuilder();
 
-  CdrMessage(RosSchema schema, byte[] message) throws DecodeException {
+  /// An empty type takes no bytes in ROS 1, so the message's size does not bound their number.
+  private int emptyLeft = Decoder.FIELDS_MAX;
+
+  RosMessage(RosSchema schema, byte[] message) throws DecodeException {
+    this.schema = schema;
+    if (schema.ros1) {
+      in = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
+      emptyLeft += message.length;
+      return;
+    }
     if (message.length < HEADER_BYTES || message[0] != 0 || (message[1] & ~1) != 0) {
       throw new DecodeException("the message is not plain CDR");
     }
-    this.schema = schema;
     in =
         ByteBuffer.wrap(message)
             .position(HEADER_BYTES)
@@ -39,8 +48,8 @@ final class CdrMessage {
   Map<Field, Object> decode() throws DecodeException {
     flatten(schema.root, "", 1);
     // Up to three bytes of padding may hold anything.
-    while (in.remaining() > 3) {
-      if (in.get() != 0) {
+    while (in.remaining() > (schema.ros1 ? 0 : 3)) {
+      if (in.get() != 0 || schema.ros1) {
         throw new DecodeException("the message is longer than its definition");
       }
     }
@@ -68,8 +77,12 @@ final class CdrMessage {
       throw new DecodeException("the message is nested more than " + Decoder.DEPTH_MAX + " deep");
     }
     List<Member> members = schema.members(type);
-    if (members.isEmpty() && depth > 1) {
-      // ROS gives an empty type one placeholder byte.
+    if (schema.ros1) {
+      if (members.isEmpty() && emptyLeft-- == 0) {
+        throw new DecodeException("the message has too many empty parts");
+      }
+    } else if (members.isEmpty() && depth > 1) {
+      // ROS 2 gives an empty type one placeholder byte.
       aligned(1).get();
     } else if (members.isEmpty() && in.remaining() <= 4) {
       in.position(in.limit());
@@ -97,16 +110,23 @@ final class CdrMessage {
     json.append(']');
   }
 
-  private void appendValue(String type, int depth) throws DecodeException {
+  static void checkJson(StringBuilder json) throws DecodeException {
     if (json.length() > JSON_CHARS_MAX) {
       throw new DecodeException("the arrays of the message exceed 16 MiB as JSON");
     }
+  }
+
+  static void appendScalar(StringBuilder json, Object value) {
+    boolean quoted =
+        value instanceof String
+            || (value instanceof Number number && !Double.isFinite(number.doubleValue()));
+    json.append(quoted ? Json.of(value.toString()) : value);
+  }
+
+  private void appendValue(String type, int depth) throws DecodeException {
+    checkJson(json);
     if (!type.contains("/")) {
-      Object value = primitive(type);
-      boolean quoted =
-          value instanceof String
-              || (value instanceof Number number && !Double.isFinite(number.doubleValue()));
-      json.append(quoted ? Json.of(value.toString()) : value);
+      appendScalar(json, primitive(type));
       return;
     }
     json.append('{');
@@ -149,7 +169,7 @@ final class CdrMessage {
       case "float64" -> aligned(8).getDouble();
       case "string" -> {
         byte[] terminated = bytes(RosSchema.SEQUENCE);
-        yield new String(terminated, 0, Math.max(0, terminated.length - 1), UTF_8);
+        yield new String(terminated, 0, Math.max(0, terminated.length - (schema.ros1 ? 0 : 1)), UTF_8);
       }
       default -> throw new DecodeException("the type " + type + " is not supported");
     };
@@ -169,7 +189,7 @@ final class CdrMessage {
   }
 
   private ByteBuffer aligned(int size) throws DecodeException {
-    int padding = -in.position() & (size - 1);
+    int padding = schema.ros1 ? 0 : -in.position() & (size - 1);
     require(padding + size);
     return in.position(in.position() + padding);
   }
