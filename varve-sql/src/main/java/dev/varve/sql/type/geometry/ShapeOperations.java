@@ -82,16 +82,22 @@ public final class ShapeOperations {
     return switch (function) {
       case "st_centroid" -> map(value, false, g -> g.getCentroid());
       case "st_pointonsurface" ->
-          map(value, value.shape().dimension() < 2, g -> g.getInteriorPoint());
+          map(value, value.shape().dimension() == 1, g -> g.getInteriorPoint());
       case "st_convexhull" -> map(value, true, g -> g.isEmpty() ? g : g.convexHull());
-      case "st_boundary" ->
-          value.shape().dimension() == 0
-              ? value.with(Shape.empty(value.shape().kind()))
-              : map(value, true, g -> g.getBoundary());
+      case "st_boundary" -> value.with(boundary(value.shape(), value.hasZ()));
       case "st_makevalid" -> map(value, true, g -> g.isValid() ? g : GeometryFixer.fix(g));
       case "st_unaryunion" -> map(value, true, g -> g.isEmpty() ? g : OverlayNGRobust.union(g));
       default -> throw new IllegalArgumentException(function);
     };
+  }
+
+  private static Shape boundary(Shape shape, boolean hasZ) {
+    if (shape.kind() == ShapeKind.GEOMETRYCOLLECTION) {
+      return Shape.of(shape.kind(), shape.parts().stream().map(part -> boundary(part, hasZ)).toList());
+    }
+    return shape.dimension() == 0
+        ? Shape.empty(shape.kind())
+        : Jts.to(Jts.from(shape, hasZ).getBoundary(), hasZ);
   }
 
   /// Applies a function of two geometries by its name in SQL.
