@@ -38,10 +38,11 @@ import picocli.CommandLine.Parameters;
         "Import a Varve export (plain or compressed), or a RocksDB, LMDB, MapDB, H2 MVStore or"
             + " Xodus database. Missing keyspaces are created. Existing ones keep their engine and"
             + " must be empty unless --overwrite is given. The source is never modified, and a"
-            + " failed import leaves the target as it was. An MCAP file or a ROS bag, or a directory of"
-            + " them, becomes one SQL table per topic; repeat its import to complete an"
-            + " interrupted one. A SQLite database, or its .dump, becomes SQL tables. A Redis or Valkey"
-            + " RDB file, or a directory of them, becomes the Redis data of a store that has none.")
+            + " failed import leaves the target as it was. An MCAP file or a ROS bag, or a"
+            + " directory of them, becomes one SQL table per topic; repeat its import to complete"
+            + " an interrupted one. A SQLite database, or its .dump, becomes SQL tables. A Redis or"
+            + " Valkey RDB file, or a directory of them, becomes the Redis data of a store that has"
+            + " none.")
 final class ImportCommand implements Callable<Integer> {
   /// A shorter file may be an export that was cut off.
   private static final int MAGIC_BYTES = 8;
@@ -65,8 +66,8 @@ final class ImportCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "The export, RDB file or recording, - for standard input, or another product's directory or"
-              + " file.")
+          "The export, RDB file or recording, - for standard input, or another product's directory"
+              + " or file.")
   private String file = "";
 
   @Parameters(

@@ -1,22 +1,20 @@
 package dev.varve.cli;
 
-import dev.varve.cli.input.Inputs;
-import dev.varve.cli.load.InputFile;
-import dev.varve.mcap.BagDirectory;
-import dev.varve.mcap.RecordingFormat;
-import java.io.BufferedInputStream;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
-import dev.varve.cli.console.Meter;
 import dev.varve.cli.console.Table;
+import dev.varve.cli.input.Inputs;
+import dev.varve.cli.load.InputFile;
 import dev.varve.cli.text.Amounts;
+import dev.varve.mcap.BagDirectory;
 import dev.varve.mcap.McapImport;
-import dev.varve.mcap.file.McapReader;
+import dev.varve.mcap.RecordingFormat;
 import dev.varve.server.sql.FileLoader.Listener;
 import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// The part of `import` that reads MCAP recordings and ROS bags.
 final class RecordingImport {

@@ -1,9 +1,5 @@
 package dev.varve.cli;
 
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.Statement;
-import java.util.zip.GZIPOutputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,8 +10,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,15 +83,19 @@ final class RecordingCommandsTest {
       sql.execute("CREATE TABLE topics (id, name, type, serialization_format)");
       sql.execute("INSERT INTO topics VALUES (1, '/ok', 'std_msgs/msg/Bool', 'cdr')");
       assertRuns(0, "into table topics", "import", file.toString(), path("a"));
-      sql.execute("CREATE TABLE messages AS SELECT 1 id, 1 topic_id, 5 timestamp, x'0001000001' data");
+      sql.execute(
+          "CREATE TABLE messages AS SELECT 1 id, 1 topic_id, 5 timestamp, x'0001000001' data");
     }
-    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(temporary.resolve("run.gz")))) {
+    try (OutputStream out =
+        new GZIPOutputStream(Files.newOutputStream(temporary.resolve("run.gz")))) {
       Files.copy(file, out);
     }
     assertRuns(0, "1 row into table ok", "import", path("run.gz"), path("b"));
     assertEquals(
-        List.of("data", "true"), Ran.varve("-d", path("b"), "sql", "--csv", "SELECT data FROM ok").lines());
-    assertRuns(0, "into table messages", "-d", path("c"), "load", "--format", "sqlite", file.toString());
+        List.of("data", "true"),
+        Ran.varve("-d", path("b"), "sql", "--csv", "SELECT data FROM ok").lines());
+    assertRuns(
+        0, "into table messages", "-d", path("c"), "load", "--format", "sqlite", file.toString());
     Files.move(file, bag.resolve("run_0.db3"));
     Path metadata = bag.resolve("metadata.yaml");
     Files.writeString(metadata, "relative_file_paths:\n- run_0.db3\n");

@@ -47,7 +47,8 @@ final class Catalog {
 
   static void checkFormat(Sql sql) {
     if (!sql.hasTable("mcap_files")) {
-      throw new UsageException("the store has no recording; import an MCAP file or a ROS bag first");
+      throw new UsageException(
+          "the store has no recording; import an MCAP file or a ROS bag first");
     }
     if (!sql.rows("SELECT id FROM mcap_files WHERE format > ?", FORMAT).isEmpty()) {
       throw new UsageException("a newer version of Varve imported these recordings; upgrade");

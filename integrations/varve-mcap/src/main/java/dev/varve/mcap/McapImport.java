@@ -1,19 +1,17 @@
 package dev.varve.mcap;
 
 import dev.varve.kv.FormatException;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.Compressed;
 import dev.varve.mcap.file.Db3Reader;
-import dev.varve.mcap.file.RecordSource;
-import dev.varve.mcap.message.StandardTypes;
-import java.io.SequenceInputStream;
-import org.jspecify.annotations.Nullable;
-import dev.varve.kv.ProgressListener;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.RecordKind;
+import dev.varve.mcap.file.RecordSource;
 import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
+import dev.varve.mcap.message.StandardTypes;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
@@ -21,6 +19,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Imports a recording into one table per topic: an MCAP file, a ROS 1 bag or a ROS 2 bag.
 ///
@@ -179,8 +179,7 @@ public final class McapImport {
       byte[] hash = sha256(file, log, new Ticker(listener, "hashing", "bytes", Files.size(file)));
       session.autoCommit(false);
       Sql sql = new Sql(session);
-      McapImport job =
-          new McapImport(sql, new Catalog(sql, name, hash), problems);
+      McapImport job = new McapImport(sql, new Catalog(sql, name, hash), problems);
       job.read(reader, new Ticker(listener, "importing", "bytes", Files.size(file)));
       if (job.missedChannel) {
         // The definitions of a corrupt chunk are repeated in the summary, which is known now.
@@ -201,7 +200,8 @@ public final class McapImport {
 
   private static byte[] sha256(Path file, @Nullable Path log, Ticker ticker) throws IOException {
     try (InputStream first = Files.newInputStream(file);
-        InputStream in = log == null ? first : new SequenceInputStream(first, Files.newInputStream(log))) {
+        InputStream in =
+            log == null ? first : new SequenceInputStream(first, Files.newInputStream(log))) {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       byte[] buffer = new byte[1 << 16];
       long done = 0;

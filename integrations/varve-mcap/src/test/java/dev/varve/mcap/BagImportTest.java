@@ -65,18 +65,39 @@ class BagImportTest {
   @Test
   void decodes_ros1_messages_without_padding() throws IOException {
     String definition =
-        "Header header\nbyte b\nstring LABEL=a # b\nEmpty e\nfloat64[] xs\nduration d\n"
-            + "MSG: std_msgs/Header\ntime stamp\nstring frame_id\nMSG: a/Empty\n";
+        """
+        Header header
+        byte b
+        string LABEL=a # b
+        Empty e
+        float64[] xs
+        duration d
+        MSG: std_msgs/Header
+        time stamp
+        string frame_id
+        MSG: a/Empty
+        """;
     byte[] data =
         join(
-            little(-1, 4), little(5, 4), sized("map".getBytes(UTF_8)), little(-2, 1), little(1, 4),
-            little(Double.doubleToLongBits(1.5), 8), little(0, 4), little(-3, 4));
+            little(-1, 4),
+            little(5, 4),
+            sized("map".getBytes(UTF_8)),
+            little(-2, 1),
+            little(1, 4),
+            little(Double.doubleToLongBits(1.5), 8),
+            little(0, 4),
+            little(-3, 4));
     var report =
-        load(start(true), connection("/t", "a/B", definition), message(2, data), message(3, join(data, data)));
+        load(
+            start(true),
+            connection("/t", "a/B", definition),
+            message(2, data),
+            message(3, join(data, data)));
     assertEquals("the message is longer than its definition", report.topics().getFirst().reason());
     assertEquals(
         "[[2000000007, 4294967295, map, -2, [1.5], -3]]",
-        query("SELECT log_time, header_stamp_sec, header_frame_id, b, xs, d_nanosec FROM t LIMIT 1"));
+        query(
+            "SELECT log_time, header_stamp_sec, header_frame_id, b, xs, d_nanosec FROM t LIMIT 1"));
   }
 
   @Test
@@ -159,7 +180,8 @@ class BagImportTest {
     var unknown = load(db3(temporary.resolve("a"), "a/msg/Own", null, List.of(cdr(1))));
     assertTrue(unknown.topics().getFirst().reason().endsWith("definition of the type a/msg/Own"));
     byte[] huge = Zstd.compress(new byte[(64 << 20) + 1], 1);
-    var packed = load(db3(temporary.resolve("b"), INT32, null, List.of(Arrays.copyOf(huge, 9), huge)));
+    var packed =
+        load(db3(temporary.resolve("b"), INT32, null, List.of(Arrays.copyOf(huge, 9), huge)));
     assertEquals(2, packed.topics().getFirst().undecoded());
     assertEquals("[[" + huge.length + "]]", query("SELECT max(length(raw)) FROM t"));
   }
@@ -191,12 +213,16 @@ class BagImportTest {
       fuzz(random, rounds, join(start(false), closed, chunk(method, false, count(2))));
     }
     List<byte[]> messages = IntStream.range(0, 300).mapToObj(Bags::cdr).toList();
-    fuzz(random, rounds, Files.readAllBytes(db3(temporary.resolve("a"), INT32, "int32 n", messages)));
+    fuzz(
+        random,
+        rounds,
+        Files.readAllBytes(db3(temporary.resolve("a"), INT32, "int32 n", messages)));
   }
 
   private void fuzz(Random random, int rounds, byte[] valid) throws IOException {
     for (int round = 0; round < rounds; round++) {
-      byte[] bytes = Arrays.copyOf(valid, round % 4 == 0 ? random.nextInt(1, valid.length) : valid.length);
+      byte[] bytes =
+          Arrays.copyOf(valid, round % 4 == 0 ? random.nextInt(1, valid.length) : valid.length);
       for (int n = random.nextInt(3 + bytes.length / 1000); n >= 0; n--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }

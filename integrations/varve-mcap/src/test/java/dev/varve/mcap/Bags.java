@@ -65,10 +65,7 @@ final class Bags {
 
   static byte[] message(int second, byte[] data) {
     return record(
-        2,
-        data,
-        field("conn", little(0, 4)),
-        field("time", join(little(second, 4), little(7, 4))));
+        2, data, field("conn", little(0, 4)), field("time", join(little(second, 4), little(7, 4))));
   }
 
   /// An unfinished chunk has no sizes yet.

@@ -1,6 +1,5 @@
 package dev.varve.cli.load;
 
-import dev.varve.mcap.RecordingFormat;
 import dev.varve.cli.console.TemporaryDirectory;
 import dev.varve.cli.input.CountingInput;
 import dev.varve.cli.input.Expansion;
@@ -9,6 +8,7 @@ import dev.varve.cli.input.Signature;
 import dev.varve.cli.input.Workbook;
 import dev.varve.cli.input.ZipArchive;
 import dev.varve.kv.UsageException;
+import dev.varve.mcap.RecordingFormat;
 import dev.varve.server.sql.FileLoader.Listener;
 import java.io.BufferedInputStream;
 import java.io.Closeable;

@@ -175,7 +175,8 @@ public final class Db3Reader implements RecordSource {
       hasDefinitions =
           columns(connection, "message_definitions")
               .containsAll(List.of("topic_type", "encoding", "encoded_message_definition"));
-      topics = connection.createStatement().executeQuery("SELECT * FROM topics LIMIT " + TOPICS_MAX);
+      topics =
+          connection.createStatement().executeQuery("SELECT * FROM topics LIMIT " + TOPICS_MAX);
     }
     if (messages == null && topics.next()) {
       topic(topics);

@@ -64,8 +64,7 @@ public final class McapReader implements RecordSource {
     }
   }
 
-  static byte[] readAt(SeekableByteChannel channel, long offset, int length)
-      throws IOException {
+  static byte[] readAt(SeekableByteChannel channel, long offset, int length) throws IOException {
     return Channels.newInputStream(channel.position(offset)).readNBytes(length);
   }
 

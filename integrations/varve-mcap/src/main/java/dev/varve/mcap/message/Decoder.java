@@ -31,7 +31,8 @@ public interface Decoder {
             case "ros1" -> "ros1msg";
             case "protobuf" -> "protobuf";
             default ->
-                throw new DecodeException("there is no decoder for the encoding '" + encoding + "'");
+                throw new DecodeException(
+                    "there is no decoder for the encoding '" + encoding + "'");
           };
       if (!schemaEncoding.equals(needed)) {
         throw new DecodeException(

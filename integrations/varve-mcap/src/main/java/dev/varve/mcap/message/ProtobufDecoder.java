@@ -167,7 +167,8 @@ record ProtobufDecoder(Descriptor type) implements Decoder {
     } else {
       Object scalar = scalar(field, value);
       RosMessage.appendScalar(
-          json, scalar instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : scalar);
+          json,
+          scalar instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : scalar);
     }
   }
 

@@ -169,7 +169,8 @@ final class RosMessage {
       case "float64" -> aligned(8).getDouble();
       case "string" -> {
         byte[] terminated = bytes(RosSchema.SEQUENCE);
-        yield new String(terminated, 0, Math.max(0, terminated.length - (schema.ros1 ? 0 : 1)), UTF_8);
+        yield new String(
+            terminated, 0, Math.max(0, terminated.length - (schema.ros1 ? 0 : 1)), UTF_8);
       }
       default -> throw new DecodeException("the type " + type + " is not supported");
     };

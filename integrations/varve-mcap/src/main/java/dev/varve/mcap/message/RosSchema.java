@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A parsed `ros1msg` or `ros2msg` schema: the definition of a type, followed by those that it uses.
+/// A parsed `ros1msg` or `ros2msg` schema: the definition of a type, followed by those that it
+/// uses.
 final class RosSchema {
   static final int SCALAR = -1;
   static final int SEQUENCE = -2;
@@ -57,7 +58,8 @@ final class RosSchema {
           // A byte is signed in ROS 1. An array of them is stored as bytes all the same.
           boolean signed = ros1 && type.equals("byte") && count(member) == SCALAR;
           members.add(
-              new Member(member.group("name"), signed ? "int8" : qualify(type, owner), count(member)));
+              new Member(
+                  member.group("name"), signed ? "int8" : qualify(type, owner), count(member)));
         }
       } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith("==")) {
         throw new DecodeException("the definition of " + owner + " has an invalid line: " + line);

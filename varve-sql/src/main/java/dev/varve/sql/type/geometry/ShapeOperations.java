@@ -93,7 +93,8 @@ public final class ShapeOperations {
 
   private static Shape boundary(Shape shape, boolean hasZ) {
     if (shape.kind() == ShapeKind.GEOMETRYCOLLECTION) {
-      return Shape.of(shape.kind(), shape.parts().stream().map(part -> boundary(part, hasZ)).toList());
+      return Shape.of(
+          shape.kind(), shape.parts().stream().map(part -> boundary(part, hasZ)).toList());
     }
     return shape.dimension() == 0
         ? Shape.empty(shape.kind())
