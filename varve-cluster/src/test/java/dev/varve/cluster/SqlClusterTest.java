@@ -135,6 +135,12 @@ final class SqlClusterTest {
           n shop.amount UNIQUE DEFERRABLE INITIALLY DEFERRED, PRIMARY KEY (size, tags, doc, host, code));
         INSERT INTO shop.stock VALUES ('large', '{a}', '[1]', '::1', 'x', 1), ('small', '{}', '2', '::2', 'y', 2);
         CREATE MATERIALIZED VIEW shop.total AS SELECT sum(n) FROM shop.stock;
+        CREATE TABLE shop.sales TIMESERIES(ts) AS SELECT timestamp_secs(i) ts FROM generate_series(1, 300) i;
+        CREATE MATERIALIZED VIEW shop.sold WITH (continuous) AS
+          SELECT time_bucket('1m', ts), count(*) FROM shop.sales GROUP BY 1;
+        REFRESH MATERIALIZED VIEW shop.sold;
+        ALTER TABLE shop.sales SET (ttl = '1 day');
+        INSERT INTO shop.sales VALUES (timestamp_secs(5));
         ALTER DATABASE varve SET search_path = public, shop
         """);
     long ticket = Long.parseLong(nodes.onLeader("SELECT nextval('tickets')"));
@@ -148,6 +154,7 @@ final class SqlClusterTest {
       lead(nodes, (first + 1) % ALL.size());
       assertThrows(SQLException.class, () -> SqlNodes.run(old, "TABLE scratch"));
       assertEquals("", nodes.onLeader("SELECT oid FROM pg_class WHERE relname = 'scratch'"));
+      assertEquals("301", nodes.onLeader("SELECT sum(count) FROM shop.sold"));
     }
     long later = Long.parseLong(nodes.onLeader("SELECT nextval('tickets')"));
     assertTrue(later > ticket);

@@ -129,7 +129,9 @@ public sealed interface Access {
   }
 
   /// Reads at least the newest row of each group of a time series.
-  record Newest(List<Integer> group) implements Access {
+  ///
+  /// @param operands none, or a time before which no row is wanted
+  record Newest(List<Integer> group, List<Scalar> operands) implements Access {
     @Override
     public RowSource source(Table table) {
       return new NewestRows(table, group);

@@ -140,6 +140,9 @@ public sealed interface Rel {
   ///   `interpolate`, the points before and after the range
   record Fill(Var result, Var value, boolean linear, List<Scalar> options) {}
 
+  /// Drops rows that do not come first in their group. It keeps some of them if memory runs out.
+  record BestOfGroups(Rel input, List<Var> keys, List<SortKey> order) implements Unary {}
+
   /// Sorts. Directly below a [Limit] it keeps only the first rows.
   record Sort(Rel input, List<SortKey> keys) implements Unary {}
 

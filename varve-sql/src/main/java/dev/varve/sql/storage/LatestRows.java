@@ -39,6 +39,9 @@ public final class LatestRows {
 
     volatile boolean tooMany;
 
+    /// Groups whose newest row is older may be missing.
+    volatile long floor;
+
     Summary(long commit) {
       this.commit = commit;
     }
@@ -68,9 +71,9 @@ public final class LatestRows {
   }
 
   /// Returns the times at which some group has its newest row, or null if there are too many
-  /// groups.
+  /// groups. Times before `from` may be left out.
   public static @Nullable NavigableSet<Long> times(
-      StatementContext context, Table table, int[] group) {
+      StatementContext context, Table table, int[] group, long from) {
     SqlTransaction transaction = context.transaction;
     if (transaction.reads != null) {
       transaction.reads.add(table.space(), Keys.all(table.space()));
@@ -87,10 +90,15 @@ public final class LatestRows {
       all = of(state);
       all = all == null ? new LatestRows() : all;
       known = all.summaries.get(slots);
-      if (known != null && known.tooMany) {
+      if (known != null && known.tooMany && from <= known.floor) {
         return null;
       }
-      known = known != null && known.commit <= context.view.commit ? known : null;
+      boolean usable =
+          known != null
+              && !known.tooMany
+              && known.commit <= context.view.commit
+              && known.floor <= from;
+      known = usable ? known : null;
       changes.addAll(known == null ? null : known.since);
       if (state != null && own == null && state.lastCommit <= context.view.commit) {
         state.latest = new SoftReference<>(all);
@@ -104,13 +112,16 @@ public final class LatestRows {
       boolean valid =
           before != null && before.values().stream().noneMatch(t -> changes.removed.covers(t, t));
       Map<Object, Long> times = before != null && valid ? new HashMap<>(before) : new HashMap<>();
-      long read = scan(context, table, group, valid ? changes.written : TimeRanges.all(), times);
+      TimeRanges rest = new TimeRanges();
+      rest.add(from, Long.MAX_VALUE);
+      long read = scan(context, table, group, valid ? changes.written : rest, times);
       if (next != null) {
+        next.floor = known != null && valid ? known.floor : from;
         next.tooMany = times.size() > GROUPS_MAX;
         next.times = next.tooMany ? Map.of() : times;
-        keep = !valid || read > OUTDATED_ROWS;
+        keep = !valid || next.tooMany || read > OUTDATED_ROWS;
       }
-      return times.size() > GROUPS_MAX ? null : new TreeSet<>(times.values());
+      return times.size() > GROUPS_MAX ? null : new TreeSet<>(times.values()).tailSet(from, true);
     } finally {
       if (next != null) {
         synchronized (transaction.store) {

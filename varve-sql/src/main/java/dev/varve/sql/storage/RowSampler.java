@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// A large table is sampled in *runs* of adjacent rows. The key range is halved repeatedly, and
 /// each half gets runs in proportion to the engine's estimate of its size.
 final class RowSampler {
-  private static final int RUN_ROWS = 8;
+  private static final int RUN_ROWS = 12;
+
+  /// A run starts up to this many rows after a split, so that it matches no period in the data.
+  private static final int RUN_OFFSET = 32;
 
   /// A run of a time series is spread over one segment, which is decoded as a whole.
   private static final int SEGMENT_RUN_ROWS = 64;
@@ -61,7 +64,7 @@ final class RowSampler {
           context.transaction.obsolete.contains(space)
               ? context.untrackedEntries(space, Keys.all(space), false)
               : context.view.entries(space, Keys.all(space), false);
-      read(all, (double) wanted / (double) rows, Integer.MAX_VALUE, true);
+      scan(all, (double) wanted / (double) rows);
     } else if (space.columnar()) {
       split(
           KeyRange.prefix(context.view.series(space).segmentPrefix),
@@ -115,8 +118,7 @@ final class RowSampler {
       byte[] prefix = context.view.series(space).rowPrefix;
       KeyRange rows = KeyRange.closed(prefix, SeriesKey.of(key).bytes(prefix));
       List<@Nullable Object[]> found = new ArrayList<>();
-      try (RowCursor cursor =
-          new RowCursor(context, table, context.view.entries(space, rows, true), columns)) {
+      try (RowCursor cursor = open(context.view.entries(space, rows, true))) {
         for (int i = 0; i < SEGMENT_RUN_ROWS * SEGMENT_STRIDE && cursor.next(); i++) {
           if (random.nextInt(SEGMENT_STRIDE) == 0) {
             found.add(cursor.row());
@@ -125,20 +127,29 @@ final class RowSampler {
       }
       found.reversed().forEach(row -> visitor.visit(row, run));
     } else {
-      // Skipping rows at random keeps a run from matching a period in the data.
       KeyRange rows = Keys.all(space).intersect(KeyRange.atLeast(key));
-      read(context.view.entries(space, rows, false), 0.25, 4 * RUN_ROWS, false);
-    }
-  }
-
-  /// Visits each of up to `limit` rows with a probability.
-  private void read(Entries entries, double probability, int limit, boolean independent) {
-    try (RowCursor cursor = new RowCursor(context, table, entries, columns)) {
-      for (int i = 0; i < limit && cursor.next(); i++) {
-        if (random.nextDouble() < probability) {
-          visitor.visit(cursor.row(), independent ? ++run : run);
+      try (RowCursor cursor = open(context.view.entries(space, rows, false))) {
+        for (int i = -random.nextInt(RUN_OFFSET); i < RUN_ROWS && cursor.next(); i++) {
+          if (i >= 0) {
+            visitor.visit(cursor.row(), run);
+          }
         }
       }
     }
+  }
+
+  /// Visits each row with a probability, as a run of its own.
+  private void scan(Entries entries, double probability) {
+    try (RowCursor cursor = open(entries)) {
+      while (cursor.next()) {
+        if (random.nextDouble() < probability) {
+          visitor.visit(cursor.row(), ++run);
+        }
+      }
+    }
+  }
+
+  private RowCursor open(Entries entries) {
+    return new RowCursor(context, table, entries, columns);
   }
 }

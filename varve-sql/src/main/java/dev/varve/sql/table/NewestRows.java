@@ -11,20 +11,27 @@ import java.util.List;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a time series at the times at which some group has its newest row.
+/// The rows of a time series at the times at which some group has its newest row. The operand, if
+/// any, is the earliest time that is wanted.
 ///
 /// @param group the positions of the grouping columns
 public record NewestRows(Table table, List<Integer> group) implements RowSource {
   @Override
   public Rows open(Request request) {
     StatementContext statement = request.statement();
-    NavigableSet<Long> times =
-        LatestRows.times(statement, table, group.stream().mapToInt(i -> i).toArray());
-    if (times == null) {
-      return new WholeTable(table).open(request);
-    }
     Index byTime = table.accessPaths().getFirst();
     SqlType type = table.columns().get(table.timeColumn()).type();
+    Object earliest = request.operands().length == 0 ? null : request.operands()[0];
+    NavigableSet<Long> times =
+        LatestRows.times(
+            statement,
+            table,
+            group.stream().mapToInt(i -> i).toArray(),
+            earliest == null ? Long.MIN_VALUE : type.toLong(earliest));
+    if (times == null) {
+      IndexRange rest = new IndexRange(new Object[0], earliest, true, null, false);
+      return new CursorRows(statement.scan(table, byTime, rest, false, request.columns()));
+    }
     CursorRows rows =
         new CursorRows(null) {
           @Override

@@ -49,11 +49,26 @@ class LatestByTest {
   }
 
   @Test
+  void without_an_index_only_the_best_rows_are_sorted() {
+    try (TestDatabase db = filled("", "")) {
+      String numbered =
+          "SELECT v FROM (SELECT v, row_number() OVER (PARTITION BY d, v % 2 ORDER BY site DESC,"
+              + " ts) n FROM r) s WHERE ";
+      assertEquals(
+          db.rows(numbered + "n + 0 = 1 ORDER BY 1"), db.rows(numbered + "n = 1 ORDER BY 1"));
+      String plan = db.text("EXPLAIN (ANALYZE, COSTS OFF) SELECT v FROM r LATEST BY d");
+      assertTrue(plan.contains("First of each r.d  (actual rows=5 "), plan);
+    }
+  }
+
+  @Test
   void a_time_series_remembers_its_newest_rows_through_changes() {
     String latest = "SELECT d, ts FROM r LATEST BY d ORDER BY 1";
     Random random = new Random(37);
     try (TestDatabase db = filled("TIMESERIES(ts)", "");
         TestDatabase old = new TestDatabase(Database.on(db.database.store()))) {
+      String recent = "SELECT d, ts FROM r WHERE ts > '2024-01-01 00:10' LATEST BY d ORDER BY 1";
+      assertEquals(4, db.rowsRead(recent));
       assertEquals(5, db.rowsRead(latest));
       old.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
       List<String> before = old.rows(latest);
@@ -71,6 +86,7 @@ class LatestByTest {
             });
         assertLikePlain(db, latest);
         db.run(undone ? "ROLLBACK" : "COMMIT");
+        assertLikePlain(db, recent);
         assertLikePlain(db, latest);
       }
       assertEquals(before, old.rows(latest));

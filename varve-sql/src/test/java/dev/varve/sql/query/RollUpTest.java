@@ -1,14 +1,22 @@
 package dev.varve.sql.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.MemoryFileSystem;
 import dev.varve.sql.session.Database;
+import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +68,7 @@ class RollUpTest {
             create(db, bucket);
           }
           db.run("SET TimeZone = 'UTC'");
-          for (int step = 0; step < 14; step++) {
+          for (int step = 0; step < Samples.size(6, 60); step++) {
             change(db, bucket, random, 100 * run + step);
             assertCurrent(db, bucket);
             if (random.nextBoolean()) {
@@ -70,6 +78,49 @@ class RollUpTest {
           }
           assertEquals(List.of(), db.database.verify().problems());
         }
+      }
+    }
+  }
+
+  private static TestDatabase open(FileSystem files) {
+    return new TestDatabase(Database.owning(Varve.builder(Path.of("db")).fileSystem(files).open()));
+  }
+
+  @Test
+  void it_is_current_after_a_power_cut() {
+    String bucket = "'2 hours', ts";
+    MemoryFileSystem disk = new MemoryFileSystem();
+    List<MemoryFileSystem> images = new CopyOnWriteArrayList<>();
+    AtomicBoolean cutting = new AtomicBoolean();
+    Random cuts = new Random(1);
+    CrashImage.Mode[] modes = CrashImage.Mode.values();
+    FileSystem files =
+        new FaultFileSystem(
+            disk,
+            operation -> {
+              if (cutting.get()
+                  && operation.kind().changes()
+                  && cuts.nextInt(Samples.size(8, 1)) == 0) {
+                images.add(
+                    disk.crash(new CrashImage(cuts.nextLong(), modes[cuts.nextInt(modes.length)])));
+              }
+            });
+    try (TestDatabase db = open(files)) {
+      create(db, bucket);
+      cutting.set(true);
+      Random random = new Random(2);
+      for (int step = 0; step < Samples.size(6, 20); step++) {
+        change(db, bucket, random, step);
+        db.run("REFRESH MATERIALIZED VIEW up");
+      }
+      cutting.set(false);
+    }
+    assertFalse(images.isEmpty());
+    for (MemoryFileSystem image : images) {
+      try (TestDatabase db = open(image)) {
+        assertCurrent(db, bucket);
+        db.run("REFRESH MATERIALIZED VIEW up");
+        assertCurrent(db, bucket);
       }
     }
   }
@@ -101,8 +152,8 @@ class RollUpTest {
   void a_refresh_leaves_only_the_newest_bucket_to_compute() {
     try (TestDatabase db = new TestDatabase()) {
       create(db, "'1 day', ts");
-      db.run(insertion("raw", 0, 0, 20_000) + "; REFRESH MATERIALIZED VIEW up");
-      assertTrue(db.rowsRead("SELECT * FROM up") < 400);
+      db.run(insertion("raw", 0, 0, 5000) + "; REFRESH MATERIALIZED VIEW up");
+      assertTrue(db.rowsRead("SELECT * FROM up") < 250);
       String state = db.text("SELECT tablename FROM pg_tables WHERE tablename LIKE 'up_state%'");
       List<String> before = db.rows("SELECT * FROM up ORDER BY 1, 2");
       db.run("ALTER TABLE raw SET (ttl = '1 day'); REFRESH MATERIALIZED VIEW up");
@@ -125,7 +176,7 @@ class RollUpTest {
         TestDatabase other = new TestDatabase(Database.on(db.database.store()))) {
       db.run(
           """
-          CREATE TABLE raw (ts timestamp, note text) TIMESERIES(ts) WITH (max_size = '1MiB');
+          CREATE TABLE raw (ts timestamp, note bytea) TIMESERIES(ts) WITH (max_size = '1MiB');
           CREATE MATERIALIZED VIEW up WITH (continuous) AS
           SELECT time_bucket('1 min', ts), count(*) n FROM raw GROUP BY 1
           """);
@@ -139,22 +190,22 @@ class RollUpTest {
                     }
                   });
       try {
-        for (int i = 1; i <= 40; i++) {
+        Random random = new Random(37);
+        for (int i = 1; i <= 80; i++) {
+          byte[] noise = new byte[20_000];
+          random.nextBytes(noise);
           db.rows(
-              "INSERT INTO raw SELECT timestamp '2024-01-01' + (? + j * 37 % 200) * INTERVAL '1 s',"
-                  + " (SELECT string_agg(md5((j + x + random())::text), '') FROM generate_series(1,"
-                  + " 60) x) FROM generate_series(1, 50) j",
-              i * 30);
-          assertEquals("" + 50 * i, db.text("SELECT sum(n) FROM up"));
+              "INSERT INTO raw VALUES (timestamp_secs(?), ?)", i * 9 + random.nextInt(200), noise);
+          assertEquals("" + i, db.text("SELECT sum(n) FROM up"));
         }
       } finally {
         done.set(true);
         refresher.join();
       }
       int left = Integer.parseInt(db.text("SELECT count(*) FROM raw"));
-      assertTrue(left < 2000);
+      assertTrue(left < 80);
       db.run("TRUNCATE raw");
-      assertEquals("" + (2000 - left), db.text("SELECT sum(n) FROM up"));
+      assertEquals("" + (80 - left), db.text("SELECT sum(n) FROM up"));
     }
   }
 

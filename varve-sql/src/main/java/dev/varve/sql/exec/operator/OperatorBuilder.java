@@ -155,6 +155,16 @@ public final class OperatorBuilder {
           case Rel.Limit r -> limit(r, needed);
           case Rel.Window r -> window(r, needed);
           case Rel.GapFill r -> gapFill(r, needed);
+          case Rel.BestOfGroups r -> {
+            Node input = leading(r.input(), r.keys(), plus(needed, SortKey.columns(r.order())));
+            yield new Node(
+                new BestOfGroups(
+                    workspace,
+                    input.operator,
+                    r.keys().size(),
+                    RowOrder.of(r.order(), input.layout)),
+                input.layout);
+          }
           case Rel.HashJoin r -> hashJoin(r, needed);
           case Rel.LoopJoin r -> loopJoin(r, needed);
           case Rel.HashLookup r -> hashLookup(r, needed);
@@ -360,15 +370,23 @@ public final class OperatorBuilder {
         Rels.concat(input.layout, Rels.results(window.calls())));
   }
 
+  /// Like [#build], with some distinct columns at the start of the layout.
+  private Node leading(Rel rel, List<Var> first, Set<Var> needed) {
+    Node node = build(rel, plus(needed, first));
+    List<Var> layout = Stream.concat(first.stream(), node.layout.stream()).distinct().toList();
+    return new Node(project(node, layout), layout);
+  }
+
   private Node gapFill(Rel.GapFill fill, Set<Var> needed) {
-    List<Var> leading = Rels.concat(fill.keys(), List.of(fill.bucket()));
     List<Var> values = fill.fills().stream().map(Rel.Fill::value).toList();
-    Node node =
-        build(fill.input(), plus(plus(needed, leading), Rels.concat(values, fill.expressions())));
-    List<Var> layout = Stream.concat(leading.stream(), node.layout.stream()).distinct().toList();
+    Node input =
+        leading(
+            fill.input(),
+            Rels.concat(fill.keys(), List.of(fill.bucket())),
+            plus(needed, Rels.concat(values, fill.expressions())));
     return new Node(
-        new GapFill(environment, this, new Node(project(node, layout), layout), fill),
-        Rels.concat(layout, fill.fills().stream().map(Rel.Fill::result).toList()));
+        new GapFill(environment, this, input, fill),
+        Rels.concat(input.layout, fill.fills().stream().map(Rel.Fill::result).toList()));
   }
 
   private Node hashJoin(Rel.HashJoin join, Set<Var> needed) {

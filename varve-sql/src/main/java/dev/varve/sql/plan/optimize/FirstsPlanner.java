@@ -40,33 +40,50 @@ final class FirstsPlanner {
     this.order = order;
   }
 
-  /// Plans the input of a window if only the rows numbered 1 pass the filters above it.
+  /// Returns whether only the rows numbered 1 of each partition pass the filters above a window.
+  static boolean keepsFirsts(Rel.Window window, List<Scalar> above) {
+    SetCall call = window.calls().getFirst();
+    return window.calls().size() == 1
+        && call.is(AggregateFunction.Intrinsic.ROW_NUMBER)
+        && !window.spec().partition().isEmpty()
+        && above.stream()
+            .anyMatch(
+                f ->
+                    (f.is(Op.EQ) || f.is(Op.LE))
+                        && f.arg(0) == call.result()
+                        && f.arg(1) instanceof Scalar.Constant(Long number, SqlType _)
+                        && number == 1);
+  }
+
+  /// Plans the input of a window that [#keepsFirsts].
   ///
   /// @param pushed the filters on the partition columns
-  static @Nullable Candidate ofWindow(
-      Optimizer optimizer,
-      Estimates estimates,
-      Rel.Window window,
-      List<Scalar> above,
-      List<Scalar> pushed) {
+  static Candidate ofWindow(
+      Optimizer optimizer, Estimates estimates, Rel.Window window, List<Scalar> pushed) {
     List<Var> group = window.spec().partition();
     List<SortKey> order =
         window.spec().order().stream().filter(key -> !group.contains(key.column())).toList();
-    SetCall call = window.calls().getFirst();
-    boolean onlyFirst =
-        window.calls().size() == 1
-            && call.is(AggregateFunction.Intrinsic.ROW_NUMBER)
-            && above.stream()
-                .anyMatch(
-                    f ->
-                        (f.is(Op.EQ) || f.is(Op.LE))
-                            && f.arg(0) == call.result()
-                            && f.arg(1) instanceof Scalar.Constant(Long number, SqlType _)
-                            && number == 1);
-    return onlyFirst && order.size() <= 1
-        ? new FirstsPlanner(optimizer, estimates, group, order.isEmpty() ? null : order.getFirst())
-            .plan(window.input(), pushed)
-        : null;
+    Candidate all = optimizer.plan(window.input(), pushed, Goal.NONE);
+    Candidate few =
+        order.size() > 1
+            ? null
+            : new FirstsPlanner(
+                    optimizer, estimates, group, order.isEmpty() ? null : order.getFirst())
+                .plan(window.input(), pushed);
+    if (few != null && few.cost() < all.cost()) {
+      return few;
+    }
+    if (!(all.plan() instanceof Rel.Sort sort)) {
+      return all;
+    }
+    double groups = group.stream().mapToDouble(estimates::distinct).reduce(1, (a, b) -> a * b);
+    double rows = Math.min(groups, all.rows());
+    Rel best = new Rel.BestOfGroups(sort.input(), group.stream().distinct().toList(), order);
+    return estimates.candidate(
+        new Rel.Sort(estimates.candidate(best, rows, all.cost(), false).plan(), sort.keys()),
+        rows,
+        all.cost(),
+        false);
   }
 
   /// Plans the input of a grouping without aggregates, or with one `min` or `max`.
@@ -138,11 +155,21 @@ final class FirstsPlanner {
                 key ->
                     key.type().layout() != SqlType.Layout.OBJECT
                         || key.type().isString()
-                        || key.type().isSame(SqlType.UUID))
-        || !conditions.stream().allMatch(c -> isOnGroups(c, scan, group))) {
+                        || key.type().isSame(SqlType.UUID))) {
       return null;
     }
-    Access access = new Access.Newest(group.stream().map(Var::ordinal).toList());
+    // If a group's newest row fails a lower bound on the time, so do all others.
+    List<Scalar> earliest = List.of();
+    for (Scalar condition : conditions) {
+      Restriction low =
+          find(Restriction.of(condition, scan.columns()), order.column(), Op.GT, Op.GE);
+      if (low != null && low.values().getFirst().type().isSame(order.column().type())) {
+        earliest = low.values();
+      } else if (!isOnGroups(condition, scan, group)) {
+        return null;
+      }
+    }
+    Access access = new Access.Newest(group.stream().map(Var::ordinal).toList(), earliest);
     return finish(scan, access, groups(group, table), NEWEST_SHARE * estimates.rows(table));
   }
 

@@ -125,7 +125,7 @@ public final class Optimizer {
                           FileHints.pushed(r, applied),
                           r.source().layout().estimatedRows(),
                           applied));
-          case Rel.HashJoin _, Rel.HashLookup _ ->
+          case Rel.HashJoin _, Rel.HashLookup _, Rel.BestOfGroups _ ->
               throw new IllegalArgumentException("already optimized");
         };
     return best.ordered() && goal.order().isEmpty()
@@ -354,9 +354,9 @@ public final class Optimizer {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, varying));
     Candidate input =
-        Goal.NONE.cheaper(
-            plan(window.input(), before, Goal.NONE),
-            FirstsPlanner.ofWindow(this, estimates, window, after, before));
+        FirstsPlanner.keepsFirsts(window, after)
+            ? FirstsPlanner.ofWindow(this, estimates, window, before)
+            : plan(window.input(), before, Goal.NONE);
     Rel plan = new Rel.Window(input.plan(), window.spec(), window.calls());
     return estimates.filter(
         estimates.candidate(plan, input.rows(), input.cost() + input.rows(), false), after);
