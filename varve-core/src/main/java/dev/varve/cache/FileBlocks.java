@@ -46,6 +46,11 @@ public final class FileBlocks {
     return BLOCKS.getAcquire(blocks, number) != null;
   }
 
+  /// Returns a block without counting a use, or null if it is not cached or not in the file.
+  public byte @Nullable [] peek(int number) {
+    return number < blocks.length ? (byte[]) BLOCKS.getAcquire(blocks, number) : null;
+  }
+
   void set(int number, byte @Nullable [] block) {
     uses[number] = 0;
     BLOCKS.setRelease(blocks, number, block);

@@ -271,9 +271,7 @@ final class FileSet {
       }
       SstableReader reader = run.reader(file);
       long hidden = reader.rangeTombstones().covering(key, 0, key.length, sequence);
-      if (run == runs[runs.length - 1]
-          ? reader.getLast(key, sequence, lookup)
-          : reader.get(key, sequence, lookup)) {
+      if (reader.get(key, sequence, lookup, run == runs[runs.length - 1])) {
         return lookup.sequence() >= hidden;
       }
       if (hidden > 0) {

@@ -85,6 +85,12 @@ final class BlockStore {
     return number >= 0 && data.has(number);
   }
 
+  /// Returns the cached data block after a position, or null. This does not count as a use.
+  byte @Nullable [] peekNext(SstableIndex.Position position) {
+    int number = position.number();
+    return number < 0 ? null : data.peek(number + 1);
+  }
+
   /// The data block at a position, from the device.
   byte[] loadData(SstableIndex.Position position, boolean keep) throws IOException {
     byte[] block = source.loadData(position.offset(), position.size(), cache.buffers());

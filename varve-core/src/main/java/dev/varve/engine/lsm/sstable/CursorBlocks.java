@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm.sstable;
 
+import dev.varve.base.Prefetch;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.format.Envelope;
 import java.io.IOException;
@@ -15,6 +16,7 @@ final class CursorBlocks {
 
   private static final int AHEAD_MIN = 32 << 10;
 
+  private static final int FRONT_BYTES = 1280;
   private static final byte[] NONE = {};
 
   final SstableIndex.Position position = new SstableIndex.Position();
@@ -93,6 +95,14 @@ final class CursorBlocks {
 
   BlockSource source() {
     return blocks.source();
+  }
+
+  /// Prefetches the keys and first values of the next block, if it is cached.
+  void fetchNext() {
+    byte[] next = blocks.peekNext(position);
+    if (next != null) {
+      Prefetch.bytes(next, 0, FRONT_BYTES);
+    }
   }
 
   /// Opens the next block; false when there is none with keys to walk over.

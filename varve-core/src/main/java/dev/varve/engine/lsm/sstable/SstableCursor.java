@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @lifetime until [#close]. Keys and values that it lends are good until it moves
 public final class SstableCursor implements AutoCloseable {
   private static final int KEY_BYTES_FIRST = 32;
+  private static final int SHORT_SCAN_ENTRIES = 8;
 
   private SstableReader reader;
   private final CursorBlocks blocks;
@@ -502,6 +503,9 @@ public final class SstableCursor implements AutoCloseable {
   /// Prefetches the values of the next few entries.
   public void fetchValues() {
     block.fetchValues(at);
+    if (block.count() - at <= SHORT_SCAN_ENTRIES) {
+      blocks.fetchNext();
+    }
   }
 
   /// A copy of the value.

@@ -304,36 +304,33 @@ public final class SstableReader {
   /// @throws CorruptionException when what has to be read is damaged
   /// @throws IOException when the device refuses
   public boolean get(byte[] key, long sequence, SstableLookup lookup) throws IOException {
+    return get(key, sequence, lookup, false);
+  }
+
+  /// As the other `get`.
+  ///
+  /// @param oldest whether this is the last file that can have the key. While such lookups keep
+  ///   succeeding, the filter would only cost a cache miss and is skipped
+  /// @throws IOException if an I/O error occurs
+  public boolean get(byte[] key, long sequence, SstableLookup lookup, boolean oldest)
+      throws IOException {
     requireOpen();
     SstableIndex own = index;
     ReadCounts counts = lookup.counts();
     counts.add(ReadCounts.FILES);
-    if (own == null || !mayContain(key)) {
+    boolean filtered = !oldest || lookup.oldestHits < HITS_TO_SKIP_FILTER;
+    boolean found = false;
+    if (own == null || (filtered && !mayContain(key))) {
       counts.add(ReadCounts.FILTER_USEFUL);
-      return false;
+    } else {
+      found = find(own, key, sequence, lookup);
+      if (!found && filtered && filter != null) {
+        counts.add(ReadCounts.FILTER_FALSE);
+      }
     }
-    if (find(own, key, sequence, lookup)) {
-      return true;
+    if (oldest) {
+      lookup.oldestHits = found ? Math.min(lookup.oldestHits + 1, HITS_TO_SKIP_FILTER) : 0;
     }
-    if (filter != null) {
-      counts.add(ReadCounts.FILTER_FALSE);
-    }
-    return false;
-  }
-
-  /// As [#get], for the last file that can have the key. While such lookups keep succeeding, the
-  /// filter would only cost a cache miss and is skipped.
-  ///
-  /// @throws IOException if an I/O error occurs
-  public boolean getLast(byte[] key, long sequence, SstableLookup lookup) throws IOException {
-    if (lookup.oldestHits == HITS_TO_SKIP_FILTER
-        && index != null
-        && find(index, key, sequence, lookup)) {
-      lookup.counts().add(ReadCounts.FILES);
-      return true;
-    }
-    boolean found = get(key, sequence, lookup);
-    lookup.oldestHits = found ? Math.min(lookup.oldestHits + 1, HITS_TO_SKIP_FILTER) : 0;
     return found;
   }
 
