@@ -22,7 +22,7 @@ public final class Prefetch {
   /// The bytes from `from` on and before `to`, as far as the array has them.
   public static void bytes(byte[] array, int from, int to) {
     long sum = 0;
-    for (int at = from; at < to && at < array.length; at += LINE_BYTES) {
+    for (int at = from, end = Math.min(to, array.length); at < end; at += LINE_BYTES) {
       sum += array[at];
     }
     keep(sum);

@@ -20,7 +20,10 @@ final class StoreCursor implements Cursor {
   private final ByteSlice key = new ByteSlice();
   private final ByteSlice value = new ByteSlice();
   private boolean orderChecked;
+
+  /** Cleared before each move: a move that throws may have overwritten the entry. */
   private boolean valid;
+
   private boolean closed;
 
   private StoreCursor(EngineView view, EngineCursor cursor, Moments.Pin pin) {
@@ -84,30 +87,35 @@ final class StoreCursor implements Cursor {
   @Override
   public boolean seekToFirst() {
     requireOpen();
+    valid = false;
     return stand(cursor.seekToFirst());
   }
 
   @Override
   public boolean seekToLast() {
     requireOrder("seekToLast");
+    valid = false;
     return stand(cursor.seekToLast());
   }
 
   @Override
   public boolean seek(byte[] key) {
     requireOrder("seek");
+    valid = false;
     return stand(cursor.seek(key));
   }
 
   @Override
   public boolean seekForPrevious(byte[] key) {
     requireOrder("seekForPrevious");
+    valid = false;
     return stand(cursor.seekForPrevious(key));
   }
 
   @Override
   public boolean next() {
     requireEntry();
+    valid = false;
     return stand(cursor.next());
   }
 
@@ -117,6 +125,7 @@ final class StoreCursor implements Cursor {
       requireOrder("previous");
     }
     requireEntry();
+    valid = false;
     return stand(cursor.previous());
   }
 

@@ -161,8 +161,10 @@ final class LongScanTest {
       flipped[at] ^= 1;
     }
     fs.replaceBytes(heap, flipped);
-    try (Store store = builder(64).open()) {
-      assertThrows(CorruptionException.class, () -> scan(store.keyspace("k"), true));
+    try (Store store = builder(64).open();
+        Cursor cursor = store.keyspace("k").cursor()) {
+      assertThrows(CorruptionException.class, () -> check(cursor, model, true));
+      assertFalse(cursor.isValid());
     }
     fs.replaceBytes(heap, valid);
     try (Store store = builder(64).open();

@@ -49,6 +49,11 @@ abstract class EntrySource implements AutoCloseable {
   /// Moves to the next key if `direction` is 1, or to the previous one if it is -1.
   abstract boolean step(int direction) throws IOException;
 
+  /// As [#step] if that is cheap and ends at an entry. Otherwise returns false without moving.
+  boolean stepInBlock(int direction) {
+    return false;
+  }
+
   /// Reads the deferred entry. Afterwards the source is at an entry, exhausted, or deferred with
   /// another bound.
   abstract boolean resolve() throws IOException;

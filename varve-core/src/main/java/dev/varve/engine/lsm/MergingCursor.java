@@ -259,12 +259,23 @@ final class MergingCursor implements EngineCursor {
     EntrySource _ = own();
     valid = false;
     steps++;
+    boolean moved = queue.leaveFirstKeyInBlock();
+    EntrySource nearest = queue.first();
+    valid =
+        moved
+            && queue.isFirstBefore(limit)
+            && !nearest.deferred
+            && !nearest.isTombstone()
+            && !hasRanges;
+    return valid || advanceFully(moved);
+  }
+
+  private boolean advanceFully(boolean moved) {
     try {
-      queue.leaveFirstKey();
-      EntrySource nearest = queue.first();
-      valid =
-          queue.isFirstBefore(limit) && !nearest.deferred && !nearest.isTombstone() && !hasRanges;
-      return valid || settle();
+      if (!moved) {
+        queue.leaveFirstKey();
+      }
+      return settle();
     } catch (IOException e) {
       throw unreadable(e);
     }

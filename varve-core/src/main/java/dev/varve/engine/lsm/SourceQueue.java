@@ -125,18 +125,29 @@ final class SourceQueue {
 
   /// Moves every source past the key of the first one, which is not deferred.
   void leaveFirstKey() throws IOException {
-    long second = heads[1];
-    if (second == heads[0]) {
-      leaveOlderEntries();
-      second = heads[1];
+    while (count > 1 && heads[1] == heads[0] && compareKeys(sources[order[1]], first()) == 0) {
+      // In a backward scan, a deferred source's bound is the key after its last one.
+      EntrySource older = sources[order[1]];
+      settle(1, older.deferred ? older.resolve() : older.step(direction));
     }
+    EntrySource source = first();
+    settle(0, source.stepInBlock(direction) || source.step(direction));
+  }
+
+  /// As [#leaveFirstKey] if no other source can have the key and the next one is in the same block.
+  /// Otherwise returns false without moving. Keeping the other cases out of this method keeps its
+  /// compiled code small, and valid when a rare one occurs.
+  boolean leaveFirstKeyInBlock() {
+    long second = heads[1];
     int index = order[0];
     EntrySource source = sources[index];
-    boolean valid = source.step(direction);
+    if (second == heads[0] || !source.stepInBlock(direction)) {
+      return false;
+    }
     long head = inOrder(source.head());
-    if (!valid || head == second || head >= heads[2]) {
-      settle(0, valid);
-      return;
+    if (head == second || head >= heads[2]) {
+      settle(0, true);
+      return true;
     }
     // Only the two nearest sources compete. They swap without a branch: it would be mispredicted,
     // and code compiled for a single source would be discarded when a second one appears.
@@ -147,14 +158,7 @@ final class SourceQueue {
     order[1] ^= indexes;
     heads[0] = head ^ both;
     heads[1] = second ^ both;
-  }
-
-  private void leaveOlderEntries() throws IOException {
-    while (count > 1 && heads[1] == heads[0] && compareKeys(sources[order[1]], first()) == 0) {
-      // In a backward scan, a deferred source's bound is the key after its last one.
-      EntrySource older = sources[order[1]];
-      settle(1, older.deferred ? older.resolve() : older.step(direction));
-    }
+    return true;
   }
 
   /** Restores the order after the source at a place has moved. */

@@ -174,17 +174,18 @@ final class SstableSource extends EntrySource {
 
   @Override
   boolean step(int direction) throws IOException {
+    forward = direction > 0;
+    return stand(forward ? own().nextKey(sequence) : own().previousKey(sequence));
+  }
+
+  @Override
+  boolean stepInBlock(int direction) {
     SstableCursor open = own();
     if (!open.stepInBlock(direction, sequence)) {
-      return stepFar(open, direction);
+      return false;
     }
     take(open);
     return true;
-  }
-
-  private boolean stepFar(SstableCursor open, int direction) throws IOException {
-    forward = direction > 0;
-    return stand(forward ? open.nextKey(sequence) : open.previousKey(sequence));
   }
 
   @Override

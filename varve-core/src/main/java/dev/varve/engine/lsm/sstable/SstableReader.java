@@ -324,8 +324,9 @@ public final class SstableReader {
       counts.add(ReadCounts.FILTER_USEFUL);
     } else {
       found = find(own, key, sequence, lookup);
-      if (!found && filtered && filter != null) {
-        counts.add(ReadCounts.FILTER_FALSE);
+      if (!found && filter != null) {
+        counts.add(
+            filtered || mayContain(key) ? ReadCounts.FILTER_FALSE : ReadCounts.FILTER_USEFUL);
       }
     }
     if (oldest) {
