@@ -29,6 +29,7 @@
     <module>varve-lua</module>
     <module>varve-server</module>
     <module>varve-search</module>
+    <module>varve-sync</module>
     <module>integrations/varve-mcap</module>
     <module>integrations/varve-parquet</module>
     <module>varve-cluster</module>
@@ -122,6 +123,11 @@
       <dependency>
         <groupId>dev.varve</groupId>
         <artifactId>varve-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.varve</groupId>
+        <artifactId>varve-sync</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

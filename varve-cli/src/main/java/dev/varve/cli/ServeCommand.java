@@ -8,6 +8,8 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.VarveServer;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.sql.session.Database;
+import dev.varve.sync.Sync;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -27,6 +29,7 @@ final class ServeCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @Mixin private ServerOptions options = new ServerOptions();
+  @Mixin private SyncChoice.Prefixed sync = new SyncChoice.Prefixed();
 
   ServeCommand(VarveCommand root) {
     this.root = root;
@@ -40,8 +43,14 @@ final class ServeCommand implements Callable<Integer> {
     }
     ServerOptions.useOneLineLogs();
     ServerConfig config = options.config(ServerConfig.defaults(), directory, root.console());
+    Sync.Builder toBase = sync.builder(root.console());
     try (Store store = open(directory, config);
-        VarveServer server = VarveServer.start(store, config)) {
+        VarveServer server = VarveServer.start(store, config);
+        Database tables = toBase == null ? null : Database.on(store);
+        Sync sending = toBase == null || tables == null ? null : toBase.open(tables)) {
+      if (sending != null) {
+        sending.start();
+      }
       announce(directory, config, server);
       while (server.isRunning() && !root.console().interruption().isAsked()) {
         if (server.hasFailed()) {

@@ -44,6 +44,7 @@ final class Subcommands {
           new Subcommand("rotate-key", RotateKeyCommand::new),
           new Subcommand("shell", ShellCommand::new),
           new Subcommand("serve", ServeCommand::new),
+          new Subcommand("sync", SyncCommand::new),
           new Subcommand("cluster", ClusterCommand::new),
           new Subcommand("plugins", PluginsCommand::new),
           new Subcommand("site", SiteCommand::new),

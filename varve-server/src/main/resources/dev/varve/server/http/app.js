@@ -3,6 +3,7 @@ import { login, resume, signIn, signOut } from "./api.js";
 import { showBackups } from "./backups.js";
 import { drawCluster } from "./cluster.js";
 import { showConsole } from "./console.js";
+import { showDevices } from "./devices.js";
 import { showKeys } from "./keys.js";
 import "./load.js";
 import { drawOverview, showOverview } from "./overview.js";
@@ -27,6 +28,7 @@ const PAGES = {
   statements: [showStatements, showStatements.update],
   clients: [showClients],
   slowlog: [showSlowLog],
+  devices: [showDevices, showDevices.update],
   sync: [showSync, showSync.update],
   users: [showUsers],
   backups: [showBackups],

@@ -13,7 +13,7 @@ function consumers(list, newest) {
   ]);
   return card("Change feed consumers", [], rows.length > 0 && note("The lag counts all commits of the store, also those to keyspaces that a consumer does not read."), rows.length
     ? table(["Consumer", ">Last acknowledged commit", "State"], rows)
-    : empty("No consumers", "A program or device that reads the change feed under a consumer name appears here with its position."));
+    : empty("No consumers", "A program that reads the change feed under a consumer name appears here with its position."));
 }
 
 /** The Redis server that this one follows after REPLICAOF. */

@@ -131,9 +131,40 @@ abstract class ServerPages {
   }
 
   @Test
+  void devices_are_listed_with_their_progress_lag_and_lost_rows() {
+    Browser browser = workbench.open("devices");
+    browser.awaitText("main", "No devices");
+    // The columns are those of the view that varve-sync creates, which its tests check.
+    workbench.sql(
+        """
+        CREATE SCHEMA varve_sync;
+        CREATE TABLE varve_sync.status (device text, table_name text, received bigint,
+          pending bigint, lost bigint, bytes bigint, last_contact timestamptz, lag interval);
+        INSERT INTO varve_sync.status VALUES
+          ('%s', 'imu', 3000, 1000, 25, 2048, now(), '5 minutes'),
+          ('r2', 'seen', 7, 0, 0, 100, now() - interval '3 days', '3 days'),
+          ('r3', 'seen', 0, 0, 0, 100, now(), NULL)\
+        """
+            .formatted(MARKUP));
+    try {
+      browser.awaitText("main", "2 of 3 devices online, with 1,000 rows pending and 25 lost");
+      browser.awaitText("main", MARKUP + " sending");
+      browser.awaitText("main", "imu 75% 3,000 1,000 5 min 25 2 KiB");
+      browser.awaitText("main", "r2 offline for 3 d");
+      browser.awaitText("main", "seen starting");
+      workbench.sql("UPDATE varve_sync.status SET pending = 0 WHERE table_name = 'imu'");
+      browser.awaitText("main", MARKUP + " up to date");
+      browser.resize(360);
+      browser.awaitTrue("document.querySelector('main').scrollWidth <= innerWidth");
+    } finally {
+      workbench.sql("DROP SCHEMA varve_sync CASCADE");
+    }
+  }
+
+  @Test
   void every_page_fits_a_phone_and_the_theme_changes() {
     for (String page :
-        "overview sql load keys console statements clients slowlog sync users backups storage advice"
+        "overview sql load keys console statements clients slowlog devices sync users backups storage advice"
             .split(" ", -1)) {
       Browser browser = workbench.open(page);
       browser.resize(360);

@@ -9,6 +9,7 @@ import dev.varve.kv.Store;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlException;
 import java.time.Instant;
 import java.util.BitSet;
@@ -80,7 +81,7 @@ class PinTest {
     assertEquals(10, count(15, 24));
     assertEquals(30, count(120, 149));
     assertTrue(count(0, 150) * 20_000 <= 1 << 20);
-    assertEquals(200_000, number("SELECT bytes FROM pinned_ranges()"), 10_000);
+    assertEquals(20, number("SELECT bytes / 10000 FROM pinned_ranges()"));
 
     rows("SELECT unpin_range('cam', ?, ?)", at(0), at(19));
     record(150, 160);
@@ -127,9 +128,9 @@ class PinTest {
           Instant.EPOCH.plusNanos(1000L * to));
       BitSet listed = new BitSet();
       for (List<Object> row : rows("SELECT first_time, last_time FROM pinned_ranges()")) {
-        int first = ((Instant) row.get(0)).getNano() / 1000;
+        int first = (int) DateTimes.micros(row.get(0));
         assertTrue(listed.isEmpty() || listed.length() < first);
-        listed.set(first, ((Instant) row.get(1)).getNano() / 1000 + 1);
+        listed.set(first, (int) DateTimes.micros(row.get(1)) + 1);
       }
       assertEquals(model, listed);
     }

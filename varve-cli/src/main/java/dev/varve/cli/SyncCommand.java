@@ -1,0 +1,160 @@
+package dev.varve.cli;
+
+import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cli.console.Table;
+import dev.varve.cli.text.Amounts;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.session.Database;
+import dev.varve.sync.Sync;
+import dev.varve.sync.SyncException;
+import dev.varve.sync.TableStatus;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Sends a store's tables to a base.
+@Command(
+    name = "sync",
+    header = "Send tables from this device to a base.",
+    description =
+        "Runs until Ctrl-C or SIGTERM, and retries while the base is out of reach. The password is"
+            + " read from VARVE_SYNC_PASSWORD or VARVE_PASSWORD. The store must not be in use; see"
+            + " --sync-to of 'varve serve'.")
+final class SyncCommand implements Callable<Integer> {
+  private static final long POLL_NANOS = 20_000_000;
+  private static final long PROGRESS_NANOS = 5_000_000_000L;
+
+  private final VarveCommand root;
+
+  @Mixin private SyncChoice choice = new SyncChoice();
+
+  @Option(names = "--once", description = "Exit when the base has everything.")
+  private boolean once;
+
+  @Option(
+      names = "--forget",
+      description = "Stop noting the changes of the given tables, instead of sending them.")
+  private boolean forget;
+
+  SyncCommand(VarveCommand root) {
+    this.root = root;
+  }
+
+  @Override
+  public Integer call() {
+    if (root.directory() == null) {
+      throw new UsageException("sync needs the device's directory. Run: varve -d DIR sync");
+    }
+    if (forget) {
+      return forget();
+    }
+    ServerOptions.useOneLineLogs();
+    Sync.Builder builder = choice.builder(root.console());
+    try (StoreAccess.Lease lease = root.access().existing();
+        Database database = Database.on(lease.store());
+        Sync sync = builder.open(database)) {
+      return once ? once(sync) : follow(sync);
+    }
+  }
+
+  private int forget() {
+    if (choice.tables().isEmpty() || choice.hasBase() || once) {
+      throw new UsageException("usage: sync --forget --table T...");
+    }
+    try (StoreAccess.Lease lease = root.access().existing();
+        Database database = Database.on(lease.store())) {
+      choice.tables().forEach(table -> Sync.forget(database, table));
+    }
+    return ExitCode.DONE;
+  }
+
+  private int follow(Sync sync) {
+    sync.start();
+    watch(sync, () -> false);
+    print(sync.status());
+    root.console().interruption().succeed();
+    return ExitCode.DONE;
+  }
+
+  private int once(Sync sync) {
+    CompletableFuture<List<TableStatus>> done =
+        CompletableFuture.supplyAsync(
+            sync::once, task -> Thread.ofPlatform().name("varve-sync").start(task));
+    watch(sync, done::isDone);
+    root.console().interruption().check();
+    print(sync.status());
+    try {
+      var _ = done.join();
+      return ExitCode.DONE;
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof SyncException failure) {
+        root.console().error(String.valueOf(failure.getMessage()));
+        return ExitCode.FAILED;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /// Reports the progress when it has changed, until the condition holds or the user interrupts.
+  private void watch(Sync sync, BooleanSupplier ended) {
+    long next = System.nanoTime() + PROGRESS_NANOS;
+    long shown = -1;
+    while (!ended.getAsBoolean() && !root.console().interruption().isAsked()) {
+      LockSupport.parkNanos(POLL_NANOS);
+      if (System.nanoTime() - next > 0) {
+        next = System.nanoTime() + PROGRESS_NANOS;
+        List<TableStatus> tables = sync.status();
+        long sent = tables.stream().mapToLong(TableStatus::sent).sum();
+        if (sent != shown) {
+          tables.forEach(table -> root.console().note(progress(table)));
+        }
+        shown = sent;
+      }
+    }
+  }
+
+  private static String progress(TableStatus table) {
+    return "%s: %s sent, %s pending, %s lost, lag %s"
+        .formatted(
+            table.table(),
+            Amounts.count(table.sent()),
+            Amounts.count(table.pending()),
+            Amounts.count(table.lost()),
+            Amounts.time(table.lag()));
+  }
+
+  private void print(List<TableStatus> tables) {
+    Console console = root.console();
+    Table text = new Table("", "lrrrr").row("table", "sent", "size", "pending", "lost");
+    for (TableStatus each : tables) {
+      if (console.isJson()) {
+        console.json(
+            new JsonLine()
+                .put("table", each.table())
+                .put("sent", each.sent())
+                .put("bytes", each.bytes())
+                .put("pending", each.pending())
+                .put("lost", each.lost())
+                .put("lagMillis", each.lag().toMillis())
+                .put("problem", each.problem()));
+      }
+      text.row(
+          each.table(),
+          Amounts.count(each.sent()),
+          Amounts.bytes(each.bytes()),
+          Amounts.count(each.pending()),
+          Amounts.count(each.lost()));
+    }
+    if (!console.isJson()) {
+      console.table(text);
+    }
+    console.flush();
+  }
+}

@@ -1,0 +1,189 @@
+package dev.varve.sync;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.IndexRange;
+import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableWriter;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.DateTimes;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies a batch to the base's table in one statement. Applying it again changes nothing.
+final class BaseRows {
+  /// Seeking in a time series costs about as much as reading this many rows.
+  private static final int ROWS_PER_SEEK = 2048;
+
+  private record Place(long time, long syncId) {}
+
+  /// The number of rows that the table did not have.
+  long added;
+
+  /// No row of the device in a time series is later.
+  long newest;
+
+  private final StatementContext context;
+  private final Shape shape;
+  private final Table table;
+  private final int[] positions;
+  private final int device;
+  private final int syncId;
+  private final TableWriter writer;
+
+  BaseRows(StatementContext context, Shape shape, Table table, int[] positions, long newest) {
+    this.context = context;
+    this.shape = shape;
+    this.table = table;
+    this.positions = positions;
+    this.newest = newest;
+    device = table.columnIndex(Shape.DEVICE);
+    syncId = table.columnIndex(Shape.SYNC_ID);
+    writer = context.writer(table);
+  }
+
+  /// Returns the time of a time series' last row.
+  static long newest(StatementContext context, Table table) {
+    if (table.series() == null) {
+      return Long.MIN_VALUE;
+    }
+    int[] time = {table.timeColumn()};
+    try (RowCursor rows =
+        context.scan(table, table.accessPaths().getFirst(), IndexRange.ALL, true, time)) {
+      return rows.next() ? DateTimes.micros(requireNonNull(rows.row()[0])) : Long.MIN_VALUE;
+    }
+  }
+
+  void apply(List<Outbox.Change> changes) {
+    boolean series = shape.identity() == RowIdentity.SERIES;
+    Map<Place, byte @Nullable []> known = series ? findInSeries(changes) : Map.of();
+    List<Outbox.Change> inserts = new ArrayList<>();
+    for (Outbox.Change change : changes) {
+      context.checkCancelled();
+      byte[] key = series ? known.get(place(change)) : findByKey(change);
+      if (key != null && change.deleted()) {
+        var _ = writer.delete(key);
+      } else if (key != null) {
+        update(key, change);
+      } else if (!change.deleted()) {
+        inserts.add(change);
+      }
+    }
+    // Deletions go first, in case the base has a unique index of its own.
+    for (Outbox.Change change : inserts) {
+      insert(change);
+      newest = series ? Math.max(newest, place(change).time) : newest;
+    }
+  }
+
+  private Place place(Outbox.Change change) {
+    return new Place(
+        DateTimes.micros(requireNonNull(change.row()[shape.key().getFirst()])), change.syncId());
+  }
+
+  private byte @Nullable [] findByKey(Outbox.Change change) {
+    List<@Nullable Object> key = new ArrayList<>(List.of(shape.device()));
+    shape.key().forEach(position -> key.add(change.row()[position]));
+    if (shape.hasSyncId()) {
+      key.add(change.syncId());
+    }
+    @Nullable Object[] found = context.get(table, key.toArray(), new int[] {Table.ROW_KEY});
+    return found == null ? null : (byte[]) found[0];
+  }
+
+  /// Finds the stored rows of a batch. Rows that arrive in order of time need no search.
+  private Map<Place, byte @Nullable []> findInSeries(List<Outbox.Change> changes) {
+    Map<Place, byte @Nullable []> keys = new HashMap<>();
+    TreeSet<Long> times = new TreeSet<>();
+    for (Outbox.Change change : changes) {
+      Place place = place(change);
+      if (place.time <= newest) {
+        keys.put(place, null);
+        times.add(place.time);
+      }
+    }
+    int[] columns = {table.timeColumn(), device, syncId};
+    @Nullable Object[] row = new Object[columns.length];
+    while (!times.isEmpty()) {
+      IndexRange range =
+          new IndexRange(new Object[0], time(times.first()), true, time(times.last()), true);
+      try (RowCursor rows =
+          context.scan(table, table.accessPaths().getFirst(), range, false, columns)) {
+        for (int skipped = 0; !times.isEmpty() && skipped < ROWS_PER_SEEK; ) {
+          if (!rows.next()) {
+            return keys;
+          }
+          rows.read(row, 0);
+          long time = DateTimes.micros(requireNonNull(row[0]));
+          while (!times.isEmpty() && times.first() < time) {
+            times.pollFirst();
+          }
+          skipped = times.contains(time) ? 0 : skipped + 1;
+          if (skipped == 0
+              && shape.device().equals(row[1])
+              && row[2] instanceof Long id
+              && keys.containsKey(new Place(time, id))) {
+            keys.put(new Place(time, id), rows.key());
+          }
+        }
+      }
+    }
+    return keys;
+  }
+
+  private Object time(long micros) {
+    return DateTimes.of(micros, table.columns().get(table.timeColumn()).type());
+  }
+
+  private void insert(Outbox.Change change) {
+    @Nullable Object[] row = new Object[table.columns().size()];
+    Arrays.fill(row, TableWriter.DEFAULT);
+    fill(row, change);
+    if (writer.admits(row)) {
+      writer.insert(row);
+      added++;
+    }
+  }
+
+  /// Columns that the device does not have keep their values.
+  private void update(byte[] key, Outbox.Change change) {
+    @Nullable Object[] old = requireNonNull(context.get(table, key, table.allColumns()));
+    @Nullable Object[] row = old.clone();
+    fill(row, change);
+    if (IntStream.of(positions).anyMatch(i -> differs(old[i], row[i], i))) {
+      var _ = writer.update(key, row);
+    }
+  }
+
+  /// Compares stored forms, because equal values such as 1.0 and 1.00 can still differ.
+  private boolean differs(@Nullable Object old, @Nullable Object sent, int position) {
+    SqlType type = table.columns().get(position).type();
+    Object value = Casts.assign(sent, type, context);
+    return (old == null || value == null || type.layout() != SqlType.Layout.OBJECT)
+        ? !Objects.equals(old, value)
+        : !Arrays.equals(ValueCodec.toBytes(old), ValueCodec.toBytes(value));
+  }
+
+  private void fill(@Nullable Object[] row, Outbox.Change change) {
+    for (int i = 0; i < positions.length; i++) {
+      row[positions[i]] = change.row()[i];
+    }
+    row[device] = shape.device();
+    if (shape.hasSyncId()) {
+      row[syncId] = change.syncId();
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package dev.varve.sync;
+
+import static dev.varve.sync.Statements.name;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.EntryKind;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The base's table for a [Shape]. It is created and extended, but never loses anything.
+record BaseTable(Statements statements, Shape shape) {
+  private String sqlName() {
+    return name(shape.schema()) + "." + name(shape.table());
+  }
+
+  @Nullable Table find(Schema schema) {
+    Table table = Statements.find(schema, shape.schema(), shape.table());
+    if (table != null && schema.entry(table.id()).kind() != EntryKind.TABLE) {
+      throw mismatch("is a materialized view");
+    }
+    return table;
+  }
+
+  /// Returns the owner, or null for the administrators.
+  @Nullable String owner() {
+    Schema schema = statements.schema();
+    Table table = find(schema);
+    return table == null ? null : schema.entry(table.id()).grants().owner();
+  }
+
+  /// Resolves a field's type, which must be built in.
+  static SqlType type(Schema schema, Shape.Field field) {
+    SqlType type = schema.type(Parser.parseType(field.type()));
+    if (Shape.sent(type).domain() != type.domain() || !Shape.sent(type).equals(type)) {
+      throw Bytes.invalid("column " + Names.quote(field.name()) + " has no built-in type");
+    }
+    return type;
+  }
+
+  /// Returns the names of the columns that identify a row.
+  List<String> key() {
+    List<String> names = new ArrayList<>(List.of(Shape.DEVICE));
+    shape.key().forEach(position -> names.add(shape.fields().get(position).name()));
+    if (shape.hasSyncId()) {
+      names.add(Shape.SYNC_ID);
+    }
+    return names;
+  }
+
+  /// Creates the table, or the columns and indexes that it lacks.
+  Table follow(List<Shape.Lookup> lookups) {
+    if (find(statements.schema()) == null) {
+      create();
+    }
+    checkKey(current());
+    for (Shape.Field field : shape.fields()) {
+      if (current().columnIndex(field.name()) < 0) {
+        statements.execute("ALTER TABLE " + sqlName() + " ADD COLUMN " + declaration(field));
+      }
+    }
+    var _ = positions(statements.schema(), current());
+    for (Shape.Lookup lookup : lookups) {
+      if (current().indexes().stream().noneMatch(index -> isLike(current(), index, lookup))) {
+        index(lookup);
+      }
+    }
+    return current();
+  }
+
+  private Table current() {
+    return requireNonNull(find(statements.schema()));
+  }
+
+  private String declaration(Shape.Field field) {
+    return name(field.name()) + " " + type(statements.schema(), field);
+  }
+
+  private void create() {
+    List<String> parts = new ArrayList<>(List.of(Shape.DEVICE + " text NOT NULL"));
+    shape.fields().forEach(field -> parts.add(declaration(field)));
+    if (shape.hasSyncId()) {
+      parts.add(Shape.SYNC_ID + " bigint NOT NULL");
+    }
+    String series = "";
+    if (shape.identity() == RowIdentity.SERIES) {
+      series = " TIMESERIES(" + name(key().get(1)) + ")";
+    } else {
+      parts.add(key().stream().map(Statements::name).collect(joining(", ", "PRIMARY KEY (", ")")));
+    }
+    if (statements.schema().findNamespace(shape.schema()) == null) {
+      statements.execute("CREATE SCHEMA " + name(shape.schema()));
+    }
+    statements.execute(
+        "CREATE TABLE " + sqlName() + " (" + String.join(", ", parts) + ")" + series);
+  }
+
+  /// Checks that the table can hold the shape's rows, and returns the position of each field.
+  int[] positions(Schema schema, Table table) {
+    checkKey(table);
+    int[] positions = new int[shape.fields().size()];
+    for (int i = 0; i < positions.length; i++) {
+      Shape.Field field = shape.fields().get(i);
+      positions[i] = position(table, field.name(), type(schema, field));
+    }
+    return positions;
+  }
+
+  private void checkKey(Table table) {
+    List<String> key = key();
+    Index primary = table.primaryKey();
+    if (shape.identity() == RowIdentity.SERIES) {
+      if (table.series() == null || table.timeColumn() != table.columnIndex(key.get(1))) {
+        throw mismatch("is not TIMESERIES(" + key.get(1) + ")");
+      }
+    } else if (primary == null || !table.columnNames(primary.columns()).equals(key)) {
+      throw mismatch("does not have the primary key (" + String.join(", ", key) + ")");
+    }
+    var _ = position(table, Shape.DEVICE, SqlType.TEXT);
+    if (shape.hasSyncId()) {
+      var _ = position(table, Shape.SYNC_ID, SqlType.BIGINT);
+    }
+  }
+
+  private int position(Table table, String name, SqlType sent) {
+    int position = table.columnIndex(name);
+    if (position < 0) {
+      throw new SqlException(
+          SqlState.UNDEFINED_COLUMN,
+          "the base's table " + shape.name() + " has no column " + Names.quote(name));
+    }
+    Column column = table.columns().get(position);
+    if (column.generatedSql() != null || !holds(column.type().base(), sent)) {
+      throw mismatch(
+          "cannot store %s in its column %s, which is %s"
+              .formatted(
+                  sent,
+                  Names.quote(name),
+                  column.generatedSql() != null ? "generated" : column.type()));
+    }
+    return position;
+  }
+
+  /// Returns whether a column keeps every value of a type as it is.
+  private static boolean holds(SqlType column, SqlType sent) {
+    return column.equals(sent)
+        || column.equals(sent.unconstrained())
+        || (column.isInteger() && sent.isInteger() && column.equals(SqlType.common(column, sent)))
+        || (column.equals(SqlType.DOUBLE) && sent.isFloat())
+        || (column.equals(SqlType.TEXT) && sent.isString());
+  }
+
+  private SqlException mismatch(String problem) {
+    return new SqlException(
+        SqlState.DATATYPE_MISMATCH,
+        "the base's table " + shape.name() + " " + problem + "; alter or rename it there");
+  }
+
+  private boolean isLike(Table table, Index index, Shape.Lookup lookup) {
+    return index.method().equals(lookup.method())
+        && index
+            .columns()
+            .equals(
+                lookup.parts().stream()
+                    .map(part -> table.columnIndex(shape.fields().get(part.position()).name()))
+                    .toList());
+  }
+
+  private void index(Shape.Lookup lookup) {
+    if (current().indexes().size() > Shape.INDEXES_MAX) {
+      return;
+    }
+    // Queries name text and vector indexes, so an index keeps its name if that is free.
+    Name wanted = new Name(shape.schema(), lookup.name(), -1);
+    boolean free = statements.schema().findOccupant(false, wanted) == null;
+    statements.execute(
+        "CREATE INDEX %s ON %s USING %s (%s)%s"
+            .formatted(
+                free ? name(lookup.name()) : "",
+                sqlName(),
+                name(lookup.method()),
+                lookup.parts().stream().map(this::part).collect(joining(", ")),
+                lookup.options().isEmpty()
+                    ? ""
+                    : lookup.options().stream()
+                        .map(
+                            option ->
+                                name(option.name()) + " = " + Statements.literal(option.value()))
+                        .collect(joining(", ", " WITH (", ")"))));
+  }
+
+  private String part(Shape.Part part) {
+    return name(shape.fields().get(part.position()).name())
+        + (part.operatorClass().isEmpty() ? "" : " " + name(part.operatorClass()))
+        + (part.descending() ? " DESC" : "");
+  }
+}

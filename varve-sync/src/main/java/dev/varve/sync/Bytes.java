@@ -1,0 +1,105 @@
+package dev.varve.sync;
+
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.ValueCodec;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Writes and reads the numbers, texts and lists of which messages consist.
+final class Bytes {
+  private static final int TEXT_BYTES_MAX = 4096;
+
+  private Bytes() {}
+
+  static SqlException invalid(String problem) {
+    return new SqlException(SqlState.PROTOCOL_VIOLATION, "invalid sync message: " + problem);
+  }
+
+  static final class Out extends ByteArrayOutputStream {
+    /// Writes an unsigned LEB128 number.
+    Out number(long value) {
+      long rest = value;
+      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+        write((int) (rest & 0x7f) | 0x80);
+      }
+      write((int) rest);
+      return this;
+    }
+
+    Out text(String value) {
+      byte[] bytes = ValueCodec.utf8(value);
+      number(bytes.length).writeBytes(bytes);
+      return this;
+    }
+
+    <T> Out list(List<T> values, Consumer<T> element) {
+      number(values.size());
+      values.forEach(element);
+      return this;
+    }
+
+    ByteBuffer contents() {
+      return ByteBuffer.wrap(buf, 0, count);
+    }
+  }
+
+  record In(ByteBuffer buffer) {
+    long number() {
+      long value = 0;
+      for (int shift = 0; shift < Long.SIZE; shift += 7) {
+        if (!buffer.hasRemaining()) {
+          throw invalid("it ends early");
+        }
+        int next = buffer.get();
+        value |= (next & 0x7fL) << shift;
+        if (next >= 0) {
+          return value;
+        }
+      }
+      throw invalid("a number is too long");
+    }
+
+    /// Reads a number from 0 to `max`.
+    long upTo(long max) {
+      long value = number();
+      if (value < 0 || value > max) {
+        throw invalid(Long.toUnsignedString(value) + " exceeds " + max);
+      }
+      return value;
+    }
+
+    int count(int max) {
+      return (int) upTo(max);
+    }
+
+    ByteBuffer slice(long length) {
+      if (length > buffer.remaining()) {
+        throw invalid("it ends early");
+      }
+      ByteBuffer slice = buffer.slice(buffer.position(), (int) length);
+      buffer.position(buffer.position() + (int) length);
+      return slice;
+    }
+
+    String text() {
+      String text = ValueCodec.text(slice(count(TEXT_BYTES_MAX)));
+      if (text.indexOf(0) >= 0) {
+        throw invalid("a name contains a zero byte");
+      }
+      return text;
+    }
+
+    <T> List<T> list(int max, Supplier<T> element) {
+      List<T> values = new ArrayList<>();
+      for (int left = count(max); left > 0; left--) {
+        values.add(element.get());
+      }
+      return values;
+    }
+  }
+}

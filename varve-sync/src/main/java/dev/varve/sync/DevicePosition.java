@@ -1,0 +1,59 @@
+package dev.varve.sync;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.TableWriter;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The row of `varve_sync.positions_v1` for one device and table, as one statement reads it.
+final class DevicePosition {
+  private final StatementContext context;
+  private final Table table;
+  private final @Nullable Object[] row;
+  private final byte @Nullable [] key;
+
+  DevicePosition(StatementContext context, Shape shape) {
+    this.context = context;
+    table = Registry.table(context, "positions_v1");
+    int width = table.columns().size();
+    int[] columns =
+        IntStream.rangeClosed(0, width).map(i -> i < width ? i : Table.ROW_KEY).toArray();
+    @Nullable Object[] stored =
+        context.get(table, new Object[] {shape.device(), shape.name()}, columns);
+    key = stored == null ? null : (byte[]) stored[width];
+    row = stored == null ? new Object[width] : Arrays.copyOf(stored, width);
+    if (stored == null) {
+      Arrays.setAll(row, i -> table.columns().get(i).type().isInteger() ? 0L : null);
+      set("device", shape.device());
+      set("table_name", shape.name());
+    }
+  }
+
+  long get(String column) {
+    return (Long) requireNonNull(row[table.columnIndex(column)]);
+  }
+
+  void set(String column, @Nullable Object value) {
+    row[table.columnIndex(column)] = value;
+  }
+
+  void add(String column, long amount) {
+    set(column, get(column) + amount);
+  }
+
+  /// Stores the row, and so locks it until the transaction ends.
+  void save() {
+    set("last_contact", context.now());
+    TableWriter writer = context.writer(table);
+    if (key == null) {
+      writer.insert(row);
+    } else {
+      // After a concurrent change the statement runs again.
+      var _ = writer.update(key, row);
+    }
+  }
+}

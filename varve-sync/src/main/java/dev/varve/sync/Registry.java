@@ -1,0 +1,158 @@
+package dev.varve.sync;
+
+import static dev.varve.sync.Statements.literal;
+
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Rights;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import java.util.List;
+
+/// The base's schema `varve_sync`: who may send what, and how far each device has got.
+record Registry(Statements statements) {
+  static final String SCHEMA = "varve_sync";
+
+  /// The group of users with grants. A membership ends with its user, so a later user of the same
+  /// name inherits no grant.
+  private static final String GROUP = SCHEMA;
+
+  private static final List<String> DEFINITION =
+      List.of(
+          "CREATE SCHEMA varve_sync",
+          """
+          CREATE TABLE varve_sync.grants (user_name text, device text, table_name text,
+            PRIMARY KEY (user_name, device, table_name))\
+          """,
+          """
+          CREATE TABLE varve_sync.positions_v1 (device text, table_name text,
+            table_id bigint NOT NULL, stream bigint NOT NULL, session bigint NOT NULL,
+            batches bigint NOT NULL, token bigint NOT NULL, newest bigint NOT NULL,
+            received bigint NOT NULL, pending bigint NOT NULL, lost bigint NOT NULL,
+            bytes bigint NOT NULL, last_contact timestamptz NOT NULL, complete_at timestamptz,
+            PRIMARY KEY (device, table_name))\
+          """,
+          """
+          CREATE VIEW varve_sync.status AS
+            SELECT device, table_name, received, pending, lost, bytes, last_contact,
+              now() - complete_at AS lag FROM varve_sync.positions_v1\
+          """,
+          "GRANT USAGE ON SCHEMA varve_sync TO pg_monitor",
+          "GRANT SELECT ON varve_sync.status TO pg_monitor");
+
+  /// Returns one of the schema's tables.
+  static Table table(StatementContext context, String name) {
+    Schema schema = context.schema();
+    Table table = schema.table(new Name(SCHEMA, name, -1));
+    Entry entry = schema.entry(table.id());
+    String owner = entry.grants().owner();
+    if (owner != null && !context.rights().isSuperuser(owner)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE, "the schema varve_sync must belong to an administrator");
+    }
+    return table;
+  }
+
+  /// Creates the schema if it is missing. The caller is an administrator.
+  void install() {
+    if (!isInstalled()) {
+      var _ =
+          statements.as(
+              null,
+              () -> {
+                DEFINITION.forEach(statements::execute);
+                return true;
+              });
+    }
+  }
+
+  private boolean isInstalled() {
+    return statements.schema().findNamespace(SCHEMA) != null;
+  }
+
+  /// Throws unless the caller may send a table as a device.
+  void authorize(Shape shape) {
+    StatementContext caller = statements.caller();
+    requireOrdinary(shape.schema());
+    if (caller.caller().isAdministrator()) {
+      return;
+    }
+    String user = caller.caller().user();
+    Object[] key = {user, shape.device(), shape.name()};
+    if (!isInstalled()
+        || !isMember(caller.rights(), user)
+        || statements.run(c -> c.get(table(c, "grants"), key, new int[0]) == null)) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "user %s may not sync %s as the device %s; an administrator of the base can run SELECT sync_grant(%s)"
+              .formatted(
+                  Names.quote(user),
+                  shape.name(),
+                  Names.quote(shape.device()),
+                  String.join(
+                      ", ", List.of(quoted(user), quoted(shape.device()), quoted(shape.name())))));
+    }
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  private static boolean isMember(Rights rights, String user) {
+    return rights.groups(user, _ -> true).contains(GROUP);
+  }
+
+  private static void requireOrdinary(String schema) {
+    if (schema.equals(SCHEMA) || schema.startsWith("pg_") || schema.equals("information_schema")) {
+      throw new SqlException(
+          SqlState.RESERVED_NAME,
+          "tables in the schema " + Names.quote(schema) + " cannot be synced");
+    }
+  }
+
+  /// Lets a user send tables as a device, and returns their number.
+  long grant(String user, String device, List<String> tables) {
+    Rights rights = requireAdministrator();
+    Shape.requireDeviceName(device);
+    var _ = rights.require(user);
+    install();
+    return statements.as(
+        null,
+        () -> {
+          if (!isMember(new Rights(statements.schema().catalog(), rights.caller()), user)) {
+            if (new Rights(statements.schema().catalog(), rights.caller()).find(GROUP) == null) {
+              statements.execute("CREATE ROLE " + GROUP);
+            }
+            statements.execute("DELETE FROM varve_sync.grants WHERE user_name = " + literal(user));
+            statements.execute("GRANT " + GROUP + " TO " + Statements.name(user));
+          }
+          for (String table : tables) {
+            statements.execute(
+                "INSERT INTO varve_sync.grants VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
+                    .formatted(literal(user), literal(device), literal(normalized(table))));
+          }
+          return (long) tables.size();
+        });
+  }
+
+  private String normalized(String table) {
+    Name name = statements.schema().typedName(table);
+    String schema = name.schema() == null ? "public" : name.schema();
+    requireOrdinary(schema);
+    return Shape.name(schema, name.text());
+  }
+
+  private Rights requireAdministrator() {
+    StatementContext caller = statements.caller();
+    if (!caller.caller().isAdministrator()) {
+      throw new SqlException(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied: only an administrator may allow sync");
+    }
+    return caller.rights();
+  }
+}

@@ -1,0 +1,198 @@
+package dev.varve.sync;
+
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.storage.RowIdentity;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.CollatedType;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.ObjectIdType;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// A device's table as its base needs to know it. It holds names and no SQL, so a device cannot
+/// make the base run anything.
+///
+/// @param key the positions of the [RowIdentity#columns]
+record Shape(
+    String device,
+    String schema,
+    String table,
+    RowIdentity identity,
+    List<Field> fields,
+    List<Integer> key) {
+  /// The columns that the base adds.
+  static final String DEVICE = "device";
+
+  static final String SYNC_ID = "sync_id";
+
+  static final int NAME_MAX = 63;
+  static final int INDEXES_MAX = 64;
+  private static final int PARTS_MAX = 32;
+  private static final List<RowIdentity> IDENTITIES =
+      List.of(RowIdentity.KEY, RowIdentity.SERIAL, RowIdentity.ROW, RowIdentity.SERIES);
+
+  /// A column, with the declaration of a built-in type.
+  record Field(String name, String type) {}
+
+  /// A column of an index, with its operator class or the empty string.
+  record Part(int position, boolean descending, String operatorClass) {}
+
+  /// An index on plain columns.
+  record Lookup(String name, String method, List<Part> parts, List<Option> options) {}
+
+  /// A storage parameter of an index.
+  record Option(String name, String value) {}
+
+  Shape {
+    requireDeviceName(device);
+    Set<String> names = new HashSet<>();
+    for (Field field : fields) {
+      if (field.name.equals(DEVICE) || field.name.equals(SYNC_ID)) {
+        throw new SqlException(
+            SqlState.DUPLICATE_COLUMN,
+            "table %s has a column %s, which the base adds itself; rename the column"
+                .formatted(Names.quote(table), Names.quote(field.name)));
+      }
+      if (!names.add(field.name)) {
+        throw Bytes.invalid("a column is listed twice");
+      }
+    }
+    boolean fits =
+        switch (identity) {
+          case KEY -> !key.isEmpty();
+          case SERIAL, SERIES -> key.size() == 1;
+          case ROW -> key.isEmpty();
+        };
+    if (!fits || key.stream().anyMatch(position -> position >= fields.size())) {
+      throw Bytes.invalid("the key does not fit the table");
+    }
+  }
+
+  static void requireDeviceName(String name) {
+    if (name.isBlank()
+        || name.length() > NAME_MAX
+        || name.chars().anyMatch(Character::isISOControl)) {
+      throw new SqlException(
+          SqlState.INVALID_NAME,
+          "a device's name has 1 to " + NAME_MAX + " characters and no control characters");
+    }
+  }
+
+  static Shape of(String device, String schema, Table table) {
+    return new Shape(
+        device,
+        schema,
+        table.name(),
+        RowIdentity.of(table),
+        table.columns().stream()
+            .map(column -> new Field(column.name(), sent(column.type()).toString()))
+            .toList(),
+        RowIdentity.columns(table));
+  }
+
+  /// Returns the type that the base gets. A domain has its base type, and a type that depends on
+  /// the device's catalog becomes text.
+  static SqlType sent(SqlType declared) {
+    SqlType type = declared.base();
+    return UserTypes.anyPart(
+            type,
+            part ->
+                UserTypes.id(part) != 0
+                    || part.definition() instanceof CollatedType
+                    || part.definition() instanceof ObjectIdType)
+        ? SqlType.TEXT
+        : type;
+  }
+
+  /// Returns the indexes that the base gets too. They enforce nothing there.
+  static List<Lookup> lookups(Table table) {
+    return table.readableIndexes().stream()
+        .filter(index -> !index.primary() && index.columns().size() <= PARTS_MAX)
+        .filter(index -> index.isOrdered() || hasBuiltInTypes(table, index))
+        .filter(
+            index -> table.series() == null || !index.columns().equals(List.of(table.timeColumn())))
+        .limit(INDEXES_MAX)
+        .map(Shape::lookup)
+        .toList();
+  }
+
+  private static boolean hasBuiltInTypes(Table table, Index index) {
+    return index.columns().stream()
+        .map(position -> table.columns().get(position).type())
+        .allMatch(type -> !type.isArray() || sent(type).isArray());
+  }
+
+  private static Lookup lookup(Index index) {
+    Map<Integer, String> classes = index.shape().classes();
+    return new Lookup(
+        index.name(),
+        index.method(),
+        IntStream.range(0, index.columns().size())
+            .mapToObj(
+                i ->
+                    new Part(
+                        index.columns().get(i),
+                        index.descending().get(i),
+                        classes.getOrDefault(i, "")))
+            .toList(),
+        new TreeMap<>(index.options())
+            .entrySet().stream().map(each -> new Option(each.getKey(), each.getValue())).toList());
+  }
+
+  /// Returns the table's name in the base's grants and status.
+  String name() {
+    return name(schema, table);
+  }
+
+  static String name(String schema, String table) {
+    return (schema.equals("public") ? "" : Parser.quote(schema) + ".") + Parser.quote(table);
+  }
+
+  boolean hasSyncId() {
+    return identity != RowIdentity.KEY;
+  }
+
+  void write(Bytes.Out out) {
+    out.text(device).text(schema).text(table).number(IDENTITIES.indexOf(identity));
+    out.list(fields, field -> out.text(field.name).text(field.type))
+        .list(key, position -> out.number(position));
+  }
+
+  static Shape read(Bytes.In in) {
+    return new Shape(
+        in.text(),
+        in.text(),
+        in.text(),
+        IDENTITIES.get(in.count(IDENTITIES.size() - 1)),
+        in.list(Table.COLUMNS_MAX, () -> new Field(in.text(), in.text())),
+        in.list(Table.COLUMNS_MAX, () -> in.count(Table.COLUMNS_MAX)));
+  }
+
+  static void write(Bytes.Out out, Lookup lookup) {
+    out.text(lookup.name)
+        .text(lookup.method)
+        .list(
+            lookup.parts,
+            part ->
+                out.number(part.position).number(part.descending ? 1 : 0).text(part.operatorClass))
+        .list(lookup.options, option -> out.text(option.name).text(option.value));
+  }
+
+  Lookup readLookup(Bytes.In in) {
+    return new Lookup(
+        in.text(),
+        in.text(),
+        in.list(
+            PARTS_MAX, () -> new Part(in.count(fields.size() - 1), in.count(1) == 1, in.text())),
+        in.list(PARTS_MAX, () -> new Option(in.text(), in.text())));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.varve.sync;
+
+import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.routine.RoutineRunner;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.Nesting;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Statement;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of a built-in function in its caller's transaction, as a `SECURITY DEFINER`
+/// routine would.
+record Statements(StatementContext caller) {
+  /// Runs an action as a role, or as the administrators if it is null. The caller's search path
+  /// does not apply.
+  <T> T as(@Nullable String role, Supplier<T> action) {
+    Settings settings = caller.settings();
+    Settings.Mark before = settings.mark();
+    Caller user = caller.identity().as(role);
+    try {
+      settings.set("search_path", "pg_catalog, public, pg_temp", true);
+      settings.set("client_min_messages", "error", true);
+      return caller.runAs(user, action);
+    } finally {
+      settings.rollbackTo(before);
+    }
+  }
+
+  /// Returns the schema with the transaction's changes so far.
+  Schema schema() {
+    return caller.transaction().schema();
+  }
+
+  static @Nullable Table find(Schema schema, String namespace, String name) {
+    return schema.findNamespace(namespace) == null
+        ? null
+        : schema.findTable(new Name(namespace, name, -1));
+  }
+
+  /// Runs a statement with a snapshot of its own. After a conflict it runs again.
+  <T> T run(Function<StatementContext, T> statement) {
+    Nesting nesting = caller.transaction().nesting();
+    StatementContext routine = nesting.enter(caller);
+    try {
+      return nesting.run(routine, true, statement);
+    } finally {
+      nesting.leave(routine);
+    }
+  }
+
+  void execute(String sql) {
+    Ddl.Source block = new Ddl.Source("BEGIN EXECUTE " + literal(sql) + "; END", 0);
+    ((RoutineRunner) caller.routines())
+        .anonymous(caller, new Statement.Do(block, "plpgsql"), false);
+  }
+
+  static String literal(String text) {
+    return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+  }
+
+  static String name(String text) {
+    return '"' + text.replace("\"", "\"\"") + '"';
+  }
+}

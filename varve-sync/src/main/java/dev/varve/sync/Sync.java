@@ -1,0 +1,344 @@
+package dev.varve.sync;
+
+import dev.varve.kv.ByteSize;
+import dev.varve.kv.StoreClosedException;
+import dev.varve.kv.UsageException;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.Outbox;
+import dev.varve.sql.type.SqlException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Sends tables of a device's database to a base, which is a Varve server or cluster.
+///
+/// ```java
+/// try (Sync sync = Sync.to("postgresql://r1@base:5432/varve").as("r1").table("imu").open(db)) {
+///   sync.start();
+///   record();
+/// }
+/// ```
+///
+/// From the first [Builder#open] on, a table notes its changes, also while no sync is running.
+///
+/// @threads safe
+/// @lifetime until [#close], which should precede that of the database
+public final class Sync implements AutoCloseable {
+  private static final long LOSS_REPORT_NANOS = 60_000_000_000L;
+
+  private final Link link;
+  private final Sender sender;
+  private final Duration timeout;
+
+  /// Guards the sender. It is fair, so that [#once] gets its turn.
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private @Nullable Thread thread;
+
+  private Sync(Link link, Sender sender, Duration timeout) {
+    this.link = link;
+    this.sender = sender;
+    this.timeout = timeout;
+  }
+
+  /// Starts to describe a sync.
+  ///
+  /// @param url `postgresql://USER@HOST:PORT/varve`, with every node of a cluster as
+  ///   `HOST:PORT,HOST:PORT`
+  public static Builder to(String url) {
+    return new Builder(new BaseAddress(url));
+  }
+
+  /// Stops noting a table's changes, and forgets what has been sent. The base keeps its rows.
+  public static void forget(Database database, String table) {
+    database.stopOutbox(table);
+  }
+
+  /// Sends changes on a background thread until [#close]. Failures are logged, shown by [#status]
+  /// and retried.
+  public synchronized void start() {
+    requireOpen();
+    if (thread == null) {
+      thread = Thread.ofPlatform().daemon().name("varve-sync").start(this::run);
+    }
+  }
+
+  private void run() {
+    Map<String, Long> losses = new LinkedHashMap<>();
+    long checked = System.nanoTime() - LOSS_REPORT_NANOS;
+    try {
+      for (long wait = 0; !closing.await(wait, TimeUnit.NANOSECONDS); ) {
+        wait = locked(true, sender::step);
+        if (System.nanoTime() - checked >= LOSS_REPORT_NANOS) {
+          checked = System.nanoTime();
+          status().forEach(table -> reportLoss(table, losses.put(table.table(), table.lost())));
+        }
+      }
+    } catch (InterruptedException | StoreClosedException _) {
+      // Nothing is left to send from.
+    }
+  }
+
+  private static void reportLoss(TableStatus table, @Nullable Long before) {
+    if (table.lost() > (before == null ? 0 : before)) {
+      System.getLogger(Sync.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "retention has removed %d rows of %s before they were sent"
+                  .formatted(table.lost(), table.table()));
+    }
+  }
+
+  private <T> T locked(boolean logs, Supplier<T> action) {
+    lock.lock();
+    try {
+      sender.logs = logs;
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns when the base has everything that was committed before the call.
+  ///
+  /// @throws SyncException if the base rejects the login or a table, or if nothing has arrived for
+  ///   the [timeout][Builder#timeout]. The other tables are sent first.
+  public List<TableStatus> once() {
+    long start = System.nanoTime();
+    return locked(
+        false,
+        () -> {
+          try {
+            sendThrough(start);
+          } finally {
+            sender.tables.forEach(TableSender::flush);
+          }
+          return status();
+        });
+  }
+
+  private void sendThrough(long start) {
+    sender.hurry();
+    long advanced = System.nanoTime();
+    while (true) {
+      requireOpen();
+      List<TableSender> open =
+          sender.tables.stream().filter(table -> !table.isCompleteSince(start)).toList();
+      if (open.isEmpty()) {
+        return;
+      }
+      long left = timeout.toNanos() - (System.nanoTime() - advanced);
+      if (left <= 0
+          || isLasting(sender.linkFailure)
+          || open.stream().allMatch(table -> isLasting(table.failure))) {
+        throw new SyncException(problems(open));
+      }
+      long before = sender.advances;
+      long wait = sender.step();
+      advanced = sender.advances > before ? System.nanoTime() : advanced;
+      try {
+        var _ = closing.await(Math.min(wait, left), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new SyncException("the sync was interrupted");
+      }
+    }
+  }
+
+  private static boolean isLasting(@Nullable Failure failure) {
+    return failure != null && failure.lasting();
+  }
+
+  private String problems(List<TableSender> open) {
+    Failure ofLink = sender.linkFailure;
+    if (ofLink != null) {
+      return "cannot sync with the base: " + ofLink.message();
+    }
+    List<String> lines = new ArrayList<>();
+    for (TableSender table : open) {
+      Failure failure = table.failure;
+      lines.add(
+          "cannot sync "
+              + table.name
+              + ": "
+              + (failure != null
+                  ? failure.message()
+                  : "a transaction that writes to it stays open"));
+    }
+    return String.join("; ", lines);
+  }
+
+  private void requireOpen() {
+    if (sender.closed) {
+      throw new SyncException("the sync is closed");
+    }
+  }
+
+  /// Returns the progress of each table, by falling priority. It needs no connection.
+  public List<TableStatus> status() {
+    return sender.tables.stream().map(table -> table.status(sender.linkFailure)).toList();
+  }
+
+  /// Stops at once. Call [#once] first to send what is waiting.
+  @Override
+  public synchronized void close() {
+    if (sender.closed) {
+      return;
+    }
+    sender.closed = true;
+    closing.countDown();
+    link.close();
+    var _ =
+        locked(
+            false,
+            () -> {
+              link.disconnect();
+              sender.tables.forEach(TableSender::close);
+              return true;
+            });
+  }
+
+  /// The settings of a [Sync].
+  public static final class Builder {
+    private static final long BANDWIDTH_MIN = 256;
+
+    private final BaseAddress base;
+    private final List<String> tables = new ArrayList<>();
+    private final Map<String, String> filters = new LinkedHashMap<>();
+    private final Map<String, Integer> priorities = new LinkedHashMap<>();
+    private @Nullable String device;
+    private @Nullable String password;
+    private @Nullable Path trusted;
+    private long bytesPerSecond;
+    private Duration interval = Duration.ofSeconds(1);
+    private Duration timeout = Duration.ofSeconds(30);
+
+    private Builder(BaseAddress base) {
+      this.base = base;
+    }
+
+    /// Sets the device's name, which its rows have in the base's column `device`. Required.
+    public Builder as(String name) {
+      Shape.requireDeviceName(name);
+      device = name;
+      return this;
+    }
+
+    /// Sets the password, unless the URL has one.
+    public Builder password(String value) {
+      password = value;
+      return this;
+    }
+
+    /// Trusts the certificates in a PEM file instead of the JVM's, and requires TLS.
+    public Builder trust(Path certificates) {
+      trusted = certificates;
+      return this;
+    }
+
+    /// Adds tables, named as in SQL.
+    public Builder table(String... names) {
+      for (String name : names) {
+        if (!tables.contains(name)) {
+          tables.add(name);
+        }
+      }
+      return this;
+    }
+
+    /// Sends only the rows of an added table that satisfy a SQL condition. Several conditions must
+    /// all hold.
+    public Builder where(String table, String condition) {
+      filters.merge(added(table), condition, (a, b) -> "(" + a + "\n) AND (" + b + "\n)");
+      return this;
+    }
+
+    /// Sets an added table's priority. A greater one goes first, and the default is 0.
+    public Builder priority(String table, int priority) {
+      priorities.put(added(table), priority);
+      return this;
+    }
+
+    private String added(String table) {
+      if (!tables.contains(table)) {
+        throw new UsageException(table + " is not among the tables to sync");
+      }
+      return table;
+    }
+
+    /// Limits what the device writes to the connection in a second, including TLS.
+    public Builder bandwidth(ByteSize perSecond) {
+      if (perSecond.bytes() < BANDWIDTH_MIN) {
+        throw new UsageException("the bandwidth must be at least 256 bytes per second");
+      }
+      bytesPerSecond = perSecond.bytes();
+      return this;
+    }
+
+    /// Sets how long a table that has caught up waits before it sends again. The default is 1 s.
+    public Builder interval(Duration value) {
+      interval = checked("interval", value);
+      return this;
+    }
+
+    /// Sets how long a silent connection is kept, and how long [Sync#once] tries without progress.
+    /// The default is 30 s.
+    public Builder timeout(Duration value) {
+      timeout = checked("timeout", value);
+      return this;
+    }
+
+    private static Duration checked(String name, Duration value) {
+      if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
+        throw new UsageException("the " + name + " must be from 1 ms to 1 day");
+      }
+      return value;
+    }
+
+    /// Checks the settings against the tables, without connecting. A table's first sync waits for
+    /// its open transactions.
+    public Sync open(Database database) {
+      Properties login = base.properties(password, trusted);
+      return open(database, () -> new PgLink(base.jdbcUrl(), login, bytesPerSecond, timeout));
+    }
+
+    Sync open(Database database, Supplier<Link> links) {
+      if (device == null || tables.isEmpty()) {
+        throw new UsageException("a sync needs the device's name and at least one table");
+      }
+      List<TableSender> senders = new ArrayList<>();
+      try {
+        for (String table : tables) {
+          Outbox outbox = outbox(database, table);
+          senders.add(
+              new TableSender(
+                  device, table, priorities.getOrDefault(table, 0), outbox, bytesPerSecond));
+          var _ = Shape.of(device, outbox.schemaName(), outbox.table());
+        }
+      } catch (RuntimeException e) {
+        senders.forEach(TableSender::close);
+        throw e;
+      }
+      Link link = links.get();
+      return new Sync(link, new Sender(link, senders, interval.toNanos()), timeout);
+    }
+
+    private Outbox outbox(Database database, String table) {
+      try {
+        return database.outbox(table, filters.getOrDefault(table, ""));
+      } catch (SqlException e) {
+        throw new SqlException(e.state(), "cannot sync " + table + ": " + e.reason(), e);
+      }
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package dev.varve.sync;
+
+/// Reports that [Sync#once] could not send everything. What has arrived stays, and a later sync
+/// continues from there.
+public final class SyncException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  SyncException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.varve.sync;
+
+import dev.varve.sql.function.Arguments;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.ScalarFunction;
+import dev.varve.sql.function.ScalarFunction.Trait;
+import dev.varve.sql.session.Extension;
+import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Makes every database a possible base, by adding the functions `sync_grant` and `sync_receive`.
+/// Having this module on the class path is enough.
+public final class SyncExtension implements Extension {
+  /// Called by the service loader.
+  public SyncExtension() {}
+
+  @Override
+  public void install(SqlStore tables, FunctionRegistry functions) {
+    functions.register(
+        "sync_receive",
+        ScalarFunction.of(
+            SqlType.BYTES,
+            List.of(SqlType.BYTES),
+            a -> Receiver.receive(statement(a), (byte[]) a.get(0)),
+            Trait.VOLATILE,
+            Trait.TRANSACTIONAL));
+    functions.register(
+        "sync_grant",
+        ScalarFunction.of(
+            SqlType.BIGINT,
+            List.of(SqlType.TEXT, SqlType.TEXT, SqlType.TEXT),
+            SyncExtension::grant,
+            Trait.VARIADIC,
+            Trait.VOLATILE,
+            Trait.TRANSACTIONAL));
+  }
+
+  private static long grant(Arguments a) {
+    List<String> tables = IntStream.range(2, a.count()).mapToObj(a::text).toList();
+    return new Registry(new Statements(statement(a))).grant(a.text(0), a.text(1), tables);
+  }
+
+  /// Background work has no user whose rights could be checked.
+  private static StatementContext statement(Arguments a) {
+    if (a.context() instanceof StatementContext context && context.identity().isLoggedIn()) {
+      return context;
+    }
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "sync functions need a session");
+  }
+}

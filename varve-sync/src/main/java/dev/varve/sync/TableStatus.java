@@ -1,0 +1,21 @@
+package dev.varve.sync;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The progress of one table, as its device knows it.
+///
+/// @param sent the rows and deletions that this [Sync] has delivered
+/// @param bytes the size of the messages that it has delivered, after compression
+/// @param pending estimates the rows that are waiting
+/// @param lost the rows that retention removed before they were sent, since the first sync
+/// @param lag the base has every change that is older than this
+/// @param problem why the last attempt failed, or null
+public record TableStatus(
+    String table,
+    long sent,
+    long bytes,
+    long pending,
+    long lost,
+    Duration lag,
+    @Nullable String problem) {}

@@ -1,0 +1,121 @@
+package dev.varve.sync;
+
+import dev.varve.Varve;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Store;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.session.Session;
+import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.Values;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A device or a base whose files are in memory, so that it can be killed, copied and restored.
+final class Node implements AutoCloseable {
+  private MemoryFileSystem files = new MemoryFileSystem();
+  Store store;
+  Database database;
+  Session session;
+
+  Node() {
+    open();
+  }
+
+  private void open() {
+    store = Varve.builder(Path.of("/store")).fileSystem(files).open();
+    database = Database.on(store);
+    session = database.session();
+  }
+
+  /// Copies the files while the node runs.
+  MemoryFileSystem backUp() {
+    return files.kill();
+  }
+
+  /// Continues from what a kill would leave.
+  void restart() {
+    start(files.kill());
+  }
+
+  /// Starts on a copy of a backup.
+  void restore(MemoryFileSystem backup) {
+    start(backup.kill());
+  }
+
+  private void start(MemoryFileSystem image) {
+    close();
+    files = image;
+    open();
+  }
+
+  void run(String... statements) {
+    for (String sql : statements) {
+      var _ = rows(sql);
+    }
+  }
+
+  /// Returns each row as text.
+  List<String> rows(String sql, Object... parameters) {
+    try (SqlResult result = session.execute(sql, parameters)) {
+      return result.toList().stream()
+          .map(
+              row ->
+                  row.stream()
+                      .map(value -> value == null ? "null" : Values.toText(Values.of(value)))
+                      .collect(Collectors.joining("|")))
+          .toList();
+    }
+  }
+
+  long number(String sql) {
+    return Long.parseLong(rows(sql).getFirst());
+  }
+
+  /// Passes a message to this base as a role.
+  byte[] receive(String role, byte[] message) throws SQLException {
+    try (Session connection = database.session()) {
+      connection.execute("SET ROLE " + role).close();
+      try (SqlResult reply = connection.execute("SELECT sync_receive(?)", message)) {
+        return (byte[]) reply.next()[0];
+      }
+    } catch (SqlException e) {
+      throw new SQLException(e.reason(), e.code(), e);
+    }
+  }
+
+  /// A link that calls a function.
+  interface Direct extends Link {
+    @Override
+    default void disconnect() {}
+
+    @Override
+    default void close() {}
+  }
+
+  static Sync.Builder builder(String device, String... tables) {
+    return Sync.to("postgresql://nobody@127.0.0.1/varve")
+        .as(device)
+        .table(tables)
+        .interval(Duration.ofMillis(1));
+  }
+
+  Sync open(Sync.Builder builder, Direct link) {
+    return builder.open(database, () -> link);
+  }
+
+  List<TableStatus> syncTo(Node base, Sync.Builder builder) {
+    try (Sync sync = open(builder, message -> base.receive("NONE", message))) {
+      return sync.once();
+    }
+  }
+
+  @Override
+  public void close() {
+    database.close();
+    store.close();
+  }
+}
