@@ -98,6 +98,23 @@ class PlanCostTest {
   }
 
   @Test
+  void listed_keys_are_compared_and_not_assigned() {
+    db.run(
+        """
+        CREATE DOMAIN code AS varchar(2) CHECK (VALUE <> 'no');
+        CREATE TABLE typed (c code, p char(2), n numeric(3, 1));
+        INSERT INTO typed VALUES ('ab', 'x', 1.5), ('cd', 'y', 2)
+        """);
+    assertEquals(
+        "cd",
+        db.text(
+            "SELECT c FROM typed WHERE (c, p, n) IN (('abc', 'x', 1.5), ('ab', 'x', 1.54), ('cd',"
+                + " 'y ', 2)"
+                + ", ('no', 'long', 1000)".repeat(9)
+                + ")"));
+  }
+
+  @Test
   void the_rarer_value_decides_between_indexes() {
     assertReads("10", 20, "SELECT count(*) FROM t WHERE skew = 0 AND k = 7");
     assertReads("1", 20, "SELECT count(*) FROM t WHERE skew = 5000 AND g = 0");

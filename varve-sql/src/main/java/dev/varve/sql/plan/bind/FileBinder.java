@@ -51,12 +51,13 @@ record FileBinder(Binder binder) {
   }
 
   Relation bind(Expr.Call call) {
-    // Without a statement, only a view is bound, whose creator was allowed to.
+    // Without a statement, only a view is bound, whose creator was allowed to read files.
+    // Text that is bound for display may be anyone's, and is then shown as it was written.
     StatementContext statement = binder.statement;
     FileRows.requireAllowed(
         statement != null
             ? statement.caller().isAdministrator()
-            : binder.resolver.isInsideStoredText());
+            : binder.resolver.isInsideStoredText() && binder.meanings == null);
     binder.readsFiles = true;
     Runnable cancellation = statement != null ? statement::checkCancelled : () -> {};
     List<Expr> arguments = call.arguments();

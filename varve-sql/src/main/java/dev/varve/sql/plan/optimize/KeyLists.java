@@ -82,7 +82,7 @@ final class KeyLists {
         return null;
       }
     }
-    return integers ? SqlType.BIGINT : own.unconstrained();
+    return integers ? SqlType.BIGINT : own.base().unconstrained();
   }
 
   /// Returns `a IN (1, 2)` for `a = 1 AND ... OR a = 2 AND ...`, for each such column.
