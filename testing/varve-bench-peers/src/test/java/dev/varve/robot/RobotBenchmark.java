@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 /// `docs/benchmarks/robot.md` describes the method.
 final class RobotBenchmark {
   /// The minutes of the robot's time in each compressed run.
-  private static final int MINUTES = Integer.getInteger("minutes", 10);
+  private static final int MINUTES = Integer.getInteger("minutes", 20);
 
   /// The minutes of data that the size caps hold.
   private static final int CAPS = Integer.getInteger("caps", 30);
 
   /// The seconds of each run in real time.
-  private static final int SECONDS = Integer.getInteger("seconds", 15);
+  private static final int SECONDS = Integer.getInteger("seconds", 12);
 
   private static final int SPEED = Integer.getInteger("speed", 30);
 
@@ -30,7 +30,7 @@ final class RobotBenchmark {
   private static final int INERTIAL_SPEED = 80;
 
   private static final Set<String> PARTS =
-      Set.of(System.getProperty("parts", "rows,inertial,day,live").split(",", -1));
+      Set.of(System.getProperty("parts", "rows,inertial,day,day-1s,live").split(",", -1));
 
   private final Path work;
   private final Child child;
@@ -61,10 +61,12 @@ final class RobotBenchmark {
       Path store = filled("inertial");
       memory("inertial rows only", record(store, "inertial", 60 * MINUTES, INERTIAL_SPEED, 1000));
     }
-    if (PARTS.contains("day") || PARTS.contains("live")) {
+    if (PARTS.contains("day") || PARTS.contains("day-1s") || PARTS.contains("live")) {
       Path store = filled("all");
       if (PARTS.contains("day")) {
         day(store, 50);
+      }
+      if (PARTS.contains("day-1s")) {
         day(store, 1000);
       }
       if (PARTS.contains("live")) {
@@ -102,7 +104,7 @@ final class RobotBenchmark {
     Map<String, Double> run = record(store, "all", 60 * MINUTES, SPEED, intervalMillis);
     String label = "a sync every %,d ms".formatted(intervalMillis);
     memory("all sensors, " + label, run);
-    wear(label, run, 60 * MINUTES);
+    wear(label, run);
     commits("%.0f times real time, %s".formatted(run.get("speed"), label), run);
   }
 
@@ -166,14 +168,14 @@ final class RobotBenchmark {
         run.get("memory.4"));
   }
 
-  private static void wear(String label, Map<String, Double> run, int seconds) {
+  private static void wear(String label, Map<String, Double> run) {
     double payload = run.get("payload");
     row(
         "bytes at the device per payload byte",
         label,
         "%.1f, or %.0f GB a day; Varve's estimate: log %.1f, other files %.1f",
         run.get("bytes") / payload,
-        run.get("bytes") / seconds * 86_400 / 1e9,
+        run.get("bytes") / run.get("counted") * 86_400 / 1e9,
         run.get("bytes.log") / payload,
         run.get("bytes.data") / payload);
   }

@@ -93,6 +93,7 @@ final class RobotProcess {
     long ticks = seconds * Robot.TICKS_PER_SECOND;
     long bytesBefore = Meters.deviceBytes(directory);
     WriteVolume before = store.writeVolume();
+    long uncounted = speed == 1 ? 0 : ticks / MEMORY_SAMPLES;
     long start = System.nanoTime();
     long due = start;
     Future<?> search = searches.submit(() -> {});
@@ -118,6 +119,12 @@ final class RobotProcess {
                   });
         }
       }
+      if (done == uncounted) {
+        // A process fills its log segments with zeros once, and then reuses them.
+        bytesBefore = Meters.deviceBytes(directory);
+        before = store.writeVolume();
+        recorder.payload = 0;
+      }
       if (done % (ticks / MEMORY_SAMPLES) == 0) {
         Meters.report("memory." + done / (ticks / MEMORY_SAMPLES), memory);
         memory = 0;
@@ -128,6 +135,7 @@ final class RobotProcess {
     Meters.report("bytes", Meters.deviceBytes(directory) - bytesBefore);
     Meters.report("bytes.log", store.writeVolume().logBytes() - before.logBytes());
     Meters.report("bytes.data", store.writeVolume().dataBytes() - before.dataBytes());
+    Meters.report("counted", (double) (ticks - uncounted) / Robot.TICKS_PER_SECOND);
     Meters.report("payload", recorder.payload);
     Meters.report("memory.peak", Meters.megabytes("VmHWM"));
     recorder.commits.report("commit");
