@@ -43,9 +43,13 @@ final class Retention {
   /// A paced transaction stops collecting deletes after this time.
   private static final long PACED_NANOS = 2_000_000;
 
+  /// A commit scans a table of up to this size itself.
+  private static final long SHORT_SCAN_BYTES = 4 << 20;
+
   private final SqlStore store;
   private final EvictedSpace evicted;
   private final Map<Space, ArrivalOrder> orders = new HashMap<>();
+  private final Set<Space> awaitingScan = new HashSet<>();
   private final Map<Space, Long> sizesSeen = new HashMap<>();
   private final Map<Space, ExpiryClock> announced = new HashMap<>();
   private final Map<Space, List<PinAccess.Range>> spared = new HashMap<>();
@@ -91,7 +95,8 @@ final class Retention {
     }
   }
 
-  /// Scans a growing table shortly before it reaches its limit, so that no commit has to.
+  /// Scans a growing table shortly before it reaches its limit, or just after, so that no commit
+  /// has to.
   private void prepareOrder(Table table) {
     long maxBytes = requireNonNull(table.series()).maxBytes();
     if (maxBytes == 0 || closed) {
@@ -120,6 +125,9 @@ final class Retention {
   private synchronized boolean needsOrder(Space space, long size, long maxBytes) {
     Long before = sizesSeen.put(space, size);
     ArrivalOrder order = orders.get(space);
+    if (awaitingScan.remove(space)) {
+      return order == null || order.isExhausted();
+    }
     return before != null
         && size > before
         && size + 4 * (size - before) > maxBytes - maxBytes / HEADROOM_SHARE / 2
@@ -329,6 +337,10 @@ final class Retention {
         if (fresh) {
           break;
         }
+        if (isPaced() && mayWaitForScan(view.size(), maxBytes)) {
+          awaitingScan.add(table.space());
+          break;
+        }
         order = new ArrivalOrder(view);
         orders.put(table.space(), order);
         fresh = true;
@@ -343,6 +355,11 @@ final class Retention {
       }
     }
     return chunk.deleted > 0;
+  }
+
+  /// Returns whether a table may stay over its limit until the timer has scanned it.
+  private static boolean mayWaitForScan(long size, long maxBytes) {
+    return size > SHORT_SCAN_BYTES && size - maxBytes < maxBytes / HEADROOM_SHARE;
   }
 
   private static void evict(ArrivalOrder order, Chunk chunk) {
