@@ -281,7 +281,7 @@ final class SyncCommandTest {
   }
 
   @Test
-  @Tag("acceptance")
+  @Tag("soak")
   void a_cluster_gets_each_row_once_across_changes_of_its_leader() {
     int port = Integer.getInteger("varve.port", new Random().nextInt(11_000, 16_000));
     String cluster = directory.resolve("cluster").toString();

@@ -21,7 +21,7 @@ public final class PacedSockets extends SocketFactory {
 
   private final Pace pace;
 
-  /// Called by the driver with a key of [#OPEN].
+  /// Called by the driver with the id of an open link.
   public PacedSockets(String id) {
     pace = requireNonNull(OPEN.get(id));
   }
