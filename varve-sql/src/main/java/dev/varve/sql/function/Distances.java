@@ -8,7 +8,7 @@ import dev.varve.sql.type.SqlState;
 ///
 /// The JIT compiler may not reorder floating-point additions, so it cannot use SIMD instructions
 /// for a loop with one sum. The loops for long vectors instead add each term to the running sum
-/// that lies [#LANES] places earlier in an array, which it does vectorize. They need no JVM option,
+/// that lies `LANES` places earlier in an array, which it does vectorize. They need no JVM option,
 /// and give the same result on every processor. The compiler vectorizes only very small loop
 /// bodies, so measure any change to them.
 public final class Distances {
