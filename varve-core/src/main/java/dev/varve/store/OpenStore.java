@@ -101,12 +101,8 @@ public final class OpenStore implements ImportJournal.Host {
     this.sweeper = new ExpirySweeper(expiry);
     this.openedNanos = core.clock().nanos();
     ImportJournal.recover(this);
-    this.handle =
-        core.leaks()
-            .track(
-                this,
-                "the store in " + core.directory(),
-                new Closer(core, syncs, resources, sweeper));
+    Closer closer = new Closer(core, syncs, resources, sweeper);
+    this.handle = core.leaks().track(this, "the store in " + core.directory(), closer);
   }
 
   /** Closes the parts. It must not refer to the store, whose leak it may have to clean up. */
