@@ -127,6 +127,27 @@ public final class Database {
     owner.upcoming.set(this, keys, count);
   }
 
+  /// Announces lookups in a hash, a set or a sorted set, and overwrites both arrays.
+  ///
+  /// @param fields the names if the key holds a hash or a set
+  /// @param members the names if it holds a sorted set
+  public void prefetchMembers(byte[] key, byte[][] fields, byte[][] members, int count) {
+    byte[] storedKey = storedKey(key);
+    byte[] record = storage.keys.peek(storedKey);
+    Entry entry = new Entry(this, key, storedKey, record);
+    if (entry.isInline()) {
+      return;
+    }
+    if (entry.type() == Type.ZSET) {
+      Packed body = entry.packed(Type.ZSET);
+      if (body.size() > 1) {
+        new MemberMap(entry.parts(), new Packed(body.get(1))).prefetch(members, count);
+      }
+    } else if (entry.type() == Type.HASH || entry.type() == Type.SET) {
+      new MemberMap(entry.parts(), entry.packed(entry.type())).prefetch(fields, count);
+    }
+  }
+
   byte[] storedKey(byte[] key) {
     CRC32C hash = new CRC32C();
     hash.update(key, 0, key.length);

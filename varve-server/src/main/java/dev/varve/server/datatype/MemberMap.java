@@ -56,6 +56,13 @@ final class MemberMap {
     return size;
   }
 
+  /// Announces lookups of the first `count` names, and overwrites them.
+  void prefetch(byte[][] upcoming, int count) {
+    if (names != 0) {
+      parts.prefetch(names, upcoming, count);
+    }
+  }
+
   boolean contains(byte[] name) {
     return get(name) != null;
   }

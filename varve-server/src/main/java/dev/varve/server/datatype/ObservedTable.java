@@ -29,6 +29,11 @@ final class ObservedTable implements Table {
   }
 
   @Override
+  public byte @Nullable [] peek(byte[] key) {
+    return table.peek(key);
+  }
+
+  @Override
   public void prefetch(byte[][] keys, int count) {
     table.prefetch(keys, count);
   }

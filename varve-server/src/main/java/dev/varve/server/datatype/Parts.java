@@ -54,6 +54,14 @@ final class Parts {
     return storage.parts.get(Bytes.prefixed(suffix, id, number));
   }
 
+  /// Announces reads of the first `count` suffixes, and overwrites them.
+  void prefetch(long number, byte[][] suffixes, int count) {
+    for (int i = 0; i < count; i++) {
+      suffixes[i] = Bytes.prefixed(suffixes[i], id, number);
+    }
+    storage.parts.prefetch(suffixes, count);
+  }
+
   void put(long number, byte[] suffix, byte[] value) {
     storage.parts.put(Bytes.prefixed(suffix, id, number), value);
   }

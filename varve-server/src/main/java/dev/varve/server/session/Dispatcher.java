@@ -8,14 +8,12 @@ import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
 import dev.varve.server.command.Streamable;
 import dev.varve.server.config.Setting;
-import dev.varve.server.datatype.Database;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.CacheMiss;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.wire.ReplyEncoder;
 import dev.varve.server.wire.RequestParser;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,12 +25,10 @@ final class Dispatcher {
   static final int SHARED_BATCH_BYTES = 256 << 10;
 
   private static final long MILLISECOND_NANOS = 1_000_000;
-  private static final int PREFETCHED_KEY_BYTES = 256;
   private static final long CLOCK_NANOS = 20_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
   private final Service service;
-  private final byte[][] upcoming = new byte[Database.PREFETCH_MAX][];
   private final Set<Session> paused = new HashSet<>();
   private long clockReadAt;
   private long clockMillis;
@@ -59,31 +55,8 @@ final class Dispatcher {
             && !session.multi.calls.stream().allMatch(queued -> queued.entry.isShort()));
   }
 
-  /// Announces the first key of each of a pipeline's next requests, and returns how many requests
-  /// that covers. The second word is taken to be a key, since a wrong guess costs little.
-  int prefetch(Session session, Iterable<Args> requests) {
-    if (session.multi != null || (service.partitions != null && service.partitions.isSharded())) {
-      return upcoming.length;
-    }
-    int seen = 0;
-    int count = 0;
-    for (Args request : requests) {
-      byte[] key = request.size() > 1 ? request.get(1) : null;
-      if (key != null
-          && key.length <= PREFETCHED_KEY_BYTES
-          && (count == 0 || !Arrays.equals(key, upcoming[count - 1]))) {
-        upcoming[count++] = key;
-      }
-      if (++seen == upcoming.length) {
-        break;
-      }
-    }
-    if (count > 1) {
-      service.databases.get(session.database).prefetch(upcoming, count);
-    }
-    return seen;
-  }
-
+  /// Runs a request.
+  ///
   /// @param entry what [CommandTable#find] returns for `args`
   /// @param began the [System#nanoTime] of a moment ago, or 0
   /// @return the same for the next request, which saves a pipeline most readings of the clock

@@ -306,7 +306,7 @@ public final class Session {
         break;
       }
       if (--announced <= 0 && pipeline.requests.size() > 2) {
-        announced = service.dispatcher.prefetch(this, pipeline.requests);
+        announced = service.lookahead.announce(this, pipeline.requests);
       }
       current = pipeline;
       waitingSince = pipeline.receivedAt;

@@ -39,14 +39,22 @@ final class PendingTable implements Table {
   @Override
   public byte @Nullable [] get(byte[] key) {
     long hash = KeyHash.of(key);
-    byte[] value = open == null ? null : open.get(key, hash);
-    if (value == null && cache != null) {
-      value = cache.get(cacheOwner, key, hash);
-    }
+    byte[] value = known(key, hash);
     if (value == null) {
       value = load(key, hash);
     }
     return value == Overlay.ABSENT ? null : value;
+  }
+
+  @Override
+  public byte @Nullable [] peek(byte[] key) {
+    byte[] value = known(key, KeyHash.of(key));
+    return value == Overlay.ABSENT ? null : value;
+  }
+
+  private byte @Nullable [] known(byte[] key, long hash) {
+    byte[] value = open == null ? null : open.get(key, hash);
+    return value == null && cache != null ? cache.get(cacheOwner, key, hash) : value;
   }
 
   @Override

@@ -14,6 +14,11 @@ public interface Table {
   /// Returns the value of `key`, or null.
   byte @Nullable [] get(byte[] key);
 
+  /// Returns the value of `key` if that needs no read of the store, and otherwise null.
+  default byte @Nullable [] peek(byte[] key) {
+    return null;
+  }
+
   /// Announces reads of the first `count` keys, so that the waits for main memory can overlap.
   default void prefetch(byte[][] keys, int count) {}
 
