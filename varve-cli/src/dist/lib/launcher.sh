@@ -132,7 +132,7 @@ find_cache() {
 # Sets $tuning for serve and cluster. The heap starts small, and G1 enlarges it only when it is full
 # or collections take much time. An idle server returns memory to the system.
 tune_server() {
-  tuning="$server_jit -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50"
+  tuning="$server_jit -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40"
   tuning="$tuning -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
   tuning="$tuning -XX:G1PeriodicGCInterval=300000"
   # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
@@ -149,7 +149,7 @@ tune_server() {
 }
 
 # With its default limits the optimizing compiler spends twice as long on the same long call chains.
-server_jit='-XX:FreqInlineSize=120 -XX:InlineSmallCode=800'
+server_jit='-XX:FreqInlineSize=100 -XX:InlineSmallCode=600'
 
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
 # The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,

@@ -1,0 +1,12 @@
+package dev.varve.cli;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import org.junit.jupiter.api.Test;
+
+class ServerTrainingTest {
+  @Test
+  void every_request_of_the_training_succeeds() {
+    assertDoesNotThrow(() -> ServerTraining.train(1, 1));
+  }
+}
