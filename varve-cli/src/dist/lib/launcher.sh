@@ -135,9 +135,11 @@ tune_server() {
   tuning="$server_jit -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40"
   tuning="$tuning -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
   tuning="$tuning -XX:G1PeriodicGCInterval=300000"
-  # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
   case $options in
-    *-Xm[sx]* | *RAM* | *HeapSize* | *@*) tuning="$tuning -XX:InitialRAMPercentage=0" ;;
+    # A file of options may choose another collector.
+    *@* | *Flags=* | *VMOptionsFile*) gc= ;;
+    *-Xm[sx]* | *RAM* | *HeapSize*) tuning="-XX:InitialRAMPercentage=0 $tuning" ;;
+    # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
     *) tuning="$tuning -Xms160m -XX:G1HeapRegionSize=1m" ;;
   esac
   # Leak detection would wrap a sample of the network buffers.

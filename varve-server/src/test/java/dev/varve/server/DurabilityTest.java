@@ -150,11 +150,17 @@ final class DurabilityTest {
       disk.limit(2 << 20);
       String push = "RPUSH list " + "x".repeat(20_000);
       int length = 0;
-      while (client.call(push).equals(Integer.toString(length + 1))) {
-        length++;
+      String reply = "";
+      // The store may still reclaim some space after its first rejection.
+      while (!reply.startsWith("-")) {
+        while (client.call(push).equals(Integer.toString(length + 1))) {
+          length++;
+        }
+        reply = client.send(push, "LLEN list").read();
+        length += reply.startsWith("-") ? 0 : 1;
+        assertEquals(Integer.toString(length), client.read());
       }
-      assertTrue(client.send(push, "LLEN list").read().startsWith("-NOSPACE"));
-      assertEquals(Integer.toString(length), client.read());
+      assertTrue(reply.startsWith("-NOSPACE"), reply);
       assertEquals(List.of("the disk is full"), server.service().notReadyReasons());
       disk.limit(1 << 30);
       TestServer.await(() -> server.service().notReadyReasons().isEmpty());
