@@ -151,7 +151,7 @@ tune_server() {
 }
 
 # With its default limits the optimizing compiler spends twice as long on the same long call chains.
-server_jit='-XX:FreqInlineSize=100 -XX:InlineSmallCode=600'
+server_jit='-XX:FreqInlineSize=120 -XX:InlineSmallCode=800'
 
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
 # The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,
