@@ -129,7 +129,7 @@ fill() {
 }
 
 collections() {
-  start_varve
+  start_varve 2g
   fill 1000
   fill 1000000
   echo 'small/s p99 large/s p99 cost command'
@@ -173,7 +173,7 @@ cpu() {
 }
 
 scripts() {
-  start_varve
+  start_varve 2g
   start_valkey
   local jobs=${JOBS:-20000} before
   node "$(dirname "$0")/bullmq.cjs" "$port" $((6 * jobs)) # Warms up the JIT compiler.

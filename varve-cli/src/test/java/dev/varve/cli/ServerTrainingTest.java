@@ -2,10 +2,12 @@ package dev.varve.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServerTrainingTest {
   @Test
+  @Tag("soak")
   void every_request_of_the_training_succeeds() {
     assertDoesNotThrow(() -> ServerTraining.train(1, 1));
   }
