@@ -23,6 +23,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,9 @@ final class DurabilityTest {
                 ProgressListener.NONE))) {
       TestClient client = server.connect();
       disk.limit(2 << 20);
-      String push = "RPUSH list " + "x".repeat(20_000);
+      byte[] incompressible = new byte[15_000];
+      new Random(1).nextBytes(incompressible);
+      String push = "RPUSH list " + Base64.getEncoder().encodeToString(incompressible);
       int length = 0;
       String reply = "";
       // The store may still reclaim some space after its first rejection.
