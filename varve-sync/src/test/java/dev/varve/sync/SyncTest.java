@@ -309,6 +309,35 @@ class SyncTest {
   }
 
   @Test
+  void a_row_that_overtook_its_failed_batch_can_be_deleted() {
+    device.run("CREATE TABLE t " + SERIES);
+    sync();
+    insert(1, 3);
+    failAfter(0);
+    device.run("UPDATE t SET v = 'changed' WHERE n = 1");
+    failAfter(1);
+    assertEquals(List.of("1"), base.rows("SELECT n FROM t"));
+    device.run("DELETE FROM t WHERE n = 1");
+    sync();
+    assertSame("n, v");
+  }
+
+  /// Syncs over a link that delivers only so many batches.
+  private void failAfter(int batches) {
+    int[] left = {batches};
+    Node.Direct link =
+        message -> {
+          if (message[1] == Messages.BATCH && left[0]-- <= 0) {
+            throw new SQLException("the link is gone", "28000");
+          }
+          return base.receive("NONE", message);
+        };
+    try (Sync sync = device.open(Node.builder("r1", "t"), link)) {
+      assertThrows(SyncException.class, sync::once);
+    }
+  }
+
+  @Test
   void rows_of_a_transaction_that_commits_late_are_not_passed_over() {
     device.run("CREATE TABLE t " + SERIES);
     sync();

@@ -148,6 +148,7 @@ final class ChangeCapture {
       SeriesKey place = SeriesKey.of(key);
       // After a restore, the base may have rows of earlier runs that count as unsent here.
       if (place.id() >= synced.first
+          && place.id() > synced.returnedThrough
           && current.isUnsent(place)
           && findMark(synced.markKey(table, key, id)) == null) {
         return;

@@ -296,6 +296,7 @@ public final class Outbox implements AutoCloseable {
         state.completeAt = System.currentTimeMillis() - age(completeNanos).toMillis();
         removeMarks(context, synced.offered);
       } else if (state.flight != null) {
+        synced.returnedThrough = Math.max(synced.returnedThrough, state.flight.through());
         state.spans.addFirst(state.flight);
         state.backlog++;
       }

@@ -89,6 +89,10 @@ final class SyncedTable {
   final AtomicBoolean hasReader = new AtomicBoolean();
   volatile boolean runStored;
 
+  /// The greatest id in a span that has returned from a failed batch. Its rows that changed in
+  /// flight have marks, and can reach the base before the span does.
+  volatile long returnedThrough;
+
   /// The marks of the batch in flight, with their values.
   volatile Map<ByteBuffer, byte[]> offered = Map.of();
 
