@@ -143,7 +143,8 @@ public final class RollUps {
   /// Adds the times that a commit makes stale to its batch. Rows that arrive in order add nothing.
   /// The caller holds the commit lock.
   void committing(SqlTransaction transaction, WriteBatch batch, Schema schema) {
-    for (Table state : transaction.tables.seriesChanges.isEmpty() ? List.<Table>of() : states(schema)) {
+    for (Table state :
+        transaction.tables.seriesChanges.isEmpty() ? List.<Table>of() : states(schema)) {
       Table source = sourceOf(schema, state);
       SeriesChanges changes = transaction.tables.seriesChanges.get(source.space());
       if (changes != null) {

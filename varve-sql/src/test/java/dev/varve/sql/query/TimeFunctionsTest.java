@@ -91,7 +91,7 @@ class TimeFunctionsTest {
       String query =
           """
           SELECT string_agg(coalesce(x::text, '-'), ' ' ORDER BY slot) FROM (
-            SELECT d, time_bucket_gapfill('1 hour', ts) slot, %s x FROM r
+            SELECT d, time_bucket_gapfill('1 hour', ts) slot, # x FROM r
             WHERE ts >= '2024-01-01' AND ts < '2024-01-01 06:00' GROUP BY d, slot) s
           GROUP BY d ORDER BY d
           """;
@@ -110,7 +110,7 @@ class TimeFunctionsTest {
                   + " => - 5 10 10 10 41 | - - 7 - - -")) {
         int split = each.lastIndexOf(" => ");
         assertEquals(
-            each.substring(split + 4), db.text(query.formatted(each.substring(0, split))), each);
+            each.substring(split + 4), db.text(query.replace("#", each.substring(0, split))), each);
       }
     }
   }
