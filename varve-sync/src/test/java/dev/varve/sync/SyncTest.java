@@ -317,6 +317,8 @@ class SyncTest {
     device.run("UPDATE t SET v = 'changed' WHERE n = 1");
     failAfter(1);
     assertEquals(List.of("1"), base.rows("SELECT n FROM t"));
+    device.run("UPDATE t SET v = 'changed' WHERE n = 2");
+    failAfter(0);
     device.run("DELETE FROM t WHERE n = 1");
     sync();
     assertSame("n, v");
