@@ -23,11 +23,13 @@ final class SegmentPolicy extends FilterMergePolicy {
 
   volatile boolean compacting;
   private final long segmentBytesMax;
+  private final boolean expiring;
 
   /// @param expiring whether rows are deleted in the order in which they came
   SegmentPolicy(long segmentBytesMax, boolean expiring) {
     super(expiring ? inOrder(segmentBytesMax / MIB) : tiered(segmentBytesMax / MIB));
     this.segmentBytesMax = segmentBytesMax;
+    this.expiring = expiring;
     // Separate files let a query copy only those that it reads often.
     in.setNoCFSRatio(0);
   }
@@ -36,7 +38,7 @@ final class SegmentPolicy extends FilterMergePolicy {
     return new TieredMergePolicy().setMaxMergedSegmentMB(mebibytesMax).setFloorSegmentMB(1);
   }
 
-  /// Merges only neighbours, and never to reclaim deletes: the oldest segment empties by itself.
+  /// Merges only neighbours, and not to reclaim deletes: the oldest segment empties by itself.
   private static MergePolicy inOrder(double mebibytesMax) {
     LogByteSizeMergePolicy policy = new LogByteSizeMergePolicy();
     policy.setMaxMergeMB(mebibytesMax);
@@ -51,7 +53,30 @@ final class SegmentPolicy extends FilterMergePolicy {
     if (compacting) {
       return nextGroup(segments, context);
     }
-    return bulk ? null : in.findMerges(trigger, segments, context);
+    if (bulk) {
+      return null;
+    }
+    MergeSpecification merges = in.findMerges(trigger, segments, context);
+    return merges == null && expiring ? passedOver(segments, context) : merges;
+  }
+
+  /// Rewrites a mostly deleted segment once expiry has reached a later one. Its remaining rows,
+  /// such as pinned ones, would otherwise keep all of it on disk.
+  private static @Nullable MergeSpecification passedOver(
+      SegmentInfos segments, MergeContext context) throws IOException {
+    boolean passed = false;
+    for (SegmentCommitInfo segment : segments.asList().reversed()) {
+      int deleted = context.numDeletesToMerge(segment);
+      if (passed
+          && deleted > segment.info.maxDoc() / 2
+          && !context.getMergingSegments().contains(segment)) {
+        MergeSpecification merge = new MergeSpecification();
+        merge.add(new OneMerge(List.of(segment)));
+        return merge;
+      }
+      passed |= deleted > 0;
+    }
+    return null;
   }
 
   private @Nullable MergeSpecification nextGroup(SegmentInfos segments, MergeContext context)

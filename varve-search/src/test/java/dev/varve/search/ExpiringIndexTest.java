@@ -3,11 +3,18 @@ package dev.varve.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import org.apache.lucene.document.LongPoint;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.SerialMergeScheduler;
+import org.apache.lucene.store.ByteBuffersDirectory;
 import org.junit.jupiter.api.Test;
 
 final class ExpiringIndexTest {
@@ -15,6 +22,28 @@ final class ExpiringIndexTest {
     try (ResultSet result = sql.executeQuery(query)) {
       assertTrue(result.next());
       return result.getLong(1);
+    }
+  }
+
+  @Test
+  void a_row_that_outlives_its_segment_does_not_keep_the_deleted_ones() throws IOException {
+    IndexWriterConfig config =
+        new IndexWriterConfig()
+            .setMergePolicy(new SegmentPolicy(1 << 20, true))
+            .setMergeScheduler(new SerialMergeScheduler());
+    try (IndexWriter writer = new IndexWriter(new ByteBuffersDirectory(), config)) {
+      for (long n = 0; n < 300; n++) {
+        writer.addDocument(List.of(new LongPoint("n", n)));
+        if (n % 100 == 99) {
+          writer.commit();
+        }
+      }
+      writer.deleteDocuments(LongPoint.newRangeQuery("n", 1, 90));
+      writer.commit();
+      assertEquals(300, writer.getDocStats().maxDoc, "the oldest segment may still empty");
+      writer.deleteDocuments(LongPoint.newRangeQuery("n", 1, 110));
+      writer.commit();
+      assertEquals(201, writer.getDocStats().maxDoc);
     }
   }
 
