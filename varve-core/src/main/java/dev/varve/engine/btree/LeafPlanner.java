@@ -95,6 +95,7 @@ final class LeafPlanner {
     if (keys == old.count()
         && slot < -1
         && slot != LeafEntries.NO_PREFIX
+        && -1 - slot < keys
         && continuesRun(old, -1 - slot)) {
       // The keys after the run get a leaf of their own, so the run goes on at the end of one.
       int rank = -1 - slot;
