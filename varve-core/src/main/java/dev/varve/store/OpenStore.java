@@ -561,11 +561,13 @@ public final class OpenStore implements ImportJournal.Host {
 
   @Override
   public WriteVolume writeVolume() {
+    core.pipeline().requireOpen();
     return core.writes().current();
   }
 
   @Override
   public Optional<WriteVolume> savedWriteVolume() {
+    core.pipeline().requireOpen();
     return core.writes().saved();
   }
 

@@ -33,7 +33,7 @@ public record Strays(
         case StoreFileName.Foreign _ -> {
           if (!name.equals(NewDirectory.LOST_AND_FOUND)
               && !name.equals(AUDIT)
-              && !name.equals(WriteHistory.NAME)) {
+              && !WriteHistory.isOwn(name)) {
             found.foreign.add(name);
           }
         }

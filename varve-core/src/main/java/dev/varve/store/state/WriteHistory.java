@@ -44,6 +44,13 @@ public final class WriteHistory {
     this.savedNanos = new AtomicLong(openedNanos);
   }
 
+  /// Returns whether a name is that of the file, or of a copy that a crash or encryption has left.
+  static boolean isOwn(String name) {
+    return name.equals(NAME)
+        || name.equals(NAME + StoreFileName.TEMPORARY_SUFFIX)
+        || name.equals(NAME + StagedFiles.SUFFIX);
+  }
+
   /// Returns the volume since the store was opened.
   public WriteVolume current() {
     return new WriteVolume(

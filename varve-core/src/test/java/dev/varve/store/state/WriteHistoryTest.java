@@ -2,6 +2,7 @@ package dev.varve.store.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
@@ -15,6 +16,7 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.WriteVolume;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -98,6 +100,14 @@ final class WriteHistoryTest implements Clock {
   }
 
   @Test
+  void a_closed_store_reports_no_volume() {
+    Store store = Varve.inMemory();
+    store.close();
+    assertThrows(StoreClosedException.class, store::writeVolume);
+    assertThrows(StoreClosedException.class, store::savedWriteVolume);
+  }
+
+  @Test
   void a_store_reports_its_writes_and_tolerates_any_saved_file(@TempDir Path directory)
       throws IOException {
     try (Store store = Varve.open(directory)) {
@@ -113,7 +123,8 @@ final class WriteHistoryTest implements Clock {
       assertEquals(text, WriteHistory.encode(volume));
       Files.writeString(directory.resolve(WriteHistory.NAME), text);
       assertEquals(Optional.of(volume), store.savedWriteVolume());
-      assertEquals(List.of(), Strays.among(List.of("WRITES"), Set.of(), _ -> true).notices());
+      List<String> names = List.of("WRITES", "WRITES.tmp", "WRITES.encrypting");
+      assertEquals(List.of(), Strays.among(names, Set.of(), _ -> true).notices());
       for (String bad :
           List.of(
               "", text.replace("=1", "=2"), text.repeat(9), text.replace("8192", "9".repeat(30)))) {
