@@ -106,7 +106,8 @@ final class Retention {
       ReadView view = store.view();
       try {
         SeriesView series = view.series(table.space());
-        if (needsOrder(table.space(), series.size(), maxBytes)) {
+        if (!view.staged.containsKey(table.space())
+            && needsOrder(table.space(), series.size(), maxBytes)) {
           List<PinAccess.Range> pins = Pins.committed(store, table.id());
           ArrivalOrder order = new ArrivalOrder(series);
           synchronized (this) {
@@ -322,7 +323,9 @@ final class Retention {
     SeriesView view = context.view.series(table.space());
     byte[] expired = new SeriesKey(horizon, 0).bytes(view.rowPrefix);
     long _ = chunk.delete(KeyRange.closed(view.rowPrefix, expired), Long.MAX_VALUE);
-    long maxBytes = limit(table, view, chunk.pins);
+    // The stored size and segments lack what a staged commit has yet to add and delete.
+    boolean staged = context.view.staged.containsKey(table.space());
+    long maxBytes = staged ? 0 : limit(table, view, chunk.pins);
     boolean over = maxBytes > 0 && view.size() > maxBytes;
     if (chunk.deleted > 0) {
       return chunk.full || over;

@@ -69,18 +69,22 @@ final class SpaceState extends SharedSpace {
 
   /// Scans the latest committed entries.
   Entries committed(KeyRange range) {
-    StagedCommit commit = staged.of(space);
-    if (commit == null) {
-      return stored(range);
-    }
-    WriteScan writes = commit.writes.scan(commit.staging, range, false, Integer.MAX_VALUE);
-    return new MergedEntries(stored(range), writes, false);
+    return committed(range, false);
   }
 
-  private Entries stored(KeyRange range) {
+  Entries committed(KeyRange range, boolean reverse) {
+    StagedCommit commit = staged.of(space);
+    if (commit == null) {
+      return stored(range, reverse);
+    }
+    WriteScan writes = commit.scan(range, reverse);
+    return new MergedEntries(stored(range, reverse), writes, reverse);
+  }
+
+  private Entries stored(KeyRange range, boolean reverse) {
     return series == null
-        ? new Entries.Stored(keyspace.cursor(range), false)
-        : new SeriesEntries(new SeriesView(space, keyspace, false), range, false);
+        ? new Entries.Stored(keyspace.cursor(range), reverse)
+        : new SeriesEntries(new SeriesView(space, keyspace, false), range, reverse);
   }
 
   /// Returns the position that the counters hold after the running commit.

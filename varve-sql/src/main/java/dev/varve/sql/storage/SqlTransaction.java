@@ -522,9 +522,18 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         submitted = false;
       }
     }
-    Spill spill = spill();
+    Spill spill = keptForReaders(spill());
     WriteBatch batch = new WriteBatch();
     return store.staged.decide(this, spill, batch, addWrites(batch));
+  }
+
+  /// Lets open results read the staged writes, which others may delete once the commit is decided.
+  private Spill keptForReaders(Spill spill) {
+    if (readers > 0 && stagedWrites == null) {
+      stagedWrites = store.storage.store().snapshot();
+      spill.readAt(stagedWrites, writeSets());
+    }
+    return spill;
   }
 
   /// Hands the transaction's memory to the engines, which may need as much again for its batch.
@@ -582,11 +591,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     spillFiles.forEach(SpillFile::close);
     Spill spill = spilled();
     if (spill != null) {
-      if (readers > 0) {
-        stagedWrites = store.storage.store().snapshot();
-        spill.readAt(stagedWrites, writeSets());
-      }
-      store.staged.finish(spill, interrupts);
+      store.staged.finish(keptForReaders(spill), interrupts);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -78,10 +79,39 @@ final class StagedCommit {
     return new StagedCommit(store, staging, new StagedWrites(id, undone), spaces);
   }
 
+  /// Scans the writes that are still staged. It holds a snapshot, because the last step deletes the
+  /// older versions to which undone writes lead.
+  WriteScan scan(KeyRange range, boolean reverse) {
+    Snapshot snapshot = store.storage.store().snapshot();
+    WriteScan scan = writes.scan(staging.at(snapshot), range, reverse, Integer.MAX_VALUE);
+    return new WriteScan() {
+      @Override
+      public byte @Nullable [] next() {
+        return scan.next();
+      }
+
+      @Override
+      public WriteSet.@Nullable Version version() {
+        return scan.version();
+      }
+
+      @Override
+      public void close() {
+        scan.close();
+        snapshot.close();
+      }
+    };
+  }
+
   /// Adds the removal of a space's staged writes to a batch that drops it.
   void supersede(WriteBatch batch, Space dropped) {
-    if (spaces.contains(dropped)) {
-      batch.deleteRange(staging, entries(dropped));
+    supersede(batch, dropped, Keys.all(dropped));
+  }
+
+  /// Adds the removal of the staged writes in a range to a batch that deletes it.
+  void supersede(WriteBatch batch, Space space, KeyRange keys) {
+    if (spaces.contains(space)) {
+      batch.deleteRange(staging, writes.entries(keys));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
@@ -137,11 +136,9 @@ final class SyncedTable {
       return rows.lastRowId.accumulateAndGet(
           state == null ? 0 : OutboxState.decode(state).horizon, Math::max);
     }
-    try (Cursor cursor = rows.keyspace.cursor(Keys.all(table.space()))) {
-      boolean descending = table.indexes().getFirst().descending().getFirst();
-      return (descending ? cursor.seekToFirst() : cursor.seekToLast())
-          ? number(table, cursor.key())
-          : 0;
+    boolean descending = table.indexes().getFirst().descending().getFirst();
+    try (Entries greatest = rows.committed(Keys.all(table.space()), !descending)) {
+      return greatest.next() ? number(table, greatest.key()) : 0;
     }
   }
 
@@ -159,7 +156,13 @@ final class SyncedTable {
   }
 
   /// Adds to a commit what follows from its changes of tables. The caller holds the commit lock.
-  static void followChanges(SqlStore store, WriteBatch batch, List<Catalog.Change> changes) {
+  ///
+  /// @param decision the commit's own staged writes
+  static void followChanges(
+      SqlStore store,
+      WriteBatch batch,
+      List<Catalog.Change> changes,
+      @Nullable StagedCommit decision) {
     for (Catalog.Change change : changes) {
       Entry before = change.before();
       Entry after = change.after();
@@ -169,15 +172,34 @@ final class SyncedTable {
       boolean wasSynced = before.flags().contains(Entry.Flag.SYNCED);
       if (after == null) {
         drop(store, batch, table);
+        deleteStaged(store, batch, table, Keys.all(space(table.id())), decision);
       } else if (wasSynced && !after.flags().contains(Entry.Flag.SYNCED)) {
         // The sync ids stay, so that a later sync recognizes the rows.
         byte[] prefix = Keys.start(space(table.id())).toByteArray();
-        batch.deleteRange(
-            store.keyspace(EngineKind.BTREE),
-            KeyRange.of(prefix, Keys.concat(prefix, new byte[] {RUN})));
+        KeyRange keys = KeyRange.of(prefix, Keys.concat(prefix, new byte[] {RUN}));
+        batch.deleteRange(store.keyspace(EngineKind.BTREE), keys);
+        deleteStaged(store, batch, table, keys, decision);
       } else if (wasSynced && !RowIdentity.isSame(table, (Table) after.definition())) {
         throw keyChanged(table);
       }
+    }
+  }
+
+  private static void deleteStaged(
+      SqlStore store,
+      WriteBatch batch,
+      Table table,
+      KeyRange keys,
+      @Nullable StagedCommit decision) {
+    Space outbox = space(table.id());
+    StagedCommit earlier = store.staged.of(outbox);
+    if (earlier != null) {
+      earlier.supersede(batch, outbox, keys);
+      // A step that has already read these writes must read again.
+      store.open(outbox).lastCommit = store.commits() + 1;
+    }
+    if (decision != null) {
+      decision.supersede(batch, outbox, keys);
     }
   }
 

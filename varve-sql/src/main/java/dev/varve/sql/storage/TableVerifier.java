@@ -163,7 +163,12 @@ public final class TableVerifier {
 
   private void countDifferences(Table table, IndexKeys keys) {
     Index index = keys.index;
-    long stray = context.view.of(index.space()).count(Keys.all(index.space()));
+    long stray = 0;
+    try (Entries entries = context.view.entries(index.space(), Keys.all(index.space()), false)) {
+      while (entries.next()) {
+        stray++;
+      }
+    }
     try (RowCursor cursor = context.scan(table, table.allColumns())) {
       while (cursor.next()) {
         stray -= match(table, keys, cursor.key(), cursor.row());

@@ -98,6 +98,10 @@ final class TriggerQueue {
     return !context.isNested() || statement >= context.statement;
   }
 
+  private static boolean isBulkLoad(StatementContext context) {
+    return context.transaction.deferred.suspended && !context.isNested();
+  }
+
   @Nullable Group find(StatementContext context, int relation, Event event) {
     for (Group group : groups) {
       if (belongs(group.statement, context) && group.relation == relation && group.event == event) {
@@ -125,7 +129,7 @@ final class TriggerQueue {
       @Nullable Object @Nullable [] old,
       @Nullable Object @Nullable [] row) {
     if (runs.isEmpty()
-        || runs.getLast().statement != context.statement
+        || (runs.getLast().statement != context.statement && !isBulkLoad(context))
         || !runs.getLast().caller.equals(context.caller())) {
       runs = Lazy.add(runs, new Run(context));
     }
@@ -139,7 +143,7 @@ final class TriggerQueue {
 
   /// Fires the triggers of a statement that has made its changes, and returns whether it had any.
   boolean fire(StatementContext context) {
-    if (groups.isEmpty() || (context.transaction.deferred.suspended && !context.isNested())) {
+    if (groups.isEmpty() || isBulkLoad(context)) {
       return false;
     }
     List<Group> own = takeLast(groups, group -> belongs(group.statement, context));

@@ -23,6 +23,7 @@ import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -213,6 +214,111 @@ class LargeTransactionTest {
     both("UPDATE p SET n = n * 2, u = -u");
     both(STATE);
     assertEquals(0, watched.stagedEntries());
+  }
+
+  /// Commits a statement in a staged transaction, and keeps its writes from being applied.
+  private void commitWithoutSteps(String sql) {
+    watched.steps.set(0);
+    both("BEGIN");
+    assertEquals("", both(sql));
+    both("UPDATE p SET s = repeat('q', 600)");
+    both("COMMIT");
+    assertTrue(watched.stagedEntries() > 2000);
+  }
+
+  private void applySteps() {
+    watched.steps.set(Integer.MAX_VALUE);
+    both("UPDATE p SET s = repeat('r', 600)");
+  }
+
+  @Test
+  void rows_that_a_staged_commit_deletes_do_not_count_toward_max_size() {
+    both("CREATE TABLE capped (ts TIMESTAMP, b BYTEA) TIMESERIES(ts) WITH (max_size = '1MiB')");
+    Random random = new Random(4);
+    for (int i = 1; i <= 12; i++) {
+      if (i == 10) {
+        commitWithoutSteps("DELETE FROM capped WHERE ts > timestamp_secs(4)");
+      }
+      byte[] noise = new byte[100_000];
+      random.nextBytes(noise);
+      String hex = HexFormat.of().formatHex(noise);
+      assertEquals(
+          "",
+          both(
+              "INSERT INTO capped VALUES (timestamp_secs("
+                  + i
+                  + "), decode('"
+                  + hex
+                  + "', 'hex'))"));
+    }
+    assertEquals("7", both("SELECT count(*) FROM capped"));
+  }
+
+  @Test
+  void staged_rows_get_the_sync_ids_of_stored_ones() {
+    both("CREATE TABLE t (id SERIAL PRIMARY KEY, n INT)");
+    commitWithoutSteps("INSERT INTO t (n) VALUES (1), (2), (3)");
+    List<Long> ids = syncIds(reference);
+    assertEquals(3, ids.size());
+    assertEquals(ids, syncIds(database));
+  }
+
+  private static List<Long> syncIds(Database database) {
+    List<Long> ids = new ArrayList<>();
+    try (Outbox outbox = database.outbox("t", "")) {
+      for (boolean more = true; more; outbox.delivered()) {
+        Outbox.Batch batch = outbox.next(Outbox.Scope.ALL, 1 << 20);
+        batch.changes().forEach(change -> ids.add(change.syncId()));
+        more = batch.more();
+      }
+    }
+    return ids;
+  }
+
+  @Test
+  void staged_marks_go_with_their_outbox() {
+    List<Integer> ids = new ArrayList<>();
+    for (String name : List.of("stopped", "dropped", "emptied")) {
+      both("CREATE TABLE " + name + " (id INT PRIMARY KEY)");
+      try (Outbox outbox = database.outbox(name, "")) {
+        ids.add(outbox.table().id());
+      }
+    }
+    commitWithoutSteps(
+        """
+        DO 'BEGIN
+          INSERT INTO stopped VALUES (1);
+          INSERT INTO dropped VALUES (1);
+          INSERT INTO emptied VALUES (1);
+          DROP TABLE emptied;
+        END'\
+        """);
+    database.stopOutbox("stopped");
+    both("DROP TABLE dropped");
+    applySteps();
+    Keyspace stored = watched.store.findLayerKeyspace(Storage.LAYER, "btree").orElseThrow();
+    for (int id : ids) {
+      assertEquals(0, stored.count(Keys.all(SyncedTable.space(id))));
+    }
+  }
+
+  @Test
+  void the_triggers_of_a_bulk_load_wait_on_disk() {
+    run(session, "CREATE TABLE t (n INT, s TEXT)");
+    run(
+        session,
+        "CREATE FUNCTION add() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE log SET total ="
+            + " total + NEW.n; RETURN NULL; END'");
+    run(session, "CREATE TRIGGER added AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION add()");
+    run(session, "BEGIN");
+    session.suspendChecks(true);
+    for (int i = 0; i < 400; i++) {
+      run(session, "INSERT INTO t VALUES (" + i + ", repeat('x', 10000))");
+    }
+    assertEquals("0", run(session, "SELECT total FROM log"));
+    session.suspendChecks(false);
+    run(session, "COMMIT");
+    assertEquals("79800", run(session, "SELECT total FROM log"));
   }
 
   @Test
