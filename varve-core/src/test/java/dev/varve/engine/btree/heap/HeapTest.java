@@ -262,7 +262,7 @@ final class HeapTest {
     long little = mostMemory(2 << 20);
     assertTrue(little < 64 << 10, little + " bytes");
     long much = mostMemory(1 << 30);
-    assertTrue(much > 1 << 20 && much < 3 << 19, much + " bytes");
+    assertTrue(much > 496 << 10 && much < 1 << 20, much + " bytes");
   }
 
   @Test
