@@ -211,11 +211,12 @@ final class SyncCommandTest {
     assertEquals("[]", onBase("SELECT * FROM varve_sync.status"));
 
     String url = url(host);
+    String name = "r1";
     String password = "secret";
     try (Database database = Database.open(Path.of(device()))) {
       try (Sync sync =
           Sync.to(url)
-              .as("r1")
+              .as(name)
               .password(password)
               .trust(certificate)
               .table("imu", "seen")

@@ -45,9 +45,13 @@ final class PublicTypes {
           "sql.jdbc.VarveDataSource",
           "sql.jdbc.VarveDriver",
           "sql.session.Database",
+          "sql.txn.Notification",
           "sql.type.Interval",
           "sql.type.Point",
-          "sql.type.SqlException");
+          "sql.type.SqlException",
+          "sync.Sync",
+          "sync.SyncException",
+          "sync.TableStatus");
 
   /// Types that public classes expose only so that Varve's modules can reach each other. Through
   /// them, signatures lead to nearly every class of the planner, the catalog and the server.
