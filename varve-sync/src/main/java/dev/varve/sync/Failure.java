@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// What an error means for the next attempt.
+/// An error's effect on the next attempt.
 ///
 /// @param ofLink whether it concerns all tables, so that the device connects anew
 /// @param lasting whether trying again will not help until someone changes something

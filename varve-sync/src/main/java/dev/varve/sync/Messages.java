@@ -20,7 +20,7 @@ final class Messages {
   static final int BATCH = 2;
   static final int ROWS_MAX = 65_536;
 
-  /// The largest row with room for the rest of its batch.
+  /// The largest row, plus space for the rest of its batch.
   private static final int BODY_BYTES_MAX = 272 << 20;
 
   /// zlib cannot compress further.

@@ -20,7 +20,7 @@ final class TableSender {
   /// A batch should take less than this, so that a pinned or urgent row never waits for long.
   private static final long BATCH_NANOS = 2_000_000_000L;
 
-  /// An idle or waiting table tells the base of its progress this often.
+  /// An idle or waiting table reports its progress to the base this often.
   private static final long REPORT_NANOS = 10_000_000_000L;
 
   final String name;
@@ -78,7 +78,7 @@ final class TableSender {
   @SuppressWarnings("ReferenceEquality") // An unchanged table keeps its instance.
   boolean step(Link link, Outbox.Scope scope) throws SQLException {
     Greeting current = greeting;
-    // Until this returns, the outcome of a batch may be unknown, and only a greeting tells it.
+    // Until this returns, the outcome of a batch may be unknown, and only a greeting reveals it.
     greeting = null;
     if (current == null || current.table != locked(outbox::table)) {
       current = greet(link);

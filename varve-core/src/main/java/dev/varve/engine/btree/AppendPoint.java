@@ -34,7 +34,7 @@ final class AppendPoint {
     }
   }
 
-  /// Returns the entries if the put's key goes at their end and they have room for it, else null.
+  /// Returns the entries if the put's key goes at their end and it fits, else null.
 
   @Nullable LeafEntries find(MutationReader put) {
     LeafEntries in = entries;

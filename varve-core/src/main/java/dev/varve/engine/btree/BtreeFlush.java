@@ -64,7 +64,7 @@ final class BtreeFlush {
   private final FlushTally tally = new FlushTally();
   private volatile long begunNanos;
 
-  /// What [#writtenBytes] was at the last look.
+  /// The value of [#writtenBytes] at the last check.
   private volatile long writtenSeen;
 
   /** What was written of keys and values in the epoch that is sealed. The flush's. */

@@ -115,7 +115,7 @@ final class LeafRebuild {
   /// The keys, two or more, as two leaves that take about as much as each other.
   ///
   /// @param room for so many bytes of records more in each, at least
-  /// @param growing whether each gets room to double, so that it is not copied before its own split
+  /// @param growing whether each gets space to double, so it is not copied before its own split
   LeafRoom.Split halves(int order, int room, boolean growing) {
     int at = middle();
     return new LeafRoom.Split(

@@ -22,7 +22,7 @@ final class Journals {
   private static final int HEAP_PER_BYTE = 3;
   private static final int HEAP_PER_SET = 1024;
 
-  /// What is known about one set. [Journal] owns the items and their position.
+  /// The state of one set. [Journal] owns the items and their position.
   final class State {
     @Nullable PendingItems items;
     long stamp;

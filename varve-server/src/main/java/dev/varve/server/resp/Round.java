@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What the connections of one event loop share. A round is one pass over the ready sockets. Its
+/// Shared by the connections of one event loop. A round is one pass over the ready sockets. Its
 /// writes are committed together at its end, and finished replies are sent between its reads.
 ///
 /// @threads the event loop, except for [#flushSoon]

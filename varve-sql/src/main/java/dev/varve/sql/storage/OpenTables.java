@@ -67,7 +67,7 @@ final class OpenTables {
     return due;
   }
 
-  /// Tells the tables' derived indexes of the commit.
+  /// Notifies the tables' derived indexes of the commit.
   void reportChanges() {
     tables.values().forEach(TableRows::reportChanges);
   }

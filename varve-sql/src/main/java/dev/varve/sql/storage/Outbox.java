@@ -37,7 +37,7 @@ public final class Outbox implements AutoCloseable {
   /// A row to store or, if `deleted`, to remove. A deletion needs only the [RowIdentity#columns].
   public record Change(boolean deleted, long syncId, @Nullable Object[] row) {}
 
-  /// What the base knows of the table.
+  /// The base's position for the table.
   ///
   /// @param stream changes when the base starts a new copy of the table
   /// @param token that of the last batch
@@ -483,7 +483,7 @@ public final class Outbox implements AutoCloseable {
   /// Runs a step under the lock on the state, and stores the state if it has changed.
   private <T> T change(@Nullable Take take, Step<T> step) {
     try (SqlTransaction transaction = store.begin(Isolation.READ_COMMITTED, false, session)) {
-      // Sending is how a device makes room, so it must work on a full disk.
+      // Sending is how a device frees space, so it must work on a full disk.
       transaction.usesReserve = true;
       byte[] key = synced.key(SyncedTable.STATE);
       var _ =

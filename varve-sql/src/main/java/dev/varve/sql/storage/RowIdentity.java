@@ -5,7 +5,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import java.util.List;
 
-/// What tells the rows of a synced table apart on the base.
+/// Identifies the rows of a synced table on the base.
 ///
 /// A device that is restored from a backup gives numbers out a second time. Rows that Varve numbers
 /// therefore have a *sync id*, which differs for each run of the store.

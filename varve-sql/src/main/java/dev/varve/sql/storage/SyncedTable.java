@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What the writers of a synced table share with its [Outbox] during one *run*: the time for which
+/// State that a synced table's writers share with its [Outbox] during one *run*: the time for which
 /// the store is open.
 ///
 /// @threads safe

@@ -26,7 +26,7 @@ public final class TableStatistics {
   private static final int ANALYZED_DETAIL = 100;
   private static final int ROWS_MIN = 200;
 
-  /// What a sampled value is assumed to take in the heap.
+  /// The assumed heap size of a sampled value.
   private static final int VALUE_BYTES = 128;
 
   /// Statistics are outdated when the number of rows has changed by this factor.
