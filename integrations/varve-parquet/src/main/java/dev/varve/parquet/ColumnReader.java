@@ -42,7 +42,7 @@ final class ColumnReader {
     this.target = target;
     this.round = round;
     repeated = field.isRepetition(Type.Repetition.REPEATED);
-    Mapping mapping = mapping(field, isGeometry(target) ? Kind.POINT : target.kind());
+    Mapping mapping = mapping(field, kindOf(target));
     if (!Casts.canCast(mapping.type(), target)) {
       throw new UsageException(
           "column %s is %s in the file, which cannot be stored as %s"
@@ -54,13 +54,18 @@ final class ColumnReader {
   /// Returns a new column's type: the one that an export declared, if the field still fits it.
   static SqlType type(Type field, @Nullable String declared) {
     SqlType wanted = parse(Objects.requireNonNullElse(declared, ""));
-    SqlType found = mapping(field, wanted.kind()).type();
-    return found.kind() == wanted.kind()
+    SqlType found = mapping(field, kindOf(wanted)).type();
+    return found.kind() == kindOf(wanted)
             || (found.kind() == Kind.TEXT
                 && (wanted.kind() == Kind.INTERVAL || wanted.isString() || isGeometry(wanted)))
             || (found.isJson() && wanted.isJson())
         ? wanted
         : found;
+  }
+
+  /// A `geometry` also takes a struct of coordinates.
+  private static Kind kindOf(SqlType type) {
+    return isGeometry(type) ? Kind.POINT : type.kind();
   }
 
   private static boolean isGeometry(SqlType type) {

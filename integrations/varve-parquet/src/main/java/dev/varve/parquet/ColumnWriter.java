@@ -17,6 +17,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -47,19 +48,26 @@ final class ColumnWriter {
   private int integerDigits;
   private int scale;
 
+  /// Whether the column is a `geometry` whose values so far were given as `point`s. Such a column
+  /// is written as a `point`, as in release 0.1.1.
+  private boolean onlyPoints;
+
   ColumnWriter(ResultColumn column) {
     name = column.name();
     type = column.type();
+    onlyPoints = type.equals(GeometryType.GEOMETRY);
     repetition = column.nullable() ? Type.Repetition.OPTIONAL : Type.Repetition.REQUIRED;
   }
 
   /// Returns whether an exact Parquet type can be chosen only after [#observe] saw all values.
   boolean dependsOnValues() {
-    return type.kind() == SqlType.Kind.DECIMAL
-        && (type.precision() == 0 || type.scale() < 0 || type.scale() > type.precision());
+    return onlyPoints
+        || (type.kind() == SqlType.Kind.DECIMAL
+            && (type.precision() == 0 || type.scale() < 0 || type.scale() > type.precision()));
   }
 
   void observe(@Nullable Object value) {
+    onlyPoints &= value == null || value instanceof Point;
     if (value instanceof Number number && dependsOnValues()) {
       BigDecimal decimal = finite(number);
       integerDigits = Math.max(integerDigits, decimal.precision() - decimal.scale());
@@ -68,7 +76,7 @@ final class ColumnWriter {
   }
 
   Encoding encoding() {
-    return switch (type.kind()) {
+    return switch (onlyPoints ? SqlType.Kind.POINT : type.kind()) {
       case BOOLEAN -> plain(BOOLEAN, null, (out, v) -> out.addBoolean((Boolean) v));
       case SMALLINT -> int32(LogicalTypeAnnotation.intType(16, true));
       case INTEGER -> int32(null);

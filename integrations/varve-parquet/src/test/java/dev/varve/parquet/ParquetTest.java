@@ -78,6 +78,23 @@ class ParquetTest {
   }
 
   @Test
+  void a_geometry_that_holds_only_points_is_a_struct() throws IOException {
+    db.sql("CREATE TABLE t (g GEOMETRY)", "INSERT INTO t VALUES (point(1, 2, 3)), (NULL)");
+    Path file = export("SELECT * FROM t");
+    db.sql("CREATE TABLE fields (g JSON)");
+    load(file, "fields");
+    assertEquals(List.of("3"), db.sql("SELECT max((g ->> 'z')::float)::int FROM fields"));
+    load(file, "points");
+    assertEquals(db.columns("t"), db.columns("points"));
+    assertEquals(db.sql("TABLE t"), db.sql("TABLE points"));
+
+    db.sql("INSERT INTO t VALUES ('LINESTRING(0 0,1 1)'), (point(4, 5))");
+    load(export("SELECT * FROM t"), "shapes");
+    assertEquals(db.columns("t"), db.columns("shapes"));
+    assertEquals(db.sql("TABLE t"), db.sql("TABLE shapes"));
+  }
+
+  @Test
   void infinities_and_unusual_scales_survive_or_are_rejected() throws IOException {
     db.sql(
         "CREATE TABLE t (d date, ts timestamp, tz timestamptz, c time, a numeric(3, -2), b"
