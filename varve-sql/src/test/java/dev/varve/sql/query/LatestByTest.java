@@ -49,6 +49,18 @@ class LatestByTest {
   }
 
   @Test
+  void an_index_does_not_change_which_of_the_newest_rows_is_kept() {
+    for (String kind : List.of("", "TIMESERIES(ts)")) {
+      try (TestDatabase db = filled(kind, "CREATE INDEX ON r (d, ts)")) {
+        db.run("INSERT INTO r SELECT '2024-02-01', 1, 'd1', -i FROM generate_series(1, 4) i");
+        String sql = "SELECT v FROM r WHERE v <> -1 AND ts < '2025-01-01' LATEST BY d ORDER BY 1";
+        assertTrue(db.text("EXPLAIN " + sql).contains("Skip Scan"), kind);
+        assertEquals("-2", db.rows(sql).getFirst(), kind);
+      }
+    }
+  }
+
+  @Test
   void without_an_index_only_the_best_rows_are_sorted() {
     try (TestDatabase db = filled("", "")) {
       String numbered =

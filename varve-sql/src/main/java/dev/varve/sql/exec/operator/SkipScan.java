@@ -87,6 +87,7 @@ final class SkipScan extends Operator {
     Access.Bound low = range.low();
     Access.Bound high = range.high();
     addFirst(
+        key,
         new IndexRange(
             key,
             low == null ? null : values[range.prefix().size()],
@@ -98,21 +99,34 @@ final class SkipScan extends Operator {
         && low == null
         && high == null
         && !table.columns().get(columns[order]).notNull()) {
-      addFirst(IndexRange.equalTo(Arrays.copyOf(key, key.length + 1)), false);
+      addFirst(key, IndexRange.equalTo(Arrays.copyOf(key, key.length + 1)), false);
     }
   }
 
-  private void addFirst(IndexRange rows, boolean needsValue) {
+  /// Of rows that tie, the earliest is added, as without the index. A backward scan meets it last,
+  /// so it is looked up from the other side.
+  private void addFirst(@Nullable Object[] key, IndexRange rows, boolean needsValue) {
+    boolean reverse = needsValue && range.reverse();
+    @Nullable Object[] tied = null;
     try (RowCursor cursor =
-        environment.statement().scan(table, range.index(), rows, range.reverse(), columns)) {
-      while (cursor.next()) {
-        candidate.clear().appendValues(cursor.row());
+        environment.statement().scan(table, range.index(), rows, reverse, columns)) {
+      while (tied == null && cursor.next()) {
+        @Nullable Object[] row = cursor.row();
+        candidate.clear().appendValues(row);
         if (!(needsValue && candidate.columns[order].nulls[0])
             && Boolean.TRUE.equals(condition.value(candidate, 0))) {
-          out.appendRow(candidate, 0);
-          return;
+          Object value = reverse && columns.length > key.length + 1 ? row[order] : null;
+          if (value == null || !cursor.next() || !value.equals(cursor.row()[order])) {
+            out.appendRow(candidate, 0);
+            return;
+          }
+          tied = Arrays.copyOf(key, key.length + 1);
+          tied[key.length] = value;
         }
       }
+    }
+    if (tied != null) {
+      addFirst(key, IndexRange.equalTo(tied), false);
     }
   }
 
