@@ -120,6 +120,8 @@ record Registry(Statements statements) {
     Shape.requireDeviceName(device);
     var _ = rights.require(user);
     install();
+    // Another user's table could have a trigger, which would run as an administrator.
+    var _ = statements.run(context -> table(context, "grants"));
     return statements.as(
         null,
         () -> {

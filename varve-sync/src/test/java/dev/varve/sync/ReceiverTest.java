@@ -87,6 +87,20 @@ class ReceiverTest {
   }
 
   @Test
+  void grants_are_not_written_to_a_table_of_another_user() {
+    base.run(
+        "CREATE USER ann",
+        "CREATE SCHEMA varve_sync AUTHORIZATION ann",
+        "SET ROLE ann",
+        "CREATE TABLE varve_sync.grants (user_name text, device text, table_name text)",
+        "RESET ROLE");
+    SqlException refused =
+        assertThrows(SqlException.class, () -> base.run("SELECT sync_grant('ann', 'r1', 't')"));
+    assertEquals("42501", refused.code());
+    assertEquals(0, base.number("SELECT count(*) FROM varve_sync.grants"));
+  }
+
+  @Test
   void a_table_of_the_base_keeps_its_own_columns_and_runs_its_triggers_as_its_owner() {
     device.run(
         "CREATE SCHEMA s",
