@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.storage.SpatialKind;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
@@ -176,6 +177,8 @@ record ForeignKeyDefinitions(TableDraft draft) {
       return (child.kind() == SqlType.Kind.TIMESTAMPTZ)
           == (parent.kind() == SqlType.Kind.TIMESTAMPTZ);
     }
-    return child.isSame(parent) || (child.isString() && parent.isString());
+    return child.isSame(parent)
+        || (child.isString() && parent.isString())
+        || (SpatialKind.accepts(child) && SpatialKind.accepts(parent));
   }
 }

@@ -6,6 +6,7 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.geometry.GeometryType;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.List;
@@ -71,7 +72,11 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public String getColumnClassName(int index) throws SQLException {
-    return product.javaClass(column(index).type()).getName();
+    SqlType type = column(index).type();
+    Class<?> found = product.javaClass(type);
+    // A `geometry` without modifiers returns a point as a `Point`, and other shapes as text.
+    return (found == String.class && type.equals(GeometryType.GEOMETRY) ? Object.class : found)
+        .getName();
   }
 
   @Override

@@ -437,11 +437,13 @@ final class ForeignKeys {
   }
 
   /// Returns whether different values in a column of the child can refer to the same parent,
-  /// because they are rounded or lose their trailing spaces.
+  /// because they are rounded or lose their trailing spaces. A `point` and a `geometry` count too,
+  /// since neither finds all its matches in an index of the other.
   private static boolean isLossy(Table child, ForeignKey key, Table parent, int part) {
     SqlType from = child.columns().get(key.columns().get(part)).type();
     SqlType to = parent.index(key.parentIndexId()).type(parent, part);
-    return !from.isSame(to) && (to.isString() || (to.isFloat() && !from.isFloat()));
+    return !from.isSame(to)
+        && (to.isString() || SpatialKind.accepts(to) || (to.isFloat() && !from.isFloat()));
   }
 
   /// Returns whether a row violates a foreign key in the statement's snapshot.

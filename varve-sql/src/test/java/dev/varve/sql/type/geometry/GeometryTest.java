@@ -102,6 +102,7 @@ class GeometryTest {
       assertTrue(row.next());
       assertEquals(new Point(1, 2, 3), row.getObject(1));
       assertEquals(Wkt.read("POINT(1 2)").toString(), row.getObject(2));
+      assertEquals("java.lang.Object", row.getMetaData().getColumnClassName(1));
     }
   }
 
