@@ -129,25 +129,55 @@ find_cache() {
   fi
 }
 
+# memory_below MIB: whether Linux reports less memory for the machine or this control group.
+memory_below() {
+  groups=/sys/fs/cgroup
+  own=$(sed -n 's/^0:://p' /proc/self/cgroup 2> /dev/null)
+  for limit in $(sed -n -e 's/^MemTotal: *\([0-9]*\) kB$/\1000/p' -e '/^[0-9]\{1,15\}$/p' \
+    /proc/meminfo "$groups/memory.max" "$groups$own/memory.max" \
+    "$groups/memory/memory.limit_in_bytes" 2> /dev/null); do
+    [ $((limit >> 20)) -ge "$1" ] || return 0
+  done
+  return 1
+}
+
 # Sets $tuning for serve and cluster. The heap starts small, and G1 enlarges it only when it is full
 # or collections take much time. An idle server returns memory to the system.
 tune_server() {
-  tuning="$server_jit -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40"
-  tuning="$tuning -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
-  tuning="$tuning -XX:G1PeriodicGCInterval=300000"
-  case $options in
-    # A file of options may choose another collector.
-    *@* | *Flags=* | *VMOptionsFile*) gc= ;;
-    *-Xm[sx]* | *RAM* | *HeapSize*) tuning="-XX:InitialRAMPercentage=0 $tuning" ;;
-    # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
-    *) tuning="$tuning -Xms160m -XX:G1HeapRegionSize=1m" ;;
-  esac
   # Leak detection would wrap a sample of the network buffers.
-  tuning="$tuning -Dio.netty.leakDetection.level=disabled"
+  tuning="$server_jit -Dio.netty.leakDetection.level=disabled"
   [ ! -e /proc/self/status ] || tuning="$tuning -XX:TrimNativeHeapInterval=5000"
+  case $options in
+    # A file of options may contradict any of the following, or rule out the start-up cache.
+    *' @'* | *Flags=* | *VMOptionsFile*) gc= wants_cache=off && return ;;
+    *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC* | *+UseEpsilonGC*) return ;;
+    *-Xm[nsx]* | *RAM* | *HeapSize*) tuning="$tuning -XX:InitialRAMPercentage=0" ;;
+    *)
+      # With small regions, G1 never copies the arrays of a memtable, and frees them without marking.
+      tuning="$tuning -XX:G1HeapRegionSize=1m"
+      # An initial size above the default maximum would raise that maximum.
+      memory_below 640 || tuning="$tuning -Xms160m"
+      ;;
+  esac
+  tuning="$tuning -XX:GCTimeRatio=1 -XX:G1PeriodicGCInterval=300000"
+  tuning="$tuning -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
+  case $options in
+    # The JVM does not start if the minimum exceeds the maximum.
+    *HeapFreeRatio* | *-Xminf* | *-Xmaxf*) ;;
+    *) tuning="$tuning -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40" ;;
+  esac
   if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
     tuning="$tuning -XX:+UseTransparentHugePages"
   fi
+}
+
+# Adds to $tuning what withdraws the options in small.args that contradict the user's.
+relax_small() {
+  case $options in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC* | *+UseEpsilonGC*)
+      tuning="$tuning -XX:-UseG1GC" ;;
+  esac
+  case $options in *TieredStopAtLevel=4*) tuning="$tuning -XX:CICompilerCount=2" ;; esac
 }
 
 # With its default limits the optimizing compiler spends twice as long on the same long call chains.
@@ -161,7 +191,8 @@ launch() {
   shift
   aot=
   kind=aot
-  options="${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+  options=" ${VARVE_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  wants_cache=${VARVE_AOT:-on}
   tuning=
   gc=-XX:+UseSerialGC
   case $subcommand in
@@ -179,12 +210,12 @@ launch() {
   esac
   # Only the optimizing compiler uses the processor's AES instructions.
   case "$tuning $*" in -XX:TieredStop*' --key-'[fp]*) tuning=-XX:-UsePerfData ;; esac
-  wants_cache=${VARVE_AOT:-on}
   case ${small:+small}:$subcommand in
     small:serve) gc= tuning= wants_cache=off ;;
     small:cluster) gc= tuning=--sun-misc-unsafe-memory-access=allow wants_cache=off ;;
     small:*) gc= ;;
   esac
+  [ -z "$small" ] || relax_small
   # Varve's own vector loops use SIMD without a flag. Lucene's need an incubator module, which
   # prints a warning and rules out the start-up cache.
   case ${VARVE_SIMD:-} in
@@ -206,6 +237,8 @@ launch() {
     *)
       if [ $kind = server ] && [ "$base/cache/server.aot" -nt "$jar" ]; then
         aot=-XX:AOTCache=$base/cache/server.aot
+      elif [ $kind = server ] && memory_below 1536; then
+        : # Training beside the server could exhaust the memory.
       elif [ "$wants_cache" != installed ]; then
         find_cache 2> /dev/null
       fi
