@@ -87,6 +87,41 @@ class SlowWorkTest {
   }
 
   @Test
+  void read_during_a_script_sees_the_clients_own_write_that_had_no_reply() {
+    try (TestServer server = new TestServer("busy-reply-threshold=90000", "script-timeout=0")) {
+      TestClient script = server.connect();
+      TestClient writer = server.connect();
+      TestClient other = server.connect();
+      writer.expect("set k old", "OK");
+      other.expect("ping", "PONG");
+      script.expect("ping", "PONG");
+      // While the shard is held, the write and the script queue up for one batch.
+      CompletableFuture<Boolean> held = new CompletableFuture<>();
+      CompletableFuture<Boolean> released = new CompletableFuture<>();
+      var _ = server.service().readDatabases(_ -> held.complete(true) && released.join());
+      try {
+        held.join();
+        sendAndAwaitArrival(server, writer, "client reply skip", "set k new");
+        sendAndAwaitArrival(server, script, "eval \"while true do end\" 0");
+      } finally {
+        released.complete(true);
+      }
+      TestServer.await(() -> server.service().isRunningScript());
+      sendAndAwaitArrival(server, writer, "get k");
+      other.expect("exists none", "0");
+      other.expect("script kill", "OK");
+      assertEquals("new", writer.read());
+    }
+  }
+
+  private static void sendAndAwaitArrival(
+      TestServer server, TestClient client, String... requests) {
+    long before = server.service().stats().inputBytes.sum();
+    client.send(requests);
+    TestServer.await(() -> server.service().stats().inputBytes.sum() > before);
+  }
+
+  @Test
   void keys_of_a_large_database_are_listed_from_a_snapshot() {
     try (TestServer server = new TestServer()) {
       TestClient client = server.connect();

@@ -115,11 +115,13 @@ final class Busy {
     }
   }
 
-  /// Returns whether a read needs nothing but data that is known to be durable and current.
+  /// Returns whether a read needs nothing but data that is known to be durable and current. A
+  /// client without pending replies may still have a write in the open batch, after `CLIENT REPLY`.
   private boolean isPlainRead(Call call) {
     Session session = call.session;
     return service.routing == null
         && service.shard.isSettled()
+        && session.silencedBatch != service.shard.batchNumber()
         && service.monitors.isEmpty()
         && !service.notifications.wants(EventClass.KEY_MISS)
         && !service.dispatcher.isPaused(session, call.args)

@@ -75,6 +75,9 @@ public final class Session {
   /// How many of the coming replies `CLIENT REPLY` suppresses.
   long repliesToSkip;
 
+  /// The batch of the last command whose reply was suppressed.
+  long silencedBatch = -1;
+
   Transactions.@Nullable Multi multi;
   Blocking.@Nullable Wait blocked;
   @Nullable Pager pager;
@@ -393,6 +396,8 @@ public final class Session {
     // The confirmations of subscriptions are messages, which `CLIENT REPLY` does not silence.
     if (!skipped || reply instanceof Reply.Push || reply instanceof Reply.Sequence) {
       outbox.append(reply, onFailure, shard);
+    } else if (shard != null) {
+      silencedBatch = shard.batchNumber();
     }
     endRequest();
   }
