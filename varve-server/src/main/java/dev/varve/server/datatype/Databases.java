@@ -160,8 +160,7 @@ public final class Databases {
     storage.discardAll();
   }
 
-  /// Removes a bounded number of expired keys and deleted elements, and applies part of an idle
-  /// sorted set's journal. Returns whether more remain.
+  /// Removes a bounded number of expired keys and deleted elements. Returns whether more remain.
   public boolean maintain(long nowMillis) {
     begin(nowMillis);
     int left = STEP;
@@ -169,8 +168,14 @@ public final class Databases {
       left -= databases[turn].removeExpired(left);
       turn = (turn + 1) % databases.length;
     }
-    boolean journals = storage.journals.maintain(this);
-    return storage.clean(STEP) || left <= 0 || journals;
+    return storage.clean(STEP) || left <= 0;
+  }
+
+  /// Applies part of an idle sorted set's journal, and returns whether more may remain. Unlike
+  /// [#maintain], this needs disk space.
+  public boolean applyJournals(long nowMillis) {
+    begin(nowMillis);
+    return storage.journals.maintain(this);
   }
 
   /// Returns the number of expired keys that were removed since startup or [#resetStatistics].

@@ -168,6 +168,9 @@ final class Housekeeping implements AutoCloseable {
     long began = System.nanoTime();
     try {
       more |= shard.view().removing(true, () -> databases.maintain(service.following.expiryTime()));
+      // A full disk's reserve is for deletions.
+      more |=
+          shard.lastRejection() == null && databases.applyJournals(service.following.expiryTime());
       cleanupFailed = false;
       service.latency.offer("expire-cycle", System.nanoTime() - began);
     } catch (RuntimeException e) {

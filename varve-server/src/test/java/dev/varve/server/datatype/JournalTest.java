@@ -60,7 +60,7 @@ class JournalTest {
       }
       if (step % 2500 == 2499) {
         shard.now += 10_000;
-        shard.databases().maintain(shard.now);
+        shard.databases().applyJournals(shard.now);
       }
       if (step % 5 == 0) {
         assertMatches(shard.databases(), random, 10);
@@ -160,6 +160,19 @@ class JournalTest {
     assertTrue(hasJournal());
     assertTrue(shard.databases().storage.isUpgraded());
     assertMatches(shard.databases(), random, 10_000);
+  }
+
+  @Test
+  void cleanup_that_may_run_on_a_full_disk_leaves_journals_alone() {
+    Random random = new Random(5);
+    for (int i = 0; i < 1000; i++) {
+      put("m" + i, random.nextInt(1000));
+    }
+    shard.now += 10_000;
+    shard.writtenBytes = 0;
+    assertFalse(shard.databases().maintain(shard.now));
+    assertEquals(0, shard.writtenBytes);
+    assertTrue(hasJournal());
   }
 
   private boolean hasJournal() {

@@ -81,7 +81,7 @@ public final class MemoryShard implements View, Context, KeyListener {
 
   /// Finishes expiry and cleanup, and returns the number of data entries left.
   int settle() {
-    while (databases.maintain(now)) {
+    while (databases.maintain(now) || databases.applyJournals(now)) {
       undo.clear();
     }
     return Stream.of("keys", "parts", "expiry").mapToInt(name -> tables.get(name).size()).sum();
