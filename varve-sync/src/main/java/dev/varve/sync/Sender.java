@@ -132,6 +132,7 @@ final class Sender {
     }
     if (failure.ofLink()) {
       link.disconnect();
+      tables.forEach(TableSender::disconnected);
       report("the base", linkFailure, failure);
       linkFailure = failure;
       linkDue = retryTime(failure, linkFailures++);

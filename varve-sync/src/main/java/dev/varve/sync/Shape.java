@@ -56,12 +56,7 @@ record Shape(
     requireDeviceName(device);
     Set<String> names = new HashSet<>();
     for (Field field : fields) {
-      if (field.name.equals(DEVICE) || field.name.equals(SYNC_ID)) {
-        throw new SqlException(
-            SqlState.DUPLICATE_COLUMN,
-            "table %s has a column %s, which the base adds itself; rename the column"
-                .formatted(Names.quote(table), Names.quote(field.name)));
-      }
+      requireFreeName(table, field.name);
       if (!names.add(field.name)) {
         throw Bytes.invalid("a column is listed twice");
       }
@@ -74,6 +69,19 @@ record Shape(
         };
     if (!fits || key.stream().anyMatch(position -> position >= fields.size())) {
       throw Bytes.invalid("the key does not fit the table");
+    }
+  }
+
+  static void requireSendable(Table table) {
+    table.columns().forEach(column -> requireFreeName(table.name(), column.name()));
+  }
+
+  private static void requireFreeName(String table, String column) {
+    if (column.equals(DEVICE) || column.equals(SYNC_ID)) {
+      throw new SqlException(
+          SqlState.DUPLICATE_COLUMN,
+          "table %s has a column %s, which the base adds itself; rename the column"
+              .formatted(Names.quote(table), Names.quote(column)));
     }
   }
 

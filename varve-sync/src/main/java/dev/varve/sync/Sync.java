@@ -316,14 +316,17 @@ public final class Sync implements AutoCloseable {
       if (device == null || tables.isEmpty()) {
         throw new UsageException("a sync needs the device's name and at least one table");
       }
+      // An outbox stays, so none is opened unless every table can be sent.
+      for (String table : tables) {
+        Shape.requireSendable(naming(table, () -> database.checkOutbox(table, filter(table))));
+      }
       List<TableSender> senders = new ArrayList<>();
       try {
         for (String table : tables) {
-          Outbox outbox = outbox(database, table);
+          Outbox outbox = naming(table, () -> database.outbox(table, filter(table)));
           senders.add(
               new TableSender(
                   device, table, priorities.getOrDefault(table, 0), outbox, bytesPerSecond));
-          var _ = Shape.of(device, outbox.schemaName(), outbox.table());
         }
       } catch (RuntimeException e) {
         senders.forEach(TableSender::close);
@@ -333,9 +336,14 @@ public final class Sync implements AutoCloseable {
       return new Sync(link, new Sender(link, senders, interval.toNanos()), timeout);
     }
 
-    private Outbox outbox(Database database, String table) {
+    private String filter(String table) {
+      return filters.getOrDefault(table, "");
+    }
+
+    /// Adds the table's name to an action's error.
+    private static <T> T naming(String table, Supplier<T> action) {
       try {
-        return database.outbox(table, filters.getOrDefault(table, ""));
+        return action.get();
       } catch (SqlException e) {
         throw new SqlException(e.state(), "cannot sync " + table + ": " + e.reason(), e);
       }

@@ -74,6 +74,11 @@ final class TableSender {
     return greeting == null || System.nanoTime() - reported > REPORT_NANOS;
   }
 
+  /// The next connection may reach a base that knows the session but has lost batches of it.
+  void disconnected() {
+    greeting = null;
+  }
+
   /// Sends the next batch of a scope, if there is one, and returns whether more may follow.
   @SuppressWarnings("ReferenceEquality") // An unchanged table keeps its instance.
   boolean step(Link link, Outbox.Scope scope) throws SQLException {

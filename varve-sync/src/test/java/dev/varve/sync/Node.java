@@ -1,8 +1,11 @@
 package dev.varve.sync;
 
 import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Durability;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
@@ -17,16 +20,22 @@ import java.util.stream.Collectors;
 /// A device or a base whose files are in memory, so that it can be killed, copied and restored.
 final class Node implements AutoCloseable {
   private MemoryFileSystem files = new MemoryFileSystem();
+  private final StoreOptions options;
   Store store;
   Database database;
   Session session;
 
   Node() {
+    this(Durability.GROUP);
+  }
+
+  Node(Durability durability) {
+    options = StoreOptions.defaults().withDurability(durability);
     open();
   }
 
   private void open() {
-    store = Varve.builder(Path.of("/store")).fileSystem(files).open();
+    store = Varve.builder(Path.of("/store")).options(options).fileSystem(files).open();
     database = Database.on(store);
     session = database.session();
   }
@@ -39,6 +48,11 @@ final class Node implements AutoCloseable {
   /// Continues from what a kill would leave.
   void restart() {
     start(files.kill());
+  }
+
+  /// Continues from what was synced.
+  void cutPower() {
+    start(files.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY)));
   }
 
   /// Starts on a copy of a backup.

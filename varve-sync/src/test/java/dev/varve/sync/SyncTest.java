@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Durability;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
@@ -322,6 +323,92 @@ class SyncTest {
     device.run("DELETE FROM t WHERE n = 1");
     sync();
     assertSame("n, v");
+  }
+
+  @Test
+  void a_row_that_leaves_the_filter_while_its_table_is_sent_again_is_deleted() {
+    device.run("CREATE TABLE t " + SERIES);
+    insert(1, 3);
+    Sync.Builder filtered = Node.builder("r1", "t").where("t", "v = 'v'");
+    device.syncTo(base, filtered);
+    device.run("ALTER TABLE t ADD COLUMN b INT DEFAULT 5");
+    device.open(filtered, m -> m).close();
+    device.run("UPDATE t SET v = 'private' WHERE n = 2");
+    device.syncTo(base, filtered);
+    assertEquals(List.of("1|5", "3|5"), base.rows("SELECT n, b FROM t ORDER BY n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {KEYED, SERIES})
+  void a_power_cut_undoes_no_update_or_delete_that_the_base_has(String definition) {
+    try (Node robot = new Node(Durability.NONE);
+        Sync sync = open(robot, definition)) {
+      sync.once();
+      robot.store.sync();
+      robot.run("DELETE FROM t WHERE n = 1", "UPDATE t SET ts = to_timestamp(9)");
+      sync.once();
+      robot.cutPower();
+      robot.syncTo(base, Node.builder("r1", "t"));
+      assertEquals(robot.rows("SELECT n, ts FROM t"), base.rows("SELECT n, ts FROM t"));
+    }
+  }
+
+  private Sync open(Node robot, String definition) {
+    robot.run("CREATE TABLE t " + definition, "INSERT INTO t VALUES (1, now()), (2, now())");
+    return robot.open(Node.builder("r1", "t"), m -> base.receive("NONE", m));
+  }
+
+  @Test
+  void every_table_of_a_running_sync_notices_a_restored_base() {
+    device.run("CREATE TABLE first " + KEYLESS, "CREATE TABLE t " + KEYLESS);
+    AtomicBoolean broken = new AtomicBoolean();
+    Node.Direct link =
+        message -> {
+          if (broken.getAndSet(false)) {
+            throw new SQLException("the connection was closed", "08006");
+          }
+          return base.receive("NONE", message);
+        };
+    try (Sync sync = device.open(Node.builder("r1", "first", "t").priority("first", 1), link)) {
+      sync.once();
+      MemoryFileSystem backup = base.backUp();
+      insert(1, 3);
+      sync.once();
+      base.restore(backup);
+      broken.set(true);
+      device.run("INSERT INTO first VALUES (1)");
+      insert(4, 6);
+      sync.once();
+    }
+    assertSame("n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"clash", "absent"})
+  void no_table_notes_its_changes_after_one_was_rejected(String rejected) {
+    device.run("CREATE TABLE t " + KEYED, "CREATE TABLE clash (device TEXT)");
+    assertThrows(SqlException.class, () -> device.syncTo(base, Node.builder("r1", "t", rejected)));
+    insert(1, 3);
+    device.run("INSERT INTO clash VALUES ('a')", "ALTER TABLE clash ADD PRIMARY KEY (device)");
+    assertEquals(0, bookkeeping());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(x TEXT, n INT PRIMARY KEY, ts TIMESTAMPTZ, v TEXT)",
+        "(x TEXT, n INT, ts TIMESTAMPTZ, v TEXT) TIMESERIES(ts)"
+      })
+  void a_waiting_deletion_survives_a_rewrite_of_its_table(String definition) {
+    device.run("CREATE TABLE t " + definition);
+    insert(1, 3);
+    sync();
+    device.run(
+        "DELETE FROM t WHERE n = 2",
+        "ALTER TABLE t DROP COLUMN x",
+        "ALTER TABLE t ADD COLUMN c FLOAT DEFAULT random()");
+    sync();
+    assertSame("n, ts, c");
   }
 
   /// Syncs over a link that delivers only so many batches.

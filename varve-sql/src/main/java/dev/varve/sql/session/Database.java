@@ -8,6 +8,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ddl.OnlineIndexBuild;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
@@ -191,6 +192,11 @@ public final class Database implements AutoCloseable {
     shared.temporary.release(session.interrupts);
     sessions.remove(session);
     shared.tables.activities().remove(session.interrupts);
+  }
+
+  /// Returns the table that [#outbox] would open with these arguments, and changes nothing.
+  public Table checkOutbox(String table, String filter) {
+    return SyncFlag.check(shared.tables, table, filter);
   }
 
   /// Starts to note a table's changes for sync, and returns their reader; see [Outbox#open].

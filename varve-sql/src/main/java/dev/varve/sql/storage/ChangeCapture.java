@@ -104,7 +104,9 @@ final class ChangeCapture {
   /// Called before a row is replaced under the same key.
   void replacing(Node old, @Nullable Object[] row) {
     OutboxState current = state();
-    if (isSeries && current.willSend(SeriesKey.of(old.key))) {
+    synced.edited = true;
+    // A span sends no deletion for a row that leaves the filter, so the base must not have the row.
+    if (isSeries && isAbsentFromBase(current, SeriesKey.of(old.key))) {
       return;
     }
     long id = synced.numberId(table, old.key);
@@ -134,6 +136,7 @@ final class ChangeCapture {
 
   private void deleted(byte[] key, byte[] stored) {
     OutboxState current = state();
+    synced.edited = true;
     long id = synced.numberId(table, key);
     if (synced.hasContentId(table, key)) {
       Node fixed = lock(synced.key(SyncedTable.FIXED_ID, table, key), 0);
@@ -146,11 +149,7 @@ final class ChangeCapture {
     @Nullable Object[] row = new Object[table.columns().size()];
     if (isSeries) {
       SeriesKey place = SeriesKey.of(key);
-      // After a restore, the base may have rows of earlier runs that count as unsent here.
-      if (place.id() >= synced.first
-          && place.id() > synced.returnedThrough
-          && current.isUnsent(place)
-          && findMark(synced.markKey(table, key, id)) == null) {
+      if (isAbsentFromBase(current, place) && findMark(synced.markKey(table, key, id)) == null) {
         return;
       }
       row[timeColumn] = DateTimes.of(place.time(), table.columns().get(timeColumn).type());
@@ -165,6 +164,13 @@ final class ChangeCapture {
     } else {
       mark(node, Mark.DELETED, time(row), new RowCodec().encode(table, row));
     }
+  }
+
+  /// After a restore, the base may have rows of earlier runs that count as unsent here.
+  private boolean isAbsentFromBase(OutboxState current, SeriesKey place) {
+    return place.id() >= synced.first
+        && place.id() > synced.returnedThrough
+        && current.isUnsent(place);
   }
 
   /// The base keeps an evicted row. It counts as lost if the base lacks its latest version.

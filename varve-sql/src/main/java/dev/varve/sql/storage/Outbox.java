@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Durability;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
@@ -11,7 +12,6 @@ import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.OutboxState.Losses;
 import dev.varve.sql.storage.OutboxState.Selection;
-import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -77,6 +77,10 @@ public final class Outbox implements AutoCloseable {
 
   private boolean delivered;
   private boolean inRound;
+
+  /// Whether a power cut could still undo an update or delete that the next batch reflects.
+  private boolean unsyncedEdits = true;
+
   private long roundStart;
   private long completeNanos;
 
@@ -109,9 +113,6 @@ public final class Outbox implements AutoCloseable {
   /// @param name the table's name, as SQL text
   /// @param filter a condition on the rows to send, or the empty string
   public static Outbox open(SqlStore store, String name, String filter) {
-    if (!filter.isEmpty()) {
-      var _ = Parser.parseExpression(filter);
-    }
     int id = SyncFlag.start(store, name, filter);
     Outbox outbox = new Outbox(store, id, filter);
     if (!outbox.synced.hasReader.compareAndSet(false, true)) {
@@ -313,7 +314,12 @@ public final class Outbox implements AutoCloseable {
         (key, value) -> {
           byte[] bytes = new byte[key.remaining()];
           key.get(0, bytes);
-          WriteSet.Node node = synced.space.tryLock(writes, bytes, WriteSet.WRITE);
+          // A new row's mark would count as unsent if it stayed. Only a transaction that is ending
+          // can hold its lock.
+          WriteSet.Node node =
+              OutboxState.Mark.decode(value).kind() == OutboxState.Mark.NEW
+                  ? synced.space.lock(writes, bytes, WriteSet.WRITE)
+                  : synced.space.tryLock(writes, bytes, WriteSet.WRITE);
           if (node != null && Arrays.equals(writes.latest(node), value)) {
             context.transaction.write(node, null, 0);
           }
@@ -325,7 +331,11 @@ public final class Outbox implements AutoCloseable {
   public Batch next(Scope scope, long bytes) {
     Take take = new Take(scope, bytes);
     try {
-      return change(take, take::run);
+      Batch batch = change(take, take::run);
+      if (unsyncedEdits && !batch.changes().isEmpty()) {
+        syncEdits();
+      }
+      return batch;
     } catch (RuntimeException | Error e) {
       if (take.horizon != null) {
         synced.forgetTimes();
@@ -333,6 +343,15 @@ public final class Outbox implements AutoCloseable {
       inRound = false;
       throw e;
     }
+  }
+
+  /// An undone change leaves no mark, so nothing would take it back on the base.
+  private void syncEdits() {
+    Durability level = store.storage.store().options().durability();
+    if (level == Durability.PERIODIC || level == Durability.NONE) {
+      store.storage.store().sync();
+    }
+    unsyncedEdits = false;
   }
 
   /// The work of one call of [#next].
@@ -351,6 +370,8 @@ public final class Outbox implements AutoCloseable {
 
     /// Runs before the snapshot is taken, which therefore has all rows up to the horizon.
     void prepare() {
+      unsyncedEdits |= synced.edited;
+      synced.edited = false;
       pins = Pins.committed(store, id);
       if (!pins.equals(synced.pins)) {
         synced.pins = pins;

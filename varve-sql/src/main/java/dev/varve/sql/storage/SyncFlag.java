@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -38,12 +39,12 @@ public final class SyncFlag {
     return new SqlException(SqlState.OBJECT_IN_USE, "table " + name + " is being synced already");
   }
 
-  private static int define(SqlStore store, Function<StatementContext, Integer> body) {
+  private static <T> T define(SqlStore store, Function<StatementContext, T> body) {
     try (SqlTransaction transaction =
         store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
-      int id = transaction.run(0, body);
+      T result = transaction.run(0, body);
       transaction.commit();
-      return id;
+      return result;
     }
   }
 
@@ -62,6 +63,20 @@ public final class SyncFlag {
     editor.set(editor.schema().with(entry.with(Entry.Flag.SYNCED, on)));
   }
 
+  /// Checks the arguments of [Outbox#open] without setting the flag, and returns the table.
+  public static Table check(SqlStore store, String name, String filter) {
+    return define(store, context -> check(context, entry(context, name), filter));
+  }
+
+  private static Table check(StatementContext context, Entry entry, String filter) {
+    Table table = (Table) entry.definition();
+    if (!filter.isEmpty()) {
+      var _ = Parser.parseExpression(filter);
+    }
+    var _ = OutboxRead.compile(context, table, filter);
+    return table;
+  }
+
   /// Checks the filter, sets the flag if necessary, and returns the table's id.
   static int start(SqlStore store, String name, String filter) {
     return define(store, context -> start(context, name, filter));
@@ -69,8 +84,7 @@ public final class SyncFlag {
 
   private static int start(StatementContext context, String name, String filter) {
     Entry entry = entry(context, name);
-    Table table = (Table) entry.definition();
-    var _ = OutboxRead.compile(context, table, filter);
+    Table table = check(context, entry, filter);
     if (!entry.flags().contains(Entry.Flag.SYNCED)) {
       flag(context, entry, true);
       SqlTransaction transaction = context.transaction;

@@ -92,6 +92,10 @@ final class SyncedTable {
   /// flight have marks, and can reach the base before the span does.
   volatile long returnedThrough;
 
+  /// Whether rows have been updated or deleted since the last batch. The lock on the state guards
+  /// it.
+  volatile boolean edited;
+
   /// The marks of the batch in flight, with their values.
   volatile Map<ByteBuffer, byte[]> offered = Map.of();
 
