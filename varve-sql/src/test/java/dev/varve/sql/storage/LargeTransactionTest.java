@@ -366,6 +366,29 @@ class LargeTransactionTest {
   }
 
   @Test
+  void a_cancellation_undoes_a_statement_until_its_commit_is_decided() {
+    String update = "UPDATE p SET n = n + 1, s = repeat('q', 600)";
+    watched.afterCommit = session::cancel;
+    assertTrue(outcome(session, update).startsWith("!57014"));
+    watched.afterCommit = () -> {};
+    both(STATE);
+    assertEquals(0, watched.stagedEntries());
+    int steps = watched.steps.get();
+    watched.afterCommit =
+        () -> {
+          if (watched.steps.get() == steps - 1) {
+            session.cancel();
+          }
+        };
+    assertEquals("", both(update));
+    watched.afterCommit = () -> {};
+    while (watched.stagedEntries() > 0) {
+      Thread.onSpinWait();
+    }
+    both(STATE);
+  }
+
+  @Test
   void staged_locks_block_only_their_rows() {
     Session other = database.session();
     run(other, "SET lock_timeout = 1");
