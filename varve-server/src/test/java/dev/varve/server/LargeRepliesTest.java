@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,33 @@ final class LargeRepliesTest {
           assertTrue(client.call("MULTI", read, "EXEC").contains("-OOM"), read);
         }
       }
+    }
+  }
+
+  @Test
+  void replayed_journal_counts_toward_the_total_buffer() {
+    try (TestServer tight =
+        new TestServer(
+            "http-port=off",
+            "max-request=16KiB",
+            "max-client-buffer=64KiB",
+            "max-total-buffer=64KiB")) {
+      fillJournal(tight.connect());
+      String reply = tight.connect().call("ZRANGE k 0 -1");
+      assertTrue(reply.matches("-OOM.*max-total-buffer.*"), reply.substring(0, 50));
+    }
+    fillJournal(client);
+    client.send("ZRANGE k 0 -1");
+    assertEquals(12_000, ((Reply.Array) client.resp.read()).items().size());
+    TestServer.await(() -> server.service().bufferBytes() == 0);
+  }
+
+  private static void fillJournal(TestClient writer) {
+    for (int from = 0; from < 12_000; from += 100) {
+      writer.call(
+          IntStream.range(from, from + 100)
+              .mapToObj(i -> " " + i * 7919 % 12_000 + " member" + i)
+              .collect(Collectors.joining("", "ZADD k", "")));
     }
   }
 

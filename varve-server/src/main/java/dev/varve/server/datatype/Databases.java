@@ -4,6 +4,7 @@ import dev.varve.server.shard.Scan;
 import dev.varve.server.shard.View;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,12 @@ public final class Databases {
   /// Lowers the limits on the bytes of one sorted set's journal, and of all.
   public void limitJournals(long setBytes, long totalBytes) {
     storage.journals.limit(setBytes, totalBytes);
+  }
+
+  /// Keeps only one replayed journal from now on. Before each replay, `memory` receives the heap
+  /// that it will take in place of the previous one, and may refuse by throwing.
+  public void chargeReplays(LongConsumer memory) {
+    storage.journals.replayMemory = memory;
   }
 
   /// Returns the heap that the journals of sorted sets take.

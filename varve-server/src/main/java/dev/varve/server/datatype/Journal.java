@@ -70,6 +70,7 @@ final class Journal {
 
   private PendingItems restore() {
     state.view().proceed();
+    state.beforeReplay(bytes());
     PendingItems items = state.items;
     state.items = null;
     if (items != null && state.chunk >= firstChunk) {

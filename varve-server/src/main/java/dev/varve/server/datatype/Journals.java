@@ -4,6 +4,7 @@ import dev.varve.server.shard.View;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the replayed [Journal] of each busy sorted set in memory, and limits their total.
@@ -49,6 +50,17 @@ final class Journals {
       bytes = newBytes;
     }
 
+    /// Announces the replay of a journal of this size. A snapshot's reader keeps one at a time.
+    void beforeReplay(long journalBytes) {
+      if (replayMemory != null) {
+        if (replayed != null) {
+          replayed.items = null;
+        }
+        replayed = this;
+        replayMemory.accept(HEAP_PER_BYTE * journalBytes);
+      }
+    }
+
     void noteChange(long now) {
       changes++;
       changedAt = now;
@@ -72,6 +84,10 @@ final class Journals {
   private long totalMax = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
   private long setMax = 4 << 20;
   private long total;
+  private @Nullable State replayed;
+
+  /// See [Databases#chargeReplays].
+  @Nullable LongConsumer replayMemory;
 
   Journals(View view) {
     this.view = view;

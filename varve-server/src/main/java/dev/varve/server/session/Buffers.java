@@ -18,6 +18,7 @@ final class Buffers {
   private final long totalMax;
   private final AtomicLong total = new AtomicLong();
   private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
+  private long replayBytes;
 
   Buffers(long clientMax, long totalMax) {
     this.clientMax = clientMax;
@@ -33,6 +34,23 @@ final class Buffers {
     Account account = new Account(onEviction);
     accounts.add(account);
     return account;
+  }
+
+  /// Counts the memory of a journal that a streamed reply replays, if it fits. No eviction selects
+  /// that memory, so it may take only half of the total.
+  synchronized boolean tryHoldReplay(long bytes) {
+    if (bytes > 0
+        && (bytes > totalMax / 2 - replayBytes || bytes > totalMax - totalMax / 8 - total.get())) {
+      return false;
+    }
+    replayBytes += bytes;
+    total.addAndGet(bytes);
+    return true;
+  }
+
+  synchronized void releaseReplay(long bytes) {
+    replayBytes -= bytes;
+    total.addAndGet(-bytes);
   }
 
   private synchronized void evictLargest() {

@@ -25,6 +25,7 @@ final class ReplyStream implements AutoCloseable {
 
   private static final long PAGE_BYTES_MAX = 128 << 10;
 
+  private final Buffers buffers;
   private final FrozenView view;
   private final Databases databases;
   private final long now;
@@ -33,9 +34,15 @@ final class ReplyStream implements AutoCloseable {
   private final long pageBytes;
   private long sent;
   private long pageSize;
+  private long replayBytes;
 
   private ReplyStream(
-      FrozenView view, Databases databases, Supplier<Listing> lister, long pageBytes) {
+      Buffers buffers,
+      FrozenView view,
+      Databases databases,
+      Supplier<Listing> lister,
+      long pageBytes) {
+    this.buffers = buffers;
     this.databases = databases;
     now = databases.get(0).now();
     this.view = view;
@@ -80,13 +87,32 @@ final class ReplyStream implements AutoCloseable {
       databases.begin(now);
       call.stream =
           new ReplyStream(
+              call.service.buffers,
               view,
               databases,
               () -> lister.apply(view, databases),
               Math.min(PAGE_BYTES_MAX, clientBytes / 8));
+      databases.chargeReplays(call.stream::holdReplay);
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;
+    }
+  }
+
+  private void holdReplay(long bytes) {
+    releaseReplay();
+    if (!buffers.tryHoldReplay(bytes)) {
+      throw new CommandException(
+          "OOM the pending changes of a sorted set do not fit in max-total-buffer; try again"
+              + " later");
+    }
+    replayBytes = bytes;
+  }
+
+  private void releaseReplay() {
+    if (replayBytes > 0) {
+      buffers.releaseReplay(replayBytes);
+      replayBytes = 0;
     }
   }
 
@@ -129,6 +155,7 @@ final class ReplyStream implements AutoCloseable {
 
   @Override
   public void close() {
+    releaseReplay();
     view.close();
   }
 }
