@@ -192,11 +192,24 @@ public final class RoutineRunner implements Routines {
     if (routine.language().equals("sql")) {
       return new SqlBody(routine, types, result);
     }
+    long[] charged = {0};
     try {
       return new PlBody(
-          routine, ((Routine.Source) routine.body()).text(), types, result, context::charge);
+          routine,
+          ((Routine.Source) routine.body()).text(),
+          types,
+          result,
+          bytes -> {
+            context.charge(bytes);
+            charged[0] += bytes;
+          });
     } catch (SqlException e) {
       throw e.within("compilation of PL/pgSQL function " + Names.quote(routine.name()));
+    } finally {
+      // A body that the cache does not keep is compiled for each call, and then is garbage. The
+      // statement therefore pays only for the largest.
+      context.charge(-charged[0]);
+      context.chargeScratch(charged[0]);
     }
   }
 

@@ -42,6 +42,31 @@ class RoutinesTest {
   }
 
   @Test
+  void function_too_large_for_the_cache_is_not_charged_once_per_row(@TempDir Path directory) {
+    try (Database database =
+            Database.owning(Varve.open(directory, StoreOptions.defaults().with("memory", "3MiB")));
+        Session session = database.session()) {
+      String body =
+          "BEGIN IF NEW.n < 0 THEN "
+              + "NEW.n := 0; ".repeat(400)
+              + "END IF; NEW.n := NEW.n + 60; RETURN NEW; END";
+      run(session, "CREATE FUNCTION big() RETURNS trigger LANGUAGE plpgsql AS $$" + body + "$$");
+      assertEquals(
+          "[[100, 61]]",
+          run(
+              session,
+              """
+              CREATE TABLE t (n int);
+              CREATE TRIGGER big BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION big();
+              INSERT INTO t SELECT generate_series(1, 50);
+              ALTER FUNCTION big() STABLE;
+              INSERT INTO t SELECT generate_series(1, 50);
+              SELECT count(*), min(n) FROM t\
+              """));
+    }
+  }
+
+  @Test
   void definitions_survive_reopening(@TempDir Path directory) {
     String definitions =
         "SELECT pg_get_functiondef(oid) FROM pg_proc WHERE proname IN ('twice', 'note', 'rows')"
