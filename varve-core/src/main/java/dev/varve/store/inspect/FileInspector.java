@@ -29,6 +29,7 @@ import dev.varve.kv.KeyProvider;
 import dev.varve.kv.StoreIoException;
 import dev.varve.log.SegmentInspection;
 import dev.varve.store.state.Catalog;
+import dev.varve.store.state.WriteHistory;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +91,8 @@ public final class FileInspector {
       return new FileInspection("lock", properties, items, problems);
     }
     String name = String.valueOf(file.getFileName());
-    if (StoreFileName.parse(name) instanceof StoreFileName.Lock) {
+    boolean isLock = StoreFileName.parse(name) instanceof StoreFileName.Lock;
+    if (isLock || name.equals(WriteHistory.NAME)) {
       new String(head, StandardCharsets.UTF_8)
           .lines()
           .forEach(
@@ -100,7 +102,7 @@ public final class FileInspector {
                   properties.put(line.substring(0, equals), line.substring(equals + 1));
                 }
               });
-      return new FileInspection("lock", properties, items, problems);
+      return new FileInspection(isLock ? "lock" : "write volume", properties, items, problems);
     }
     if (StoreFileName.parse(name) instanceof StoreFileName.Sstable && !isSound(head)) {
       // Much of it can be told without the envelope.

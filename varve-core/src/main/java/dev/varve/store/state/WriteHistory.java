@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 ///
 /// @threads safe
 public final class WriteHistory {
-  static final String NAME = "WRITES";
+  /// The name of the file.
+  public static final String NAME = "WRITES";
 
   /// A shorter run says little about a day, and must not replace the figures of a longer one.
   private static final long INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();

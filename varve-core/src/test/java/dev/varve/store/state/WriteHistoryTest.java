@@ -14,6 +14,7 @@ import dev.varve.fs.MappedRegion;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
+import dev.varve.kv.FileInspection;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
@@ -53,6 +54,15 @@ final class WriteHistoryTest implements Clock {
 
   private static MemorySegment bytes(int count) {
     return MemorySegment.ofArray(new byte[count]);
+  }
+
+  @Test
+  void the_file_can_be_inspected(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve(WriteHistory.NAME);
+    Files.writeString(file, WriteHistory.encode(new WriteVolume(7, 8, Duration.ofSeconds(9))));
+    FileInspection found = Varve.inspect(file, 10);
+    assertEquals("write volume", found.kind());
+    assertEquals("9000", found.properties().get("millis"));
   }
 
   @Test
