@@ -76,6 +76,9 @@ public record StoreOptions(
   /// The system property that lowers the default [#memory].
   private static final String MEMORY_PROPERTY = "varve.memory";
 
+  /// Copies keep this instance, which distinguishes the default from an equal value that was set.
+  private static final ByteSize DEFAULT_CHECKPOINT_AFTER = ByteSize.ofMebibytes(256);
+
   private static final Duration SNAPSHOT_AGE_MAX = Duration.ofDays(365);
   private static final ByteSize MEMORY_MIN = ByteSize.ofMebibytes(1);
   private static final ByteSize DISK_MIN = ByteSize.ofMebibytes(8);
@@ -184,7 +187,7 @@ public record StoreOptions(
         defaultMemory(System.getProperty(MEMORY_PROPERTY)),
         ByteSize.ofMebibytes(16),
         1,
-        ByteSize.ofMebibytes(256),
+        DEFAULT_CHECKPOINT_AFTER,
         EngineKind.LSM,
         true,
         true,
@@ -383,6 +386,13 @@ public record StoreOptions(
     Copy copy = new Copy();
     copy.lanes = lanes;
     return copy.options();
+  }
+
+  /// Returns whether [#checkpointAfter] was left unset. The store then flushes sooner if its
+  /// [#memory] is small.
+  @SuppressWarnings("ReferenceEquality")
+  public boolean usesDefaultCheckpoint() {
+    return checkpointAfter == DEFAULT_CHECKPOINT_AFTER;
   }
 
   /// Returns a copy with the given [#checkpointAfter].

@@ -58,7 +58,9 @@ final class FormatPagesTest {
   private static final String SNAPSHOT = StoreFileName.snapshot(1, 2);
 
   private static final StoreOptions OPTIONS =
-      StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(256));
+      StoreOptions.defaults()
+          .withMemory(ByteSize.ofMebibytes(256))
+          .withCheckpointAfter(ByteSize.ofMebibytes(256));
 
   private static final String[] ENVELOPE = {
     "magic",

@@ -70,12 +70,10 @@ public final class DiskBudget {
   }
 
   /// A small memory budget means a slow machine, on which a long log would delay the next start.
-  private static long checkpointAfter(StoreOptions options) {
-    long set = options.checkpointAfter().bytes();
-    return set == StoreOptions.defaults().checkpointAfter().bytes()
-            && options.memory().bytes() <= SMALL_BUDGET_BYTES
+  static long checkpointAfter(StoreOptions options) {
+    return options.usesDefaultCheckpoint() && options.memory().bytes() <= SMALL_BUDGET_BYTES
         ? SMALL_LOG_BYTES
-        : set;
+        : options.checkpointAfter().bytes();
   }
 
   /// Returns the log size that triggers a flush of the store.

@@ -13,9 +13,14 @@ public final class StoredOptions {
   private StoredOptions() {}
 
   /// Returns the text for the catalog. The default memory is left out, because it follows the heap
-  /// of whichever process opens the store.
+  /// of whichever process opens the store. So is an unset `checkpoint-after`, which follows the
+  /// memory.
   public static String text(StoreOptions options) {
-    return options.toText().replace("\nmemory=" + StoreOptions.defaults().memory() + "\n", "\n");
+    String text =
+        options.toText().replace("\nmemory=" + StoreOptions.defaults().memory() + "\n", "\n");
+    return options.usesDefaultCheckpoint()
+        ? text.replace("\ncheckpoint-after=" + options.checkpointAfter() + "\n", "\n")
+        : text;
   }
 
   /// Parses options whose checksum was valid.
