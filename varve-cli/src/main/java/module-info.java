@@ -3,6 +3,7 @@ module dev.varve.cli {
   requires de.siegmar.fastcsv;
   requires dev.varve.core;
   requires info.picocli;
+  requires java.management;
   requires java.net.http;
   requires java.sql;
   requires org.jline.reader;

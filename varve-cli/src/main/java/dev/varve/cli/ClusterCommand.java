@@ -56,7 +56,7 @@ final class ClusterCommand {
       @Option(names = "--shards", paramLabel = "N", description = SHARDS)
           @Nullable Integer shards) {
     int wanted = positive("--shards", shards);
-    return new LocalCluster(console, path(), options, root.keys(), key)
+    return new LocalCluster(console, path(), options, root.keys(), key, root.isSmall())
         .run(nodes, () -> wanted == 0 || reshard(wanted));
   }
 

@@ -14,6 +14,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class LocalCluster {
   }
 
   private final Console console;
+  private final boolean small;
   private final Path directory;
   private final NodeOptions options;
   private final SiteKey siteKey;
@@ -59,7 +61,13 @@ final class LocalCluster {
   private boolean showsProgress;
 
   LocalCluster(
-      Console console, Path directory, NodeOptions options, KeyChoice keys, SiteKey siteKey) {
+      Console console,
+      Path directory,
+      NodeOptions options,
+      KeyChoice keys,
+      SiteKey siteKey,
+      boolean small) {
+    this.small = small;
     this.keys = keys;
     this.console = console;
     this.directory = directory;
@@ -184,6 +192,18 @@ final class LocalCluster {
     return own;
   }
 
+  /// Returns the memory and compiler options among `inherited`, followed by the user's options.
+  static List<String> jvmOptions(List<String> inherited, String varveOpts) {
+    List<String> users =
+        Stream.of(varveOpts.split("\\s+", -1)).filter(word -> !word.isEmpty()).toList();
+    return Stream.concat(
+            inherited.stream()
+                .filter(word -> word.matches("(-XX:|-Xm[nsx]|-Dvarve\\.memory=).*"))
+                .filter(word -> !users.contains(word)),
+            users.stream())
+        .toList();
+  }
+
   private void spawn(Path node, int count, ServerConfig config) {
     List<String> command =
         new ArrayList<>(
@@ -193,9 +213,10 @@ final class LocalCluster {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:MaxRAMPercentage=" + 50 / count));
     Map<String, String> environment = console.streams().environment();
-    Stream.of(environment.getOrDefault("VARVE_OPTS", "").split("\\s+", -1))
-        .filter(word -> !word.isEmpty())
-        .forEach(command::add);
+    command.addAll(
+        jvmOptions(
+            small ? ManagementFactory.getRuntimeMXBean().getInputArguments() : List.of(),
+            environment.getOrDefault("VARVE_OPTS", "")));
     String classPath =
         Stream.of("jdk.module.path", "java.class.path")
             .map(name -> System.getProperty(name, ""))

@@ -103,6 +103,10 @@ final class VarveCommand implements Runnable {
     }
   }
 
+  boolean isSmall() {
+    return small;
+  }
+
   /// Takes over what the command line says about output. Called before a command runs.
   void configure() {
     if (shared != null && directory != null) {

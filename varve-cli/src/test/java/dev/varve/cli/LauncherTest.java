@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -42,6 +44,19 @@ class LauncherTest {
     run(
         "find_subcommand " + command + "; VARVE_OPTS=\"${VARVE_OPTS:-} -version\"; launch exec",
         Map.of("VARVE_AOT", "off", variable, option));
+  }
+
+  @Test
+  void nodes_of_a_small_local_cluster_get_the_small_options_before_the_users() throws Exception {
+    List<String> small =
+        Files.readAllLines(Path.of("src/dist/conf/small.args")).stream()
+            .filter(line -> line.matches("-[XD].*"))
+            .toList();
+    List<String> own = new ArrayList<>(small);
+    own.addAll(List.of("-Dvarve.terminals=1", "-Xmx200m"));
+    List<String> expected = new ArrayList<>(small);
+    expected.add("-Xmx200m");
+    assertEquals(expected, LocalCluster.jvmOptions(own, " -Xmx200m"));
   }
 
   @Test
