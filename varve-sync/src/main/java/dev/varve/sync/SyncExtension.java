@@ -21,7 +21,7 @@ public final class SyncExtension implements Extension {
 
   @Override
   public void install(SqlStore tables, FunctionRegistry functions) {
-    functions.register(
+    functions.registerBuiltIn(
         "sync_receive",
         ScalarFunction.of(
             SqlType.BYTES,
@@ -29,7 +29,7 @@ public final class SyncExtension implements Extension {
             a -> Receiver.receive(statement(a), (byte[]) a.get(0)),
             Trait.VOLATILE,
             Trait.TRANSACTIONAL));
-    functions.register(
+    functions.registerBuiltIn(
         "sync_grant",
         ScalarFunction.of(
             SqlType.BIGINT,

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.Durability;
 import dev.varve.kv.KeyRange;
+import dev.varve.sql.function.FunctionPlugin;
+import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlType;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +172,33 @@ class SyncTest {
     insert(21, 30);
     sync();
     assertSame("n");
+  }
+
+  @Test
+  void functions_of_an_application_or_plugin_hide_the_sync_functions() {
+    FunctionRegistry functions = base.database.functions();
+    functions.register(
+        "sync_receive", ScalarFunction.of(SqlType.TEXT, List.of(SqlType.BYTES), _ -> "own"));
+    var _ =
+        functions.addPlugin(
+            new FunctionPlugin() {
+              @Override
+              public String name() {
+                return "mine";
+              }
+
+              @Override
+              public void addFunctions(BiConsumer<String, ScalarFunction> sink) {
+                List<SqlType> texts = List.of(SqlType.TEXT, SqlType.TEXT, SqlType.TEXT);
+                sink.accept("sync_grant", ScalarFunction.of(SqlType.TEXT, texts, _ -> "plugin"));
+              }
+            });
+    assertEquals(
+        List.of("own|plugin"), base.rows("SELECT sync_receive('x'), sync_grant('a', 'b', 'c')"));
+    assertEquals(
+        List.of("2"),
+        device.rows(
+            "SELECT count(*) FROM pg_proc WHERE proname IN ('sync_grant', 'sync_receive')"));
   }
 
   @Test

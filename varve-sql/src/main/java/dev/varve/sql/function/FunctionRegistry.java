@@ -32,6 +32,7 @@ public final class FunctionRegistry {
       Pattern.compile(" /\\* (\\w+) is from the plugin ([a-z0-9_-]+) \\*/");
 
   private final Map<String, List<ScalarFunction>> added = new ConcurrentHashMap<>();
+  private final Map<String, List<ScalarFunction>> provided = new ConcurrentHashMap<>();
   private final Map<String, String> pluginOf = new ConcurrentHashMap<>();
 
   private final FileDirectory files = new FileDirectory();
@@ -55,14 +56,14 @@ public final class FunctionRegistry {
           SqlState.DUPLICATE_FUNCTION,
           "function " + signature(key, function.parameters()) + " already exists");
     }
-    overloads.add(
-        new ScalarFunction(
-            function.result(),
-            function.parameters(),
-            function.required(),
-            function.traits(),
-            a -> guarded(key, function, a)));
+    overloads.add(guarded(key, function));
     added.put(key, List.copyOf(overloads));
+  }
+
+  /// Adds a function of one of Varve's own modules, under a new name in lower case. Like other
+  /// built-in functions that are newer than release 0.1.1, it yields to an application's function.
+  public void registerBuiltIn(String name, ScalarFunction function) {
+    provided.put(name, List.of(guarded(name, function)));
   }
 
   /// Adds the functions of every [FunctionPlugin] that the service loader finds.
@@ -135,6 +136,15 @@ public final class FunctionRegistry {
     }
   }
 
+  private ScalarFunction guarded(String name, ScalarFunction function) {
+    return new ScalarFunction(
+        function.result(),
+        function.parameters(),
+        function.required(),
+        function.traits(),
+        a -> guarded(name, function, a));
+  }
+
   private @Nullable Object guarded(String name, ScalarFunction function, Arguments arguments) {
     Values.export(arguments.values(), arguments.context());
     try {
@@ -170,14 +180,17 @@ public final class FunctionRegistry {
   /// Returns the sorted names of all functions, without operators.
   public Set<String> names() {
     Set<String> names = new TreeSet<>(Builtins.ALL.keySet());
+    names.addAll(provided.keySet());
     names.addAll(added.keySet());
     names.removeIf(name -> !isWord(name));
     return names;
   }
 
-  /// Returns the functions that the application has added, sorted by name.
+  /// Returns the functions that the application and other modules have added, sorted by name.
   public Map<String, List<ScalarFunction>> registered() {
-    return new TreeMap<>(added);
+    Map<String, List<ScalarFunction>> all = new TreeMap<>(provided);
+    all.putAll(added);
+    return all;
   }
 
   /// Returns whether a function of this name can return a different value on every call.
@@ -191,11 +204,12 @@ public final class FunctionRegistry {
     return added.containsKey(name) && !ReservedFunctions.isAggregate(name);
   }
 
-  private static List<ScalarFunction> builtIn(String name) {
-    return Builtins.ALL.getOrDefault(name, List.of());
+  private List<ScalarFunction> builtIn(String name) {
+    List<ScalarFunction> ofModule = provided.get(name);
+    return ofModule != null ? ofModule : Builtins.ALL.getOrDefault(name, List.of());
   }
 
-  private static Stream<ScalarFunction> reserved(String name) {
+  private Stream<ScalarFunction> reserved(String name) {
     if (!ReservedFunctions.isScalar(name) && !ReservedFunctions.isAggregate(name)) {
       // Loading the built-in functions takes a thousand classes, which opening must not wait for.
       return Stream.empty();
