@@ -277,7 +277,8 @@ public final class McapImport {
 
   /// Supplies the definition of a ROS 2 type if the recording has none that can be read.
   private McapRecord withDefinition(McapRecord schema) {
-    if (schema.text("encoding").equals("ros2msg") && schema.bytes("data").length > 0) {
+    // The definition of a type without fields is empty.
+    if (schema.text("encoding").equals("ros2msg")) {
       return schema;
     }
     byte[] known = standardTypes.schema(schema.text("name"));
