@@ -61,7 +61,7 @@ final class Tpch implements AutoCloseable {
       String name = table.getTableName();
       String columns =
           table.getColumns().stream()
-              .map(c -> c.getColumnName() + " " + type(c) + " NOT NULL")
+              .map(c -> c.getColumnName() + " " + type(c, sqlite) + " NOT NULL")
               .collect(Collectors.joining(", "));
       rows(
           "CREATE TABLE "
@@ -86,7 +86,7 @@ final class Tpch implements AutoCloseable {
     }
   }
 
-  private String type(TpchColumn<?> column) {
+  static String type(TpchColumn<?> column, boolean sqlite) {
     return switch (column.getType().getBase()) {
       case INTEGER, IDENTIFIER -> "INTEGER";
       case DATE -> sqlite ? "TEXT" : "DATE";
@@ -95,7 +95,7 @@ final class Tpch implements AutoCloseable {
     };
   }
 
-  private static <E extends TpchEntity> Object value(TpchColumn<E> column, E row) {
+  static <E extends TpchEntity> Object value(TpchColumn<E> column, E row) {
     return switch (column.getType().getBase()) {
       case INTEGER -> column.getInteger(row);
       case IDENTIFIER -> column.getIdentifier(row);
