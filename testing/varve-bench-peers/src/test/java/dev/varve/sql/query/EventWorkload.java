@@ -16,8 +16,7 @@ record EventWorkload(long rows) implements Workload {
       millis INTEGER NOT NULL, price DOUBLE PRECISION, reload BOOLEAN NOT NULL\
       """;
 
-  /// `u` is uniform in [0, 1), and a power of it favours low numbers. The argument is the row
-  /// count.
+  /// `u` is uniform in [0, 1), and a power of it favours low numbers.
   private static final String GENERATOR =
       """
       CREATE MACRO u(x, salt) AS (hash(hash(x) // 2 + salt) >> 11) / 9007199254740992.0;
@@ -27,10 +26,10 @@ record EventWorkload(long rows) implements Workload {
         'shoes', 'river', 'ticket', 'repair', 'coffee'][1 + pick(x, salt, 20, 1)];
       CREATE VIEW generated AS SELECT
         i AS id,
-        TIMESTAMP '2025-06-01' + to_seconds(i * 2592000 // %1$d + pick(i, 1, 30, 1)) AS ts,
+        TIMESTAMP '2025-06-01' + to_seconds(i * 2592000 // :rows + pick(i, 1, 30, 1)) AS ts,
         pick(page, 2, 5000, 4)::INTEGER AS site,
         (hash(person) >> 1)::BIGINT AS visitor,
-        (hash(person + pick(i, 3, 2, 8) * %1$d) >> 33)::INTEGER AS address,
+        (hash(person + pick(i, 3, 2, 8) * :rows) >> 33)::INTEGER AS address,
         pick(person, 4, 230, 3)::SMALLINT AS region,
         ['phone', 'desktop', 'tablet', 'tv', 'watch', 'car'][1 + pick(person, 5, 6, 3)] AS device,
         (CASE WHEN u(i, 6) < 0.97 THEN 0 ELSE 1 + pick(i, 7, 18, 2) END)::SMALLINT AS campaign,
@@ -42,8 +41,8 @@ record EventWorkload(long rows) implements Workload {
         pick(i, 16, 60000, 3)::INTEGER AS millis,
         CASE WHEN u(i, 17) < 0.2 THEN (pick(i, 18, 50000, 2) / 100)::DOUBLE END AS price,
         u(i, 19) < 0.07 AS reload
-      FROM (SELECT i, pick(i, 20, %1$d // 5, 2) AS person, pick(i, 21, %1$d // 4, 4) AS page,
-        pick(i, 22, %1$d // 8, 3) AS search FROM range(%1$d) t(i))\
+      FROM (SELECT i, pick(i, 20, :rows // 5, 2) AS person, pick(i, 21, :rows // 4, 4) AS page,
+        pick(i, 22, :rows // 8, 3) AS search FROM range(:rows) t(i))\
       """;
 
   /// A label and a query on each line.
@@ -91,7 +90,7 @@ record EventWorkload(long rows) implements Workload {
   @Override
   public void generate(Path files) throws SQLException {
     try (Connection duckdb = DriverManager.getConnection("jdbc:duckdb:")) {
-      Tpch.rows(duckdb, GENERATOR.formatted(rows));
+      Tpch.rows(duckdb, GENERATOR.replace(":rows", Long.toString(rows)));
       Tpch.rows(duckdb, "COPY (FROM generated) TO " + file(files));
     }
   }
