@@ -53,6 +53,16 @@ public abstract sealed class CallingContext implements FunctionContext permits S
     return transaction;
   }
 
+  /// Returns what the database does with distributed tables.
+  public ShardRole role() {
+    return transaction.store.storage.role();
+  }
+
+  /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
+  public ShardAccess shards() {
+    throw new IllegalStateException("only a coordinator has shards");
+  }
+
   /// Returns what runs the users' routines.
   public Routines routines() {
     return transaction.interrupts.routines(transaction.store);

@@ -50,6 +50,7 @@ public final class SqlStore {
       () -> {
         throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");
       };
+  volatile @Nullable Function<StatementContext, ShardAccess.Handler> handlers;
   private final Function<Schema, RowRules.Compiler> compiler;
   final LockWaits lockWaits = new LockWaits();
   final AdvisoryLocks.Table advisoryLocks = new AdvisoryLocks.Table(lockWaits);
@@ -466,6 +467,11 @@ public final class SqlStore {
       commits = number;
       changingSchema = false;
     }
+  }
+
+  /// Sets what serves the coordinator's calls to a statement's counterpart on this shard.
+  public void serveShardsWith(Function<StatementContext, ShardAccess.Handler> factory) {
+    handlers = factory;
   }
 
   /// Sets what runs routines for work that belongs to no session.

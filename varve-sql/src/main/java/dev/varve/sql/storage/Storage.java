@@ -41,6 +41,11 @@ public interface Storage {
     return true;
   }
 
+  /// Returns what the database does with distributed tables. It never changes.
+  default ShardRole role() {
+    return ShardRole.STANDALONE;
+  }
+
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
   ///

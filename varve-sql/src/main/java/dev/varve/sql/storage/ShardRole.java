@@ -1,0 +1,13 @@
+package dev.varve.sql.storage;
+
+/// What a database does with distributed tables.
+public enum ShardRole {
+  /// It is embedded or a single server. A distributed table is an ordinary one.
+  STANDALONE,
+  /// It leads shard 0 of a cluster, and runs statements on the shards that hold their rows.
+  COORDINATOR,
+  /// It leads a data shard, and runs only the coordinator's requests.
+  DATA_SHARD,
+  /// It reads a follower's copy of shard 0, which lacks the rows of other shards.
+  FOLLOWER
+}
