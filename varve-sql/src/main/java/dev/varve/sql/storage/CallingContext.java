@@ -2,11 +2,14 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -61,6 +64,32 @@ public abstract sealed class CallingContext implements FunctionContext permits S
   /// Returns the cluster's shards. The role must be [ShardRole#COORDINATOR].
   public ShardAccess shards() {
     throw new IllegalStateException("only a coordinator has shards");
+  }
+
+  /// Returns a context that sees what this one sees, for a routine.
+  StatementContext borrow() {
+    StatementContext self = (StatementContext) this;
+    return new StatementContext(
+        self, self.view.retain(), transaction.interrupts.schema(schema().catalog()));
+  }
+
+  /// Returns a context in which another thread reads the snapshot while this one's thread waits or
+  /// works in a fork too. It sees no uncommitted changes and records no reads. This context's
+  /// thread must close it.
+  public StatementContext fork() {
+    checkCancelled();
+    return new ForkedContext((StatementContext) this);
+  }
+
+  /// Returns whether the transaction has changed a table.
+  public boolean hasOwnWrites(Table table) {
+    WriteSet own = transaction.findWrites(table.space());
+    return own != null && !own.isEmpty();
+  }
+
+  /// Notes that the result depends on any key of a space.
+  void observe(Space space) {
+    transaction.observe(space);
   }
 
   /// Returns what runs the users' routines.

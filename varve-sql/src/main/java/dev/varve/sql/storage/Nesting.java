@@ -39,7 +39,7 @@ public final class Nesting {
   public StatementContext enter(StatementContext caller) {
     callers = Lazy.add(callers, caller);
     caller.suspendedAt = transaction.lastStatement();
-    return new StatementContext(caller);
+    return caller.borrow();
   }
 
   /// Ends the routine that was entered last.
@@ -58,7 +58,7 @@ public final class Nesting {
     if (fresh && !transaction.isEnded()) {
       return transaction.run(routine.generatedId, body);
     }
-    StatementContext context = new StatementContext(routine);
+    StatementContext context = routine.borrow();
     try {
       T result = body.apply(context);
       context.finish();

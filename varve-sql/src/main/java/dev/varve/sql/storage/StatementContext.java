@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// statement never reads its own writes, so a scan can feed a writer of the same table.
 ///
 /// @threads one at a time
-public final class StatementContext extends CallingContext implements AutoCloseable {
+public sealed class StatementContext extends CallingContext implements AutoCloseable
+    permits ForkedContext {
   final ReadView view;
 
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
@@ -84,14 +85,13 @@ public final class StatementContext extends CallingContext implements AutoClosea
   }
 
   /// Creates a context that sees what another one sees.
-  StatementContext(StatementContext enclosing) {
+  StatementContext(StatementContext enclosing, ReadView view, Schema schema) {
     super(enclosing.transaction, enclosing.statement, true);
-    view = enclosing.view.retain();
+    this.view = view;
     lastInsertId = enclosing.generatedId;
     generatedId = lastInsertId;
     startsClock = false;
-
-    schema = transaction.interrupts.schema(enclosing.schema.catalog());
+    this.schema = schema;
   }
 
   Schema see(Schema current) {
@@ -454,7 +454,7 @@ public final class StatementContext extends CallingContext implements AutoClosea
   }
 
   RowCursor cursor(Table table, Entries entries, int[] columns) {
-    transaction.observe(table.space());
+    observe(table.space());
     RowCursor cursor =
         new RowCursor(
             this,

@@ -1,6 +1,7 @@
 package dev.varve.sql.table;
 
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,25 @@ public interface RowSource {
     int TARGET_BYTES = 256 << 10;
 
     /// Fills the vectors from their start with up to `max` rows, and returns their number. Only 0
-    /// means the end.
+    /// means the end. The vectors arrive cleared, and the source may encode them.
     int read(ColumnVector[] into, int max);
+
+    /// Asks, before the first read, that [#read] leave out the vectors that `late` marks. If the
+    /// source agrees, the consumer calls [#fill] for those that it turns out to need.
+    default boolean defer(boolean[] late) {
+      return false;
+    }
+
+    /// Fills the deferred vector number `column` for the batch that was read last. The value of its
+    /// row `rows[i]` goes to position `i`, for `i` below `count`. The rows ascend, and the vector
+    /// arrives cleared. Each column is filled at most once for a batch.
+    default void fill(int column, int[] rows, int count, ColumnVector into) {
+      throw new IllegalStateException("no column was deferred");
+    }
+
+    /// Lets the source skip later rows that are null or outside a bound, as a top-k sort finds them
+    /// useless. It replaces the bound of an earlier call.
+    default void narrow(ZoneBound bound) {}
 
     /// Returns whether the source gave up its index for a full scan.
     default boolean abandonedIndex() {
@@ -35,6 +53,33 @@ public interface RowSource {
     default void close() {}
   }
 
+  /// The rows of one run, divided among threads. Read in the order of their numbers, the pieces
+  /// yield the rows of [RowSource#open] in the same order.
+  ///
+  /// @threads safe
+  interface Pieces {
+    /// The number of rows that a piece should have, within a factor of four or so.
+    int TARGET_ROWS = 64 << 10;
+
+    /// Returns the number of pieces.
+    int count();
+
+    /// Starts to read a piece. Each piece is opened at most once.
+    ///
+    /// @param worker the calling thread's own [StatementContext#fork] of the request's statement,
+    ///   which must be used in its place. It opens one piece at a time, in any order.
+    Rows open(int piece, StatementContext worker);
+  }
+
   /// Starts to read.
   Rows open(Request request);
+
+  /// Divides a run, or returns null if it is small or cannot be divided. It is called on the
+  /// statement's thread, after [#open] for the same request and before any read, so `open` has
+  /// already recorded what the transaction reads. If the pieces are used, those rows are closed
+  /// unread. A fork sees no uncommitted changes, so a source must not divide a table for which
+  /// [StatementContext#hasOwnWrites] holds.
+  default @Nullable Pieces split(Request request) {
+    return null;
+  }
 }

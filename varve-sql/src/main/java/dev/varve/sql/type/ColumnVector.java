@@ -1,19 +1,38 @@
 package dev.varve.sql.type;
 
+import static java.util.Objects.requireNonNull;
+
+import java.math.BigDecimal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one column for a batch of rows. Only the array of the type's layout is allocated.
+///
+/// A vector with the layout `OBJECT` can instead hold its values encoded, as codes of a
+/// [Dictionary] or as unscaled decimals. [#get] and [#object] read every form. The vector stays
+/// encoded until [#clear], and [#set] must not be called before then.
 public final class ColumnVector {
   private static final long[] NO_LONGS = {};
+  private static final int[] NO_CODES = {};
   private static final double[] NO_DOUBLES = {};
   private static final Object[] NO_OBJECTS = {};
 
   public final SqlType type;
   public final SqlType.Layout layout;
-  public final long[] longs;
+  public long[] longs;
   public final double[] doubles;
+
+  /// The values, unless the vector is encoded.
   public final @Nullable Object[] objects;
+
+  /// If set, the values are the entries that [#codes] names.
+  public @Nullable Dictionary dictionary;
+
+  /// The code of each row. That of a null row is arbitrary.
+  public int[] codes = NO_CODES;
+
+  /// If not negative, the values are finite decimals of this scale with their digits in [#longs].
+  public int unboxedScale = -1;
 
   /// Marks the null rows, in every layout.
   public final boolean[] nulls;
@@ -44,8 +63,51 @@ public final class ColumnVector {
     return switch (layout) {
       case LONG -> type.fromLong(longs[row]);
       case DOUBLE -> doubles[row];
-      case OBJECT -> objects[row];
+      case OBJECT -> object(row);
     };
+  }
+
+  /// Returns the value of a row that is not null, for the layout `OBJECT`.
+  public Object object(int row) {
+    if (dictionary != null) {
+      return dictionary.get(codes[row]);
+    }
+    return unboxedScale < 0
+        ? requireNonNull(objects[row])
+        : BigDecimal.valueOf(longs[row], unboxedScale);
+  }
+
+  /// Returns whether [#objects] is out of use.
+  public boolean isEncoded() {
+    return dictionary != null || unboxedScale >= 0;
+  }
+
+  /// Makes all rows codes of one dictionary, and returns [#codes] for the caller to fill.
+  public int[] encode(Dictionary entries) {
+    dictionary = entries;
+    unboxedScale = -1;
+    if (codes.length < nulls.length) {
+      codes = new int[nulls.length];
+    }
+    return codes;
+  }
+
+  /// Makes all rows decimals of one scale, and returns [#longs] for the caller to fill. No element
+  /// may be [Decimals#UNBOXED_NAN].
+  public long[] unbox(int scale) {
+    dictionary = null;
+    unboxedScale = scale;
+    if (longs.length < nulls.length) {
+      longs = new long[nulls.length];
+    }
+    return longs;
+  }
+
+  /// Ends any encoding, and marks every row as not null.
+  public void clear() {
+    dictionary = null;
+    unboxedScale = -1;
+    clearNulls();
   }
 
   /// Stores a value of this vector's type.

@@ -52,7 +52,7 @@ public final class Batch {
   public Batch clear() {
     size = 0;
     for (ColumnVector column : columns) {
-      column.clearNulls();
+      column.clear();
     }
     return this;
   }
@@ -86,6 +86,18 @@ public final class Batch {
       Vectors.gather(from.columns[i], rows, start, count, columns[i], size);
     }
     size += count;
+    return this;
+  }
+
+  /// Replaces the rows by some of another batch. Encoded columns stay encoded, so nothing may be
+  /// appended before [#clear].
+  public Batch select(Batch from, int[] rows, int count) {
+    size = 0;
+    reserve(count);
+    for (int i = 0; i < columns.length; i++) {
+      Vectors.select(from.columns[i], rows, count, columns[i]);
+    }
+    size = count;
     return this;
   }
 
@@ -123,7 +135,7 @@ public final class Batch {
     long bytes = (end - start) * (1 + 14L * columns.length);
     for (ColumnVector column : columns) {
       for (int row = start; column.layout == SqlType.Layout.OBJECT && row < end; row++) {
-        Object value = column.nulls[row] ? null : column.objects[row];
+        Object value = column.get(row);
         bytes += value instanceof String text ? 40 + 2L * text.length() : Values.memoryBytes(value);
       }
     }
@@ -135,7 +147,7 @@ public final class Batch {
     long bytes = 0;
     for (ColumnVector column : columns) {
       if (column.layout == SqlType.Layout.OBJECT && !column.nulls[row]) {
-        bytes += Values.size(column.objects[row]);
+        bytes += Values.size(column.object(row));
       }
     }
     return bytes;

@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.batch;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.SpillFile;
 import dev.varve.sql.type.ColumnVector;
@@ -132,7 +131,7 @@ final class BlockFile {
       case LONG -> buffer.putLong(column.longs[row]);
       case DOUBLE -> buffer.putDouble(column.doubles[row]);
       case OBJECT -> {
-        byte[] bytes = ValueCodec.toBytes(requireNonNull(column.objects[row]));
+        byte[] bytes = ValueCodec.toBytes(column.object(row));
         reserve(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
       }
     }

@@ -70,7 +70,7 @@ public final class RowOrder {
     if (column.layout == SqlType.Layout.DOUBLE) {
       return floatPrefix(column.doubles[row]);
     }
-    if (column.objects[row] instanceof String text) {
+    if (column.object(row) instanceof String text) {
       long bits = 0;
       for (int i = offset; i < offset + CHARS_PER_PREFIX; i++) {
         int c = i < text.length() ? text.charAt(i) : 0;
@@ -83,7 +83,7 @@ public final class RowOrder {
       }
       return bits;
     }
-    return column.objects[row] instanceof BigDecimal decimal
+    return column.object(row) instanceof BigDecimal decimal
         ? floatPrefix(decimal.doubleValue())
         : 0;
   }

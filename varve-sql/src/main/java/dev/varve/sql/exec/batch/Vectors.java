@@ -1,13 +1,13 @@
 package dev.varve.sql.exec.batch;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 
-/// Copies, compares and hashes the values of vectors that have the same layout.
+/// Copies, compares and hashes the values of vectors that have the same layout. The target of a
+/// copy must not be encoded.
 public final class Vectors {
   private Vectors() {}
 
@@ -16,7 +16,15 @@ public final class Vectors {
     switch (to.layout) {
       case LONG -> System.arraycopy(from.longs, start, to.longs, at, count);
       case DOUBLE -> System.arraycopy(from.doubles, start, to.doubles, at, count);
-      case OBJECT -> System.arraycopy(from.objects, start, to.objects, at, count);
+      case OBJECT -> {
+        if (from.isEncoded()) {
+          for (int i = 0; i < count; i++) {
+            to.objects[at + i] = from.get(start + i);
+          }
+        } else {
+          System.arraycopy(from.objects, start, to.objects, at, count);
+        }
+      }
     }
     if (from.hasNulls || to.hasNulls) {
       System.arraycopy(from.nulls, start, to.nulls, at, count);
@@ -40,7 +48,7 @@ public final class Vectors {
       }
       case OBJECT -> {
         for (int i = 0; i < count; i++) {
-          to.objects[at + i] = from.objects[rows[start + i]];
+          to.objects[at + i] = from.get(rows[start + i]);
         }
       }
     }
@@ -52,6 +60,29 @@ public final class Vectors {
     }
   }
 
+  /// Replaces the contents of `to` by the values at the given rows, and keeps their encoding.
+  public static void select(ColumnVector from, int[] rows, int count, ColumnVector to) {
+    to.clear();
+    if (from.dictionary != null) {
+      int[] codes = to.encode(from.dictionary);
+      for (int i = 0; i < count; i++) {
+        codes[i] = from.codes[rows[i]];
+      }
+    } else if (from.unboxedScale >= 0) {
+      long[] digits = to.unbox(from.unboxedScale);
+      for (int i = 0; i < count; i++) {
+        digits[i] = from.longs[rows[i]];
+      }
+    } else {
+      gather(from, rows, 0, count, to, 0);
+      return;
+    }
+    for (int i = 0; from.hasNulls && i < count; i++) {
+      to.nulls[i] = from.nulls[rows[i]];
+    }
+    to.hasNulls = from.hasNulls;
+  }
+
   /// Copies one value.
   public static void copyValue(ColumnVector from, int row, ColumnVector to, int at) {
     if (to.layout == SqlType.Layout.LONG) {
@@ -59,7 +90,7 @@ public final class Vectors {
     } else if (to.layout == SqlType.Layout.DOUBLE) {
       to.doubles[at] = from.doubles[row];
     } else {
-      to.objects[at] = from.objects[row];
+      to.objects[at] = from.get(row);
     }
     to.nulls[at] = from.nulls[row];
     to.hasNulls |= from.nulls[row];
@@ -78,7 +109,7 @@ public final class Vectors {
     }
     return a.layout == SqlType.Layout.DOUBLE
         ? Values.compareDoubles(a.doubles[i], b.doubles[j])
-        : Values.compare(requireNonNull(a.objects[i]), requireNonNull(b.objects[j]));
+        : Values.compare(a.object(i), b.object(j));
   }
 
   /// Returns whether two values are equal or both null.
@@ -86,8 +117,8 @@ public final class Vectors {
     if ((a.hasNulls && a.nulls[i]) || (b.hasNulls && b.nulls[j])) {
       return a.nulls[i] == b.nulls[j];
     }
-    return (a.layout == SqlType.Layout.OBJECT && a.objects[i] instanceof String text)
-        ? text.equals(b.objects[j])
+    return (a.layout == SqlType.Layout.OBJECT && a.object(i) instanceof String text)
+        ? text.equals(b.object(j))
         : compare(a, i, b, j) == 0;
   }
 
@@ -111,7 +142,7 @@ public final class Vectors {
 
   private static long bits(ColumnVector column, int row) {
     if (column.layout == SqlType.Layout.OBJECT) {
-      Object value = requireNonNull(column.objects[row]);
+      Object value = column.object(row);
       return value instanceof String text ? text.hashCode() : Values.hashKey(value).hashCode();
     }
     return column.layout == SqlType.Layout.LONG

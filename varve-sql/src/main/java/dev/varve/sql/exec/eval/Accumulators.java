@@ -73,7 +73,7 @@ final class Accumulators {
       } else if (column.layout == SqlType.Layout.DOUBLE) {
         doubles[group] = Arithmetic.doubles('+', doubles[group], column.doubles[row]);
       } else {
-        addBoxed(group, column.objects[row]);
+        addBoxed(group, column.object(row));
       }
     }
 
@@ -201,7 +201,7 @@ final class Accumulators {
       if (counts[group] == 0 || sign * Vectors.compare(column, row, best, group) > 0) {
         if (best.layout == SqlType.Layout.OBJECT) {
           valueBytes +=
-              Values.memoryBytes(column.objects[row]) - Values.memoryBytes(best.objects[group]);
+              Values.memoryBytes(column.object(row)) - Values.memoryBytes(best.objects[group]);
         }
         Vectors.copyValue(column, row, best, group);
       }

@@ -111,7 +111,7 @@ public abstract class Evaluator {
       }
       result = new ColumnVector(type, capacity);
     }
-    result.clearNulls();
+    result.clear();
     return result;
   }
 }

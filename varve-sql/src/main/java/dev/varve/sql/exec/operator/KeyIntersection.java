@@ -1,6 +1,5 @@
 package dev.varve.sql.exec.operator;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.exec.batch.Batch;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ final class KeyIntersection {
       return false;
     }
     for (int row = 0; row < batch.size; row++) {
-      byte[] key = (byte[]) requireNonNull(batch.columns[0].objects[row]);
+      byte[] key = (byte[]) batch.columns[0].object(row);
       input.hashes().set(hash(key));
       if (keys == null) {
         input.keys().add(key);

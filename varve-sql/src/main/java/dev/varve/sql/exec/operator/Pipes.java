@@ -138,7 +138,7 @@ final class Pipes {
             view.columns[i] = batch.columns[kept[i]];
           }
           view.size = batch.size;
-          return count == batch.size ? view : out.clear().gather(view, selected, 0, count);
+          return count == batch.size ? view : out.select(view, selected, count);
         }
       }
       return null;

@@ -1,0 +1,49 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.KeyRange;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.setting.Notice;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// The context of one of the threads that run a statement. The session's state does not change
+/// while forks work, so they read it freely, and take turns for the few things that they change.
+final class ForkedContext extends StatementContext {
+  ForkedContext(StatementContext parent) {
+    super(parent, parent.view.share(), parent.schema());
+  }
+
+  @Override
+  Entries entries(Space space, KeyRange range, boolean reverse) {
+    return view.entries(space, range, reverse);
+  }
+
+  @Override
+  byte @Nullable [] read(Space space, byte[] key) {
+    return view.get(space, key);
+  }
+
+  @Override
+  void observe(Space space) {}
+
+  @Override
+  public void charge(long bytes) {
+    synchronized (transaction.memory) {
+      super.charge(bytes);
+    }
+  }
+
+  @Override
+  public void notice(Notice notice) {
+    synchronized (transaction.memory) {
+      super.notice(notice);
+    }
+  }
+
+  @Override
+  public Instant now() {
+    synchronized (transaction.memory) {
+      return super.now();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.varve.sql.type;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.jspecify.annotations.Nullable;
+
+/// The values to which the codes of a [ColumnVector] refer. Entries need not be distinct or sorted.
+///
+/// Operators remember their results for each code while they see the same instance, so a source
+/// should use one instance for as many batches as it can. Its contents must never change.
+///
+/// @threads safe
+public final class Dictionary {
+  private static final int[] NO_OFFSETS = {};
+
+  private final int size;
+  private final byte @Nullable [] utf8;
+  private final int[] offsets;
+
+  /// Threads may race to create a string, which is harmless.
+  private @Nullable Object @Nullable [] values;
+
+  private Dictionary(
+      int size, byte @Nullable [] utf8, int[] offsets, @Nullable Object @Nullable [] values) {
+    this.size = size;
+    this.utf8 = utf8;
+    this.offsets = offsets;
+    this.values = values;
+  }
+
+  /// Wraps values of any type with the layout `OBJECT`.
+  public static Dictionary of(Object[] values) {
+    return new Dictionary(values.length, null, NO_OFFSETS, values);
+  }
+
+  /// Wraps `size` texts, of which number `i` lies from `offsets[i]` to `offsets[i + 1]`. A string
+  /// is created only for an entry that is read.
+  public static Dictionary ofUtf8(byte[] utf8, int[] offsets, int size) {
+    return new Dictionary(size, utf8, offsets, null);
+  }
+
+  /// Returns the number of entries.
+  public int size() {
+    return size;
+  }
+
+  /// Returns an entry.
+  public Object get(int code) {
+    @Nullable Object[] known = values;
+    if (known == null) {
+      known = new Object[size];
+      values = known;
+    }
+    Object value = known[code];
+    if (value == null) {
+      value = new String(utf8, offsets[code], offsets[code + 1] - offsets[code], UTF_8);
+      known[code] = value;
+    }
+    return value;
+  }
+
+  /// Returns the bytes of all entries, or null if they are not kept as UTF-8.
+  public byte @Nullable [] utf8() {
+    return utf8;
+  }
+
+  /// Returns the start of an entry in [#utf8], which is also the end of the one before.
+  public int offset(int code) {
+    return offsets[code];
+  }
+}
