@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slots the number of fields in a stored row, including those of dropped columns
 /// @param indexes the primary key, if any, then the other indexes
 /// @param series set for a time series, which has no primary key and stores rows in time order
+/// @param distribution set for a distributed table or a reference table
 public record Table(
     int id,
     String name,
@@ -24,7 +25,8 @@ public record Table(
     List<Index> indexes,
     List<Check> checks,
     List<ForeignKey> foreignKeys,
-    @Nullable TimeSeries series)
+    @Nullable TimeSeries series,
+    @Nullable Distribution distribution)
     implements Definition {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
@@ -38,6 +40,20 @@ public record Table(
     indexes = List.copyOf(indexes);
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
+  }
+
+  /// Creates a table that is not distributed.
+  public Table(
+      int id,
+      String name,
+      Space space,
+      List<Column> columns,
+      int slots,
+      List<Index> indexes,
+      List<Check> checks,
+      List<ForeignKey> foreignKeys,
+      @Nullable TimeSeries series) {
+    this(id, name, space, columns, slots, indexes, checks, foreignKeys, series, null);
   }
 
   /// Creates a table that is not a time series.

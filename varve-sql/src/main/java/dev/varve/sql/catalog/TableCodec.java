@@ -58,9 +58,8 @@ public final class TableCodec {
                     .number(2, s.ttlSeconds())
                     .number(3, s.maxBytes())
                     .record(
-                        4,
-                        s.rollUp(),
-                        (link, r) -> link.number(1, r.view()).number(2, r.source())));
+                        4, s.rollUp(), (link, r) -> link.number(1, r.view()).number(2, r.source())))
+        .record(20, table.distribution(), (o, d) -> o.number(1, d.column()));
   }
 
   /// Reads a table's fields.
@@ -81,7 +80,8 @@ public final class TableCodec {
                     s.integer(1),
                     s.number(2),
                     s.number(3),
-                    s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2))))));
+                    s.optionalRecord(4, r -> new RollUp(r.integer(1), r.integer(2))))),
+        in.optionalRecord(20, d -> new Distribution(d.integer(1))));
   }
 
   static void writeSpace(Writer out, Space space) {

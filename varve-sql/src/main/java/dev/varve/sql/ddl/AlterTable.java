@@ -203,6 +203,8 @@ final class AlterTable {
   }
 
   private void setOptions(Map<String, String> options) {
+    Distributing.reject(
+        options, "the distribution of a table cannot change; copy its rows into a new table");
     TableDraft draft = draft();
     EngineKind engine = TableOptions.engine(options, draft.space.engine());
     TableOptions.applyAutoIncrement(draft, options);

@@ -56,10 +56,12 @@ final class CreateTable {
       }
     }
     draft.series = SeriesOptions.create(draft, create.options());
+    Distributing.define(draft, create.options());
     add(constraints, c -> !(c instanceof Ddl.NotNull || c instanceof Ddl.ForeignKey));
     copied.forEach(this::copyConstraints);
     // A foreign key may refer to a key of the same table that is declared after it.
     add(constraints, c -> c instanceof Ddl.ForeignKey);
+    Distributing.addSlotIndex(draft, create.options());
     draft.save();
     comments.forEach(
         (part, text) ->

@@ -88,6 +88,7 @@ record DdlContext(
     requireLastingDependencies(entry);
     Privileges.checkTypes(statement, old, entry);
     TypeChanges.requireStorable(entry);
+    Distributing.validate(before.with(entry), entry);
     editor.set(
         before.with(
             old == null

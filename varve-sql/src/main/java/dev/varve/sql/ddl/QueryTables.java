@@ -75,6 +75,11 @@ record QueryTables(DdlContext ddl) {
       draft.addColumn(new Name(column.name(), source.position()), column.type());
     }
     draft.series = SeriesOptions.create(draft, options);
+    if (stored != null) {
+      Distributing.reject(create.options(), "a materialized view cannot be distributed");
+    }
+    Distributing.define(draft, options);
+    Distributing.addSlotIndex(draft, options);
     Table table = draft.save();
     if (stored != null) {
       ddl.put(

@@ -41,6 +41,9 @@ final class TableDraft {
   String name;
   @Nullable TimeSeries series;
 
+  /// The distribution column's slot in a stored row, -1 for a reference table, or null.
+  @Nullable Integer distribution;
+
   final Table original;
   Space space;
   private int slots;
@@ -58,6 +61,7 @@ final class TableDraft {
     space = table.space();
     slots = table.slots();
     series = table.series();
+    distribution = Distributing.slotOf(table);
     columns = new ArrayList<>(table.columns());
     indexes = new ArrayList<>(table.indexes());
     checks = new ArrayList<>(table.checks());
@@ -66,11 +70,21 @@ final class TableDraft {
 
   Table build() {
     return new Table(
-        original.id(), name, space, columns, slots, indexes, checks, foreignKeys, series);
+        original.id(),
+        name,
+        space,
+        columns,
+        slots,
+        indexes,
+        checks,
+        foreignKeys,
+        series,
+        Distributing.of(this));
   }
 
   Table save() {
     SeriesOptions.validate(this);
+    Distributing.validate(this);
     return ddl.put(namespace, build());
   }
 

@@ -15,7 +15,15 @@ import java.util.Map;
 /// Checks the options of tables and ordered indexes.
 final class TableOptions {
   private static final List<String> OPTIONS =
-      List.of("engine", "auto_increment", "timeseries", "ttl", "max_size");
+      List.of(
+          "engine",
+          "auto_increment",
+          "timeseries",
+          "ttl",
+          "max_size",
+          "distribute_by",
+          "replicated",
+          "slot_index");
 
   /// PostgreSQL's storage parameters, which cannot change a result.
   private static final String HINTS =

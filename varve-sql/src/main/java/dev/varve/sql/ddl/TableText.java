@@ -71,6 +71,7 @@ public final class TableText {
         + String.join(",\n  ", parts)
         + "\n)"
         + SeriesOptions.text(table)
+        + Distributing.text(table)
         + options(Map.of("engine", table.space().engine().name().toLowerCase(Locale.ROOT)))
         + ";"
         + after;

@@ -4,6 +4,7 @@ import static dev.varve.sql.function.ScalarFunction.Trait.ACCEPTS_NULL;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 import static dev.varve.sql.function.ScalarFunction.Trait.VARIADIC;
 
+import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.PseudoType;
 import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlException;
@@ -78,6 +79,7 @@ final class Builtins {
         a -> present(a).min(Values::compare).orElse(null),
         VARIADIC,
         ACCEPTS_NULL);
+    add("varve_slot(any) integer", a -> (long) HashSlots.of(a.get(0)));
     add("last_insert_id() bigint", a -> a.context().lastInsertId(), STABLE);
 
     add("current_database current_catalog() text", a -> a.context().schema().database().name());

@@ -2,6 +2,7 @@ package dev.varve.sql.pgcatalog;
 
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
@@ -141,6 +142,11 @@ final class RelationRows {
     }
     if (engine != EngineKind.BTREE) {
       options.put("engine", engine.name().toLowerCase(Locale.ROOT));
+    }
+    if (table.distribution() instanceof Distribution(int column)) {
+      options.put(
+          column < 0 ? "replicated" : "distribute_by",
+          column < 0 ? "true" : table.columns().get(column).name());
     }
     row.set("reloptions", options(options));
     if (rows.needs("relhastriggers")) {

@@ -125,6 +125,8 @@ final class TableParser {
       } else if (in.accept("timeseries", "(")) {
         options.put("timeseries", in.name().text());
         in.expect(")");
+      } else if (in.accept("distribute", "by")) {
+        distribution(options);
       } else if (in.accept("ttl")) {
         if (in.peek().text().matches("0+")) {
           throw in.expected("a positive duration");
@@ -134,6 +136,18 @@ final class TableParser {
         return options;
       }
     }
+  }
+
+  private void distribution(Map<String, String> options) {
+    if (in.accept("replication")) {
+      options.put("replicated", "true");
+      return;
+    }
+    var _ = in.accept("hash");
+    in.expect("(");
+    options.put("distribute_by", in.name().text());
+    options.putIfAbsent("slot_index", "true");
+    in.expect(")");
   }
 
   /// Accepts the default tablespace, which is the only one.

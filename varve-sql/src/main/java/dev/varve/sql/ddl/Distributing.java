@@ -1,0 +1,221 @@
+package dev.varve.sql.ddl;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.RollUp;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.Trigger;
+import dev.varve.sql.syntax.Ddl;
+import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.HashSlots;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// `DISTRIBUTE BY`, and the rules that let each shard enforce a table's constraints alone. They
+/// also apply without a cluster, so that a schema runs the same everywhere.
+final class Distributing {
+  private static final String COLUMN = "distribute_by";
+  private static final String REPLICATED = "replicated";
+  private static final String SLOT_INDEX = "slot_index";
+
+  private Distributing() {}
+
+  static @Nullable Integer slotOf(Table table) {
+    Distribution distribution = table.distribution();
+    if (distribution == null) {
+      return null;
+    }
+    return distribution.column() < 0 ? -1 : table.columns().get(distribution.column()).slot();
+  }
+
+  static @Nullable Distribution of(TableDraft draft) {
+    Integer slot = draft.distribution;
+    if (slot == null || slot < 0) {
+      return slot == null ? null : Distribution.REPLICATED;
+    }
+    int position = draft.columns.stream().map(Column::slot).toList().indexOf(slot);
+    if (position < 0) {
+      throw unsupported(draft.name, "needs its distribution column");
+    }
+    return new Distribution(position);
+  }
+
+  /// Applies the options of a new table.
+  static void define(TableDraft draft, Map<String, String> options) {
+    String column = options.get(COLUMN);
+    if (isOn(options, REPLICATED)) {
+      if (column != null) {
+        throw draft.invalid("cannot be both distributed and replicated");
+      }
+      draft.distribution = -1;
+    } else if (column != null) {
+      int position = draft.position(new Name(column, -1));
+      draft.requireNotNull(position);
+      draft.distribution = draft.columns.get(position).slot();
+    }
+    if (column == null && options.containsKey(SLOT_INDEX)) {
+      throw draft.invalid("has no distribution column for a slot index");
+    }
+  }
+
+  /// Adds the index by which a range of slots is read. A column table scans the one column instead.
+  static void addSlotIndex(TableDraft draft, Map<String, String> options) {
+    if (isOn(options, SLOT_INDEX) && !draft.space.columnar()) {
+      validate(draft);
+      String sql =
+          Distribution.FUNCTION + "(" + Parser.quote(requireNonNull(options.get(COLUMN))) + ")";
+      Ddl.IndexColumn part =
+          new Ddl.IndexColumn(new Name("slot", -1), new Ddl.Source(sql, 0), false, false, null);
+      draft.indexes.add(
+          new IndexDefinitions(draft)
+              .index(
+                  new Ddl.CreateIndex(
+                      null,
+                      false,
+                      new Name(draft.name, -1),
+                      List.of(part),
+                      false,
+                      Index.ORDERED,
+                      Map.of(),
+                      List.of(),
+                      false,
+                      null))
+              .withReady(true));
+    }
+  }
+
+  private static boolean isOn(Map<String, String> options, String name) {
+    return (Boolean) Casts.convert(options.getOrDefault(name, "false"), SqlType.BOOLEAN);
+  }
+
+  /// Fails if the options say anything about distribution.
+  static void reject(Map<String, String> options, String message) {
+    if (Stream.of(COLUMN, REPLICATED, SLOT_INDEX).anyMatch(options::containsKey)) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
+    }
+  }
+
+  /// Returns the clause that recreates the distribution. The slot index is listed with the others.
+  static String text(Table table) {
+    Distribution distribution = Distribution.of(table);
+    if (distribution == null) {
+      return Distribution.isReference(table) ? " DISTRIBUTE BY REPLICATION" : "";
+    }
+    return " DISTRIBUTE BY ("
+        + Parser.quote(table.columns().get(distribution.column()).name())
+        + ") WITH ("
+        + SLOT_INDEX
+        + " = false)";
+  }
+
+  /// Checks the columns and keys of a table.
+  static void validate(TableDraft draft) {
+    Distribution distribution = of(draft);
+    if (distribution == null) {
+      return;
+    }
+    if (distribution.column() < 0) {
+      if (draft.space.columnar() || draft.indexes.stream().noneMatch(Index::primary)) {
+        throw unsupported(
+            draft.name,
+            "is replicated, so it must be a row table with a primary key that is not deferrable");
+      }
+      return;
+    }
+    Column column = draft.columns.get(distribution.column());
+    String named = "distribution column " + Names.quote(column.name());
+    if (!HashSlots.accepts(column.type())) {
+      throw unsupported(draft.name, "cannot have a " + named + " of type " + column.type())
+          .withHint("Use an integer, text, uuid, bytea, date or timestamp column.");
+    }
+    if (!column.notNull() || column.generatedSql() != null) {
+      throw unsupported(draft.name, "needs its " + named + " to be NOT NULL, and not generated");
+    }
+    Distribution before = Distribution.of(draft.original);
+    if (before != null
+        && !HashSlots.agree(column.type(), draft.original.columns().get(before.column()).type())) {
+      throw unsupported(draft.name, "cannot change the type of its " + named);
+    }
+    for (Index index : draft.indexes) {
+      if (index.unique() && !index.columns().contains(distribution.column())) {
+        throw unsupported(
+            draft.name, "needs its " + named + " in the unique key " + Names.quote(index.name()));
+      }
+    }
+  }
+
+  /// Checks how an entry relates to distributed tables. The schema already contains it.
+  static void validate(Schema schema, Entry entry) {
+    if (entry.definition() instanceof Trigger trigger
+        && schema.entry(trigger.relation()).definition() instanceof Table table) {
+      validate(schema, schema.entry(table.id()));
+    }
+    if (!(entry.definition() instanceof Table table)) {
+      return;
+    }
+    RollUp rollUp = RollUp.of(table);
+    if (rollUp != null && schema.table(rollUp.source()).distribution() != null) {
+      throw unsupported(
+          schema.table(rollUp.source()).name(), "is distributed, so it cannot have a roll-up");
+    }
+    if (table.distribution() != null
+        && (schema.isTemporary(entry) || entry.flags().contains(Entry.Flag.SYNCED))) {
+      throw unsupported(
+          table.name(), "is distributed, so it cannot be temporary or a source of sync");
+    }
+    for (ForeignKey key : table.foreignKeys()) {
+      validate(schema, table, key, schema.table(key.parentId()));
+    }
+  }
+
+  private static void validate(Schema schema, Table child, ForeignKey key, Table parent) {
+    String named = "cannot have the foreign key " + Names.quote(key.name());
+    Distribution own = Distribution.of(child);
+    Distribution other = Distribution.of(parent);
+    if (other != null) {
+      int at = parent.index(key.parentIndexId()).columns().indexOf(other.column());
+      if (own == null
+          || key.columns().get(at) != own.column()
+          || !HashSlots.agree(
+              child.columns().get(own.column()).type(),
+              parent.columns().get(other.column()).type())) {
+        throw unsupported(
+            child.name(), named + ", which does not join the distribution columns of both tables");
+      }
+    } else if (child.distribution() != null && parent.distribution() == null) {
+      throw unsupported(child.name(), named + ", whose parent is on one shard only")
+          .withHint("Create " + Names.quote(parent.name()) + " with DISTRIBUTE BY REPLICATION.");
+    }
+    if (own != null
+        && !schema.catalog().triggers(child.id()).isEmpty()
+        && Stream.of(key.onDelete(), key.onUpdate())
+            .anyMatch(
+                action ->
+                    action != ForeignKey.Action.NO_ACTION
+                        && action != ForeignKey.Action.RESTRICT)) {
+      throw unsupported(
+          child.name(),
+          "is distributed, so it cannot have both triggers and the actions of "
+              + Names.quote(key.name()));
+    }
+  }
+
+  private static SqlException unsupported(String table, String problem) {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED, "table " + Names.quote(table) + " " + problem);
+  }
+}
