@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /// Commits SQL transactions through the first shard's Raft group, during one term as its leader.
 ///
@@ -61,20 +62,44 @@ final class ReplicatedStorage implements Storage {
   }
 
   @Override
-  public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+  public boolean mayPipeline() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> submit(WriteBatch batch) {
     requireCurrent();
     checkMemory(batch);
+    return cluster
+        .committer()
+        .commit(term, batch)
+        .handle(
+            (_, error) -> {
+              if (error != null) {
+                throw failed(error instanceof CompletionException ? error.getCause() : error);
+              }
+              return null;
+            });
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(WriteBatch batch, boolean alone) {
+    CompletableFuture<Void> applied = submit(batch);
     try {
-      cluster.committer().commit(term, batch).join();
+      applied.join();
     } catch (CompletionException e) {
-      ended = true;
-      throw e.getCause() instanceof NotCommittedException
-          ? deposed()
-          : new SqlException(
-              SqlState.STATEMENT_COMPLETION_UNKNOWN,
-              "the leader changed during the commit, which may or may not have taken effect");
+      throw e.getCause() instanceof SqlException cause ? cause : e;
     }
-    return CompletableFuture.completedFuture(null);
+    return applied;
+  }
+
+  private SqlException failed(@Nullable Throwable cause) {
+    ended = true;
+    return cause instanceof NotCommittedException
+        ? deposed()
+        : new SqlException(
+            SqlState.STATEMENT_COMPLETION_UNKNOWN,
+            "the leader changed during the commit, which may or may not have taken effect");
   }
 
   /// A replica cannot reject a committed entry, so the leader keeps resident tables small.

@@ -34,6 +34,10 @@ final class ReadSet {
       if (state == null) {
         return false;
       }
+      if (state.lastCommit > store.commits()
+          && (whole.contains(state.space) || store.pipeline.mayWrite(entry.getValue()))) {
+        store.pipeline.drain();
+      }
       if (state.lastCommit > view.commit
           && (whole.contains(state.space)
               || !entry.getValue().stream().allMatch(range -> same(view, state, range)))) {

@@ -71,6 +71,7 @@ public final class SqlStore {
   /// The number of tables that `ANALYZE` has read.
   final AtomicInteger analyses = new AtomicInteger();
 
+  final SubmittedCommits pipeline;
   final UpgradeGate gate;
   final StagedCommits staged;
   private final SqlMemory memory;
@@ -85,13 +86,13 @@ public final class SqlStore {
   private @Nullable Supplier<SystemRows> systemSources;
   private volatile @Nullable SystemRows systemRows;
   private volatile boolean changingSchema;
-  private volatile long commits;
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
     this.compiler = compiler;
+    pipeline = new SubmittedCommits(storage);
     memory = new SqlMemory(storage);
     staged = new StagedCommits(this);
     channels = new Channels(storage.store().options().memory().bytes());
@@ -214,10 +215,10 @@ public final class SqlStore {
   /// Waits until no crash can undo what a session with a caller has read since the last call.
   public void awaitDurable(Interrupts session) {
     if (session.observed > session.confirmed) {
-      if (session.observed > commits) {
+      if (session.observed > commits()) {
         synchronized (this) {
-          // That commit held the lock until it was applied.
-          session.observed = Math.min(session.observed, commits);
+          // That commit held the lock until it was applied, or is durable once it is visible.
+          session.observed = Math.min(session.observed, commits());
         }
       }
       unsynced.await(session.observed);
@@ -262,12 +263,12 @@ public final class SqlStore {
 
   /// Applies a write to a derived index's own data.
   synchronized void commitDerived(Space space, WriteBatch batch) {
-    long number = commits + 1;
+    long number = pipeline.upcoming();
     open(space).lastCommit = number;
     try {
       lastDurable = storage.commit(batch, false);
     } finally {
-      commits = number;
+      pipeline.ended(number);
     }
   }
 
@@ -346,12 +347,13 @@ public final class SqlStore {
   }
 
   long commits() {
-    return commits;
+    return pipeline.visible();
   }
 
   /// Takes a snapshot. This waits only while a schema change or a staged commit is being decided.
   ReadView view() {
-    ReadView view = new ReadView(this, schema, commits, staged.pending, storage.store().snapshot());
+    ReadView view =
+        new ReadView(this, schema, commits(), staged.pending, storage.store().snapshot());
     if (!changingSchema && view.schema == schema && view.staged == staged.pending) {
       return view;
     }
@@ -383,12 +385,34 @@ public final class SqlStore {
   /// Validates a transaction and applies its batch, adding counters and catalog changes.
   ///
   /// @param decision the transaction's staged writes, if the batch does not hold them
-  synchronized CompletableFuture<Void> commit(
+  CompletableFuture<Void> commit(
       SqlTransaction transaction,
       WriteBatch batch,
       List<WriteSet.Node> lastWrites,
       @Nullable Schema own,
       @Nullable StagedCommit decision) {
+    CompletableFuture<Void> durable;
+    boolean pipelined;
+    synchronized (this) {
+      pipelined = decision == null && pipeline.admits(transaction);
+      if (!pipelined) {
+        pipeline.drain();
+      }
+      durable = decide(transaction, batch, lastWrites, own, decision, pipelined);
+    }
+    if (pipelined) {
+      SubmittedCommits.await(durable);
+    }
+    return durable;
+  }
+
+  private synchronized CompletableFuture<Void> decide(
+      SqlTransaction transaction,
+      WriteBatch batch,
+      List<WriteSet.Node> lastWrites,
+      @Nullable Schema own,
+      @Nullable StagedCommit decision,
+      boolean pipelined) {
     transaction.validateReads();
     if (own != null) {
       gate.checkSchemaChange();
@@ -403,7 +427,7 @@ public final class SqlStore {
     rollUps.committing(transaction, batch, changed == null ? schema : changed);
     LatestRows.committing(transaction);
     CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
-    long number = commits + 1;
+    long number = pipeline.upcoming();
     for (WriteSet.Node last : lastWrites) {
       last.set.space.lastCommit = number;
       last.set.space.raiseCeiling(last.key);
@@ -441,12 +465,17 @@ public final class SqlStore {
     lastWrites.clear();
     transaction.submit();
     changingSchema = changed != null || decision != null;
+    CompletableFuture<Void> flight = null;
     try {
-      CompletableFuture<Void> durable =
-          Removals.commit(
-              storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+      flight = pipelined ? pipeline.submit(number, batch) : null;
+      CompletableFuture<Void> durable = flight;
+      if (durable == null) {
+        durable =
+            Removals.commit(
+                storage, batch, changed == null && writers.get() == 1 && lastDurable.isDone());
+        unsynced.applied(number, durable);
+      }
       lastDurable = durable;
-      unsynced.applied(number, durable);
       SequenceRecords.applied(transaction, positions);
       for (WriteSet writes : transaction.counted()) {
         writes.space.rows += writes.rowDelta;
@@ -464,7 +493,9 @@ public final class SqlStore {
       if (decision != null && catalog.hasStaged(decision.writes.id())) {
         staged.publish(decision);
       }
-      commits = number;
+      if (flight == null) {
+        pipeline.ended(number);
+      }
       changingSchema = false;
     }
   }

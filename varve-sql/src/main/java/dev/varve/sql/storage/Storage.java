@@ -46,6 +46,20 @@ public interface Storage {
     return ShardRole.STANDALONE;
   }
 
+  /// Returns whether the transaction that this thread is committing may go to [#submit]. If not,
+  /// its batch is built after all earlier ones are visible, and no later batch is built until
+  /// [#commit] returns or throws.
+  default boolean mayPipeline() {
+    return false;
+  }
+
+  /// Starts to apply a batch, which is visible and durable together, when the result completes.
+  /// Batches take effect in the order of the calls of this method and [#commit]. If the result
+  /// fails, so must all later commits. If the call throws, the batch has no effect.
+  default CompletableFuture<Void> submit(WriteBatch batch) {
+    throw new UnsupportedOperationException("this storage applies one batch at a time");
+  }
+
   /// Applies a batch atomically. It is visible on return, and durable when the result completes.
   /// Calls never overlap.
   ///

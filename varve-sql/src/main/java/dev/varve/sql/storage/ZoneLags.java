@@ -52,6 +52,11 @@ final class ZoneLags {
     }
   }
 
+  /// Returns whether the next commit has no lag to store.
+  boolean isEmpty() {
+    return written.isEmpty();
+  }
+
   /// Adds the lags that have grown to a commit, while the caller holds the commit lock.
   void write(SqlStore store, WriteBatch batch, Schema schema) {
     if (written.isEmpty()) {

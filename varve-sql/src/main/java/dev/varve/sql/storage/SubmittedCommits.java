@@ -1,0 +1,126 @@
+package dev.varve.sql.storage;
+
+import dev.varve.kv.Change;
+import dev.varve.kv.DiskFullException;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.WriteBatch;
+import dev.varve.sql.txn.WriteSet;
+import java.util.Collection;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Numbers the commits, and tracks those that were [submitted][Storage#submit] but are not visible.
+///
+/// Such a commit keeps its key locks but not the commit lock, so that later ones can share its
+/// round of replication. Its batch must follow from its locked keys and the counters in memory. A
+/// commit that reads other stored data first [drains][#drain] the pipeline.
+///
+/// @threads under the commit lock, except for [#visible] and [#await]
+final class SubmittedCommits {
+  /// A larger batch counts as writing every key.
+  private static final int COMPARED_KEYS_MAX = 256;
+
+  private record Flight(WriteBatch batch, CompletableFuture<Void> applied) {}
+
+  private final Storage storage;
+  private final AtomicLong visible = new AtomicLong();
+  private final Queue<Flight> flights = new ConcurrentLinkedQueue<>();
+  private long numbered;
+
+  SubmittedCommits(Storage storage) {
+    this.storage = storage;
+  }
+
+  /// Returns whether a transaction's batch can be built while earlier ones are in flight.
+  boolean admits(SqlTransaction transaction) {
+    if (!storage.mayPipeline()
+        || transaction.changedSchema != null
+        || transaction.isLarge()
+        || !transaction.store.staged.pending.isEmpty()
+        || !transaction.interrupts.zoneLags.isEmpty()
+        || !transaction.tables.seriesChanges.isEmpty()) {
+      return false;
+    }
+    for (WriteSet writes : transaction.writeSets()) {
+      SpaceState state = SpaceState.of(writes);
+      if (state.space.columnar() || state.synced != null || state.space.id() == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns the number up to which every commit is visible or has failed.
+  long visible() {
+    return visible.get();
+  }
+
+  /// Returns the number of the next commit, which [#submit] or [#ended] then takes.
+  long upcoming() {
+    return numbered + 1;
+  }
+
+  /// Starts a commit. [#visible] includes it before the result completes. On a full disk, drains
+  /// the pipeline and returns null, so that the caller can try [Removals#commit].
+  @Nullable CompletableFuture<Void> submit(long number, WriteBatch batch) {
+    CompletableFuture<Void> applied;
+    try {
+      applied = storage.submit(batch).thenRun(() -> visible.accumulateAndGet(number, Math::max));
+    } catch (DiskFullException _) {
+      drain();
+      return null;
+    }
+    numbered = number;
+    Flight flight = new Flight(batch, applied);
+    flights.add(flight);
+    var _ = applied.whenComplete((_, _) -> flights.remove(flight));
+    return applied;
+  }
+
+  /// Records that a commit which is not in flight was applied or rejected.
+  void ended(long number) {
+    numbered = number;
+    drain();
+    visible.accumulateAndGet(number, Math::max);
+  }
+
+  /// Waits until no commit is in flight. After a failure the storage rejects all later commits.
+  void drain() {
+    for (Flight flight = flights.peek(); flight != null; flight = flights.peek()) {
+      flight.applied.exceptionally(_ -> null).join();
+      flights.remove(flight);
+    }
+  }
+
+  /// Returns whether a commit in flight may write a key in one of the ranges.
+  boolean mayWrite(Collection<KeyRange> ranges) {
+    for (Flight flight : flights) {
+      if (flight.batch.size() > COMPARED_KEYS_MAX
+          || flight.batch.changes().stream().anyMatch(change -> overlaps(change, ranges))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean overlaps(Change change, Collection<KeyRange> ranges) {
+    return switch (change) {
+      case Change.Put put -> ranges.stream().anyMatch(range -> range.contains(put.key()));
+      case Change.Delete delete -> ranges.stream().anyMatch(range -> range.contains(delete.key()));
+      default -> true;
+    };
+  }
+
+  /// Waits for a submitted commit, and throws the storage's exception if it fails.
+  static void await(CompletableFuture<Void> applied) {
+    try {
+      applied.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}
