@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///   the first ones are smaller
 /// @param lanes how many parts of the log are written independently (`lanes`, 1 to 16, default 1)
 /// @param checkpointAfter the log size that triggers a flush of the whole store, which bounds
-///   recovery time (`checkpoint-after`, at least 4 KiB, default 256 MiB, or the size of the entries
-///   if larger)
+///   recovery time (`checkpoint-after`, at least 4 KiB, default 256 MiB, or 12 MiB with a `memory`
+///   of up to 32 MiB). The size of the entries of in-memory engines applies if it is larger
 /// @param defaultEngine the engine of keyspaces created without options (`default-engine`, default
 ///   `lsm`)
 /// @param createIfMissing whether opening an empty directory makes a store (`create-if-missing`,
@@ -76,8 +76,14 @@ public record StoreOptions(
   /// The system property that lowers the default [#memory].
   private static final String MEMORY_PROPERTY = "varve.memory";
 
-  /// Copies keep this instance, which distinguishes the default from an equal value that was set.
+  /// Copies keep these instances, which distinguishes a default from an equal value that was set.
   private static final ByteSize DEFAULT_CHECKPOINT_AFTER = ByteSize.ofMebibytes(256);
+
+  /// A small memory budget means a slow machine, on which a long log would delay the next start.
+  /// The segments of a log this short keep one size, and so can be reused.
+  private static final ByteSize SMALL_CHECKPOINT_AFTER = ByteSize.ofMebibytes(12);
+
+  private static final ByteSize SMALL_MEMORY = ByteSize.ofMebibytes(32);
 
   private static final Duration SNAPSHOT_AGE_MAX = Duration.ofDays(365);
   private static final ByteSize MEMORY_MIN = ByteSize.ofMebibytes(1);
@@ -123,6 +129,10 @@ public record StoreOptions(
         OptionText.text(snapshotAge));
     require(checkpointAfter.compareTo(SEGMENT_MIN) >= 0, "checkpoint-after", checkpointAfter);
     require(disk.bytes() == 0 || disk.compareTo(DISK_MIN) >= 0, "disk", disk);
+    if (isDefault(checkpointAfter)) {
+      checkpointAfter =
+          memory.compareTo(SMALL_MEMORY) <= 0 ? SMALL_CHECKPOINT_AFTER : DEFAULT_CHECKPOINT_AFTER;
+    }
   }
 
   /// Creates options without a [#disk] bound.
@@ -388,11 +398,14 @@ public record StoreOptions(
     return copy.options();
   }
 
-  /// Returns whether [#checkpointAfter] was left unset. The store then flushes sooner if its
-  /// [#memory] is small.
-  @SuppressWarnings("ReferenceEquality")
+  /// Returns whether [#checkpointAfter] was left unset. It then follows [#memory].
   public boolean usesDefaultCheckpoint() {
-    return checkpointAfter == DEFAULT_CHECKPOINT_AFTER;
+    return isDefault(checkpointAfter);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isDefault(ByteSize checkpointAfter) {
+    return checkpointAfter == DEFAULT_CHECKPOINT_AFTER || checkpointAfter == SMALL_CHECKPOINT_AFTER;
   }
 
   /// Returns a copy with the given [#checkpointAfter].

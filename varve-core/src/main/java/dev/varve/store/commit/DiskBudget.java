@@ -29,12 +29,6 @@ public final class DiskBudget {
   /// Default segments stay this small until the log grows between flushes.
   private static final long SHORT_LOG_SEGMENT_BYTES = 2 << 20;
 
-  private static final long SMALL_BUDGET_BYTES = 32 << 20;
-
-  /// The default `checkpoint-after` with a small budget. Its segments keep one size, and so can be
-  /// reused.
-  private static final long SMALL_LOG_BYTES = 12 << 20;
-
   private static final long CREDIT_BYTES_MAX = 4 << 20;
 
   /// The header and padding of a log record.
@@ -66,14 +60,7 @@ public final class DiskBudget {
     this.store = store;
     this.files = files;
     this.reclaimer = new DiskReclaimer(store, this, files);
-    this.checkpointAfter = checkpointAfter(store.options());
-  }
-
-  /// A small memory budget means a slow machine, on which a long log would delay the next start.
-  static long checkpointAfter(StoreOptions options) {
-    return options.usesDefaultCheckpoint() && options.memory().bytes() <= SMALL_BUDGET_BYTES
-        ? SMALL_LOG_BYTES
-        : options.checkpointAfter().bytes();
+    this.checkpointAfter = store.options().checkpointAfter().bytes();
   }
 
   /// Returns the log size that triggers a flush of the store.
