@@ -3,6 +3,16 @@ package dev.varve.server.datatype;
 /// Receives changes as commands make them, for `WATCH`, blocked clients and notifications. A change
 /// may be undone afterwards.
 public interface KeyListener {
+  /// Ignores all changes.
+  KeyListener NONE =
+      new KeyListener() {
+        @Override
+        public void changed(int db, byte[] key) {}
+
+        @Override
+        public void replaced(int db) {}
+      };
+
   /// Reports that a key was written or deleted, or was removed after it expired.
   void changed(int db, byte[] key);
 

@@ -26,15 +26,6 @@ import java.util.stream.IntStream;
 public final class RdbImport implements AutoCloseable {
   private static final long CACHE_BYTES = 4 << 20;
 
-  private static final KeyListener NOBODY =
-      new KeyListener() {
-        @Override
-        public void changed(int database, byte[] key) {}
-
-        @Override
-        public void replaced(int database) {}
-      };
-
   /// The result of an import.
   ///
   /// @param expired the keys that were left out, since they had expired or were empty
@@ -58,7 +49,7 @@ public final class RdbImport implements AutoCloseable {
     ServerConfig defaults = ServerConfig.defaults();
     elementBytes = defaults.number(Setting.MAX_CLIENT_BUFFER);
     shard = new Shard(store, new LocalCommitter(store), CACHE_BYTES, 4 * elementBytes);
-    databases = new Databases(shard.view(), NOBODY, 4 * elementBytes);
+    databases = new Databases(shard.view(), KeyListener.NONE, 4 * elementBytes);
     bookmarks = new Bookmarks(shard.view());
     StoredLibraries libraries = new StoredLibraries(shard.view());
     if (!bookmarks.isImporting()

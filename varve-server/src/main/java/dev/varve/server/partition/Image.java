@@ -18,15 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class Image implements AutoCloseable {
   private static final int PAGE_BYTES = 256 << 10;
 
-  private static final KeyListener NOBODY =
-      new KeyListener() {
-        @Override
-        public void changed(int database, byte[] key) {}
-
-        @Override
-        public void replaced(int database) {}
-      };
-
   private final @Nullable Snapshot snapshot;
   private final Databases databases;
   private final Ownership ownership;
@@ -43,7 +34,7 @@ public final class Image implements AutoCloseable {
   Image(Store store, int shard, @Nullable Snapshot snapshot) {
     this.snapshot = snapshot;
     View view = new StoreView(store, snapshot);
-    databases = new Databases(view, NOBODY, Long.MAX_VALUE);
+    databases = new Databases(view, KeyListener.NONE, Long.MAX_VALUE);
     ownership = new Ownership(view, shard);
     transactions = Participant.table(view);
     unread = ownership.slots();

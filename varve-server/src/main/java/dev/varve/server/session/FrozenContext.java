@@ -9,17 +9,8 @@ import java.util.List;
 
 /// A client's settings with the data of a snapshot.
 record FrozenContext(Databases databases, int selected, boolean resp3) implements Context {
-  private static final KeyListener NOBODY =
-      new KeyListener() {
-        @Override
-        public void changed(int database, byte[] key) {}
-
-        @Override
-        public void replaced(int database) {}
-      };
-
   static Databases open(FrozenView view, long readLimitBytes) {
-    return new Databases(view, NOBODY, readLimitBytes);
+    return new Databases(view, KeyListener.NONE, readLimitBytes);
   }
 
   @Override
