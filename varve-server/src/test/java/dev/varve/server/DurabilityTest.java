@@ -149,21 +149,19 @@ final class DurabilityTest {
                 ProgressListener.NONE))) {
       TestClient client = server.connect();
       disk.limit(2 << 20);
+      // Data that compresses would fit a flush, which would release the log and end the rejections.
       byte[] incompressible = new byte[15_000];
       new Random(1).nextBytes(incompressible);
       String push = "RPUSH list " + Base64.getEncoder().encodeToString(incompressible);
       int length = 0;
-      String reply = "";
-      // The store may still reclaim some space after its first rejection.
-      while (!reply.startsWith("-")) {
-        while (client.call(push).equals(Integer.toString(length + 1))) {
-          length++;
-        }
-        reply = client.send(push, "LLEN list").read();
-        length += reply.startsWith("-") ? 0 : 1;
-        assertEquals(Integer.toString(length), client.read());
+      String reply = client.call(push);
+      while (reply.equals(Integer.toString(length + 1))) {
+        length++;
+        reply = client.call(push);
       }
-      assertTrue(reply.startsWith("-NOSPACE"), reply);
+      assertTrue(length > 0 && reply.startsWith("-NOSPACE"), reply);
+      assertTrue(client.send(push, "LLEN list").read().startsWith("-NOSPACE"));
+      assertEquals(Integer.toString(length), client.read());
       assertEquals(List.of("the disk is full"), server.service().notReadyReasons());
       disk.limit(1 << 30);
       TestServer.await(() -> server.service().notReadyReasons().isEmpty());
