@@ -13,12 +13,16 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DateTimes;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
+import dev.varve.sync.SeriesPlaces.Place;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +32,16 @@ final class BaseRows {
   /// Seeking in a time series costs about as much as reading this many rows.
   private static final int ROWS_PER_SEEK = 2048;
 
-  private record Place(long time, long syncId) {}
-
   /// The number of rows that the table did not have.
   long added;
 
   /// No row of the device in a time series is later.
   long newest;
+
+  /// The rows of a time series that the batch has deleted, and those that it has stored.
+  final List<Place> removed = new ArrayList<>();
+
+  final List<Place> stored = new ArrayList<>();
 
   private final StatementContext context;
   private final Shape shape;
@@ -67,9 +74,12 @@ final class BaseRows {
     }
   }
 
-  void apply(List<Outbox.Change> changes) {
+  void apply(List<Outbox.Change> changes, SeriesPlaces places) {
     boolean series = shape.identity() == RowIdentity.SERIES;
-    Map<Place, byte @Nullable []> known = series ? findInSeries(changes) : Map.of();
+    Map<Place, byte @Nullable []> known = series ? findInSeries(changes) : new HashMap<>();
+    if (series) {
+      findMoved(changes, places, known);
+    }
     List<Outbox.Change> inserts = new ArrayList<>();
     for (Outbox.Change change : changes) {
       context.checkCancelled();
@@ -81,11 +91,60 @@ final class BaseRows {
       } else if (!change.deleted()) {
         inserts.add(change);
       }
+      if (series && !change.deleted()) {
+        stored.add(place(change));
+        newest = Math.max(newest, place(change).time());
+      } else if (series && key != null) {
+        removed.add(place(change));
+      }
     }
     // Deletions go first, in case the base has a unique index of its own.
-    for (Outbox.Change change : inserts) {
-      insert(change);
-      newest = series ? Math.max(newest, place(change).time) : newest;
+    inserts.forEach(this::insert);
+  }
+
+  /// Adds to `known` the rows that the table has at another time than the batch names.
+  private void findMoved(
+      List<Outbox.Change> changes, SeriesPlaces places, Map<Place, byte @Nullable []> known) {
+    Map<Long, Place> wanted = new HashMap<>();
+    for (Outbox.Change change : changes) {
+      if (change.action() != Outbox.Action.DELETE_AT && places.find(change.syncId()) != null) {
+        wanted.put(change.syncId(), place(change));
+      }
+    }
+    known.forEach(
+        (place, key) -> {
+          if (key != null) {
+            wanted.remove(place.syncId());
+          }
+        });
+    TreeMap<Long, Long> ranges = new TreeMap<>();
+    for (long id : wanted.keySet()) {
+      SeriesPlaces.Times times = requireNonNull(places.find(id));
+      ranges.merge(times.first(), times.last(), Math::max);
+    }
+    Set<Long> seen = new HashSet<>();
+    while (!ranges.isEmpty()) {
+      long first = ranges.firstKey();
+      long last = first;
+      while (!ranges.isEmpty() && ranges.firstKey() <= last) {
+        last = Math.max(last, ranges.pollFirstEntry().getValue());
+      }
+      IndexRange range = new IndexRange(new Object[0], time(first), true, time(last), true);
+      int[] columns = {device, syncId};
+      @Nullable Object[] row = new Object[columns.length];
+      try (RowCursor rows =
+          context.scan(table, table.accessPaths().getFirst(), range, false, columns)) {
+        while (rows.next()) {
+          context.checkCancelled();
+          rows.read(row, 0);
+          if (row[1] instanceof Long id
+              && wanted.containsKey(id)
+              && shape.device().equals(row[0])) {
+            // Of two rows with one id, one is a replaced device's. Neither may be overwritten.
+            known.put(wanted.get(id), seen.add(id) ? rows.key() : null);
+          }
+        }
+      }
     }
   }
 
@@ -110,9 +169,9 @@ final class BaseRows {
     TreeSet<Long> times = new TreeSet<>();
     for (Outbox.Change change : changes) {
       Place place = place(change);
-      if (place.time <= newest) {
+      if (place.time() <= newest) {
         keys.put(place, null);
-        times.add(place.time);
+        times.add(place.time());
       }
     }
     int[] columns = {table.timeColumn(), device, syncId};

@@ -4,6 +4,7 @@ import static dev.varve.sync.Statements.name;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
@@ -41,6 +42,14 @@ record BaseTable(Statements statements, Shape shape) {
     return table == null ? null : schema.entry(table.id()).grants().owner();
   }
 
+  /// Returns whether the caller has the rights of the table's owner.
+  boolean isOwnedByCaller() {
+    Caller caller = statements.caller().caller();
+    String owner = owner();
+    return caller.isAdministrator()
+        || (owner != null && statements.caller().rights().actsFor(caller.user(), owner));
+  }
+
   /// Resolves a field's type, which must be built in.
   static SqlType type(Schema schema, Shape.Field field) {
     SqlType type = schema.type(Parser.parseType(field.type()));
@@ -60,9 +69,13 @@ record BaseTable(Statements statements, Shape shape) {
     return names;
   }
 
-  /// Creates the table, or the columns and indexes that it lacks.
-  Table follow(List<Shape.Lookup> lookups) {
-    if (find(statements.schema()) == null) {
+  /// Creates the table with its indexes, or the columns that it lacks.
+  ///
+  /// @param owns whether the caller may also index an existing table. That blocks other devices
+  ///   while it is built, and slows all their later writes.
+  Table follow(List<Shape.Lookup> lookups, boolean owns) {
+    boolean isNew = find(statements.schema()) == null;
+    if (isNew) {
       create();
     }
     checkKey(current());
@@ -73,7 +86,8 @@ record BaseTable(Statements statements, Shape shape) {
     }
     var _ = positions(statements.schema(), current());
     for (Shape.Lookup lookup : lookups) {
-      if (current().indexes().stream().noneMatch(index -> isLike(current(), index, lookup))) {
+      if ((isNew || owns)
+          && current().indexes().stream().noneMatch(index -> isLike(current(), index, lookup))) {
         index(lookup);
       }
     }

@@ -19,6 +19,8 @@ final class Messages {
   static final int HELLO = 1;
   static final int BATCH = 2;
   static final int ROWS_MAX = 65_536;
+  static final List<Outbox.Action> ACTIONS =
+      List.of(Outbox.Action.STORE, Outbox.Action.DELETE, Outbox.Action.DELETE_AT);
 
   /// The largest row, plus space for the rest of its batch.
   private static final int BODY_BYTES_MAX = 272 << 20;
@@ -48,9 +50,11 @@ final class Messages {
   }
 
   /// The part of a batch before its rows.
-  record Header(long session, long token, long lost, long pending, long lagMillis, int rows) {
+  record Header(
+      long session, long origin, long token, long lost, long pending, long lagMillis, int rows) {
     static Header read(Bytes.In in) {
       return new Header(
+          in.number(),
           in.number(),
           in.number(),
           in.upTo(COUNT_MAX),
@@ -74,10 +78,10 @@ final class Messages {
     int rows = changes.size();
     Bytes.Out body = new Bytes.Out();
     shape.write(body);
-    body.number(session).number(batch.token()).number(batch.lost());
+    body.number(session).number(batch.origin()).number(batch.token()).number(batch.lost());
     body.number(batch.progress().pending());
     body.number(Math.clamp(batch.progress().lag().toMillis(), 0, COUNT_MAX)).number(rows);
-    changes.forEach(change -> body.number(change.deleted() ? 1 : 0));
+    changes.forEach(change -> body.number(ACTIONS.indexOf(change.action())));
     if (shape.hasSyncId()) {
       ColumnCodec.write(body, SqlType.BIGINT, rows, i -> changes.get(i).syncId());
     }

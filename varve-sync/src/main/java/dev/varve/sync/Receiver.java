@@ -48,7 +48,8 @@ final class Receiver {
   private Messages.Welcome hello() {
     List<Shape.Lookup> lookups = in.list(Shape.INDEXES_MAX, () -> shape.readLookup(in));
     requireEnd();
-    var _ = statements.as(base.owner(), () -> base.follow(lookups));
+    boolean owns = base.isOwnedByCaller();
+    var _ = statements.as(base.owner(), () -> base.follow(lookups, owns));
     return statements.as(null, () -> statements.run(this::startSession));
   }
 
@@ -89,9 +90,13 @@ final class Receiver {
     requireEnd();
     long newest = statements.as(null, () -> statements.run(context -> claim(context, header)));
     if (!changes.isEmpty()) {
+      SeriesPlaces places =
+          statements.as(
+              null,
+              () -> statements.run(c -> new SeriesPlaces(c, shape, header.origin(), changes)));
       BaseRows rows =
-          statements.as(base.owner(), () -> statements.run(c -> apply(c, changes, newest)));
-      var _ = statements.as(null, () -> statements.run(context -> count(context, rows)));
+          statements.as(base.owner(), () -> statements.run(c -> apply(c, changes, newest, places)));
+      var _ = statements.as(null, () -> statements.run(context -> count(context, rows, places)));
     }
     return new byte[] {Messages.VERSION};
   }
@@ -99,9 +104,9 @@ final class Receiver {
   private List<Outbox.Change> readChanges(int count) {
     int width = shape.fields().size();
     statements.caller().charge((long) VALUE_BYTES * count * (width + 2));
-    boolean[] deleted = new boolean[count];
+    Outbox.Action[] actions = new Outbox.Action[count];
     for (int i = 0; i < count; i++) {
-      deleted[i] = in.count(1) == 1;
+      actions[i] = Messages.ACTIONS.get(in.count(Messages.ACTIONS.size() - 1));
     }
     @Nullable Object[] ids = shape.hasSyncId() ? ColumnCodec.read(in, SqlType.BIGINT, count) : null;
     List<Outbox.Change> changes = new ArrayList<>(count);
@@ -109,7 +114,7 @@ final class Receiver {
       if (!((ids == null ? Long.valueOf(0) : ids[i]) instanceof Long id)) {
         throw Bytes.invalid("a sync id is null");
       }
-      changes.add(new Outbox.Change(deleted[i], id, new Object[width]));
+      changes.add(new Outbox.Change(actions[i], id, new Object[width]));
     }
     for (int column = 0; column < width; column++) {
       SqlType type = BaseTable.type(statements.schema(), shape.fields().get(column));
@@ -153,15 +158,17 @@ final class Receiver {
     return newest;
   }
 
-  private BaseRows apply(StatementContext context, List<Outbox.Change> changes, long newest) {
+  private BaseRows apply(
+      StatementContext context, List<Outbox.Change> changes, long newest, SeriesPlaces places) {
     Table table = table(context.schema());
     BaseRows rows =
         new BaseRows(context, shape, table, base.positions(context.schema(), table), newest);
-    rows.apply(changes);
+    rows.apply(changes, places);
     return rows;
   }
 
-  private boolean count(StatementContext context, BaseRows rows) {
+  private boolean count(StatementContext context, BaseRows rows, SeriesPlaces places) {
+    places.save(context, rows.removed, rows.stored);
     DevicePosition position = new DevicePosition(context, shape);
     position.add("received", rows.added);
     position.set("newest", rows.newest);

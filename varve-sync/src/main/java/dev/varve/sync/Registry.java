@@ -37,6 +37,11 @@ record Registry(Statements statements) {
             PRIMARY KEY (device, table_name))\
           """,
           """
+          CREATE TABLE varve_sync.places_v1 (device text, table_name text, block bigint,
+            first_time bigint NOT NULL, last_time bigint NOT NULL, absent bytea NOT NULL,
+            PRIMARY KEY (device, table_name, block))\
+          """,
+          """
           CREATE VIEW varve_sync.status AS
             SELECT device, table_name, received, pending, lost, bytes, last_contact,
               now() - complete_at AS lag FROM varve_sync.positions_v1\

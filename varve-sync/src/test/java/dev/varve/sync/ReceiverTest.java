@@ -87,6 +87,26 @@ class ReceiverTest {
   }
 
   @Test
+  void only_its_owner_adds_indexes_to_an_existing_table() {
+    String indexes = "SELECT indexname FROM pg_indexes WHERE tablename = 't' ORDER BY 1";
+    device.run("CREATE TABLE t (a INT, b INT, c INT)", "CREATE INDEX on_a ON t (a)");
+    base.run("CREATE USER ann", "SELECT sync_grant('ann', 'r1', 't')");
+    sync("ann", "r1", "t");
+    assertEquals(List.of("on_a", "t_pkey"), base.rows(indexes));
+
+    base.run("DROP INDEX on_a");
+    device.run("ALTER TABLE t ADD d INT", "CREATE INDEX on_d ON t (d, b)");
+    device.run("INSERT INTO t VALUES (1, 2, 3, 4)");
+    sync("ann", "r1", "t");
+    assertEquals(List.of("t_pkey"), base.rows(indexes));
+    assertEquals(4, base.number("SELECT d FROM t"));
+
+    base.run("GRANT CREATE ON SCHEMA public TO ann", "ALTER TABLE t OWNER TO ann");
+    sync("ann", "r1", "t");
+    assertEquals(List.of("on_a", "on_d", "t_pkey"), base.rows(indexes));
+  }
+
+  @Test
   void grants_are_not_written_to_a_table_of_another_user() {
     base.run(
         "CREATE USER ann",

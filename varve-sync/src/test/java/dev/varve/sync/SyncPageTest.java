@@ -56,12 +56,12 @@ class SyncPageTest {
                     HEX.parseHex(
                         "fe%08x01"
                             .formatted((Integer.MAX_VALUE - table.id()) ^ Integer.MIN_VALUE)));
-        // The token is random, and the time is now.
-        ByteBuffer.wrap(state).putLong(18, 9).putLong(42, 1000);
+        // The token and the origin are random, and the time is now.
+        ByteBuffer.wrap(state).putLong(18, 9).putLong(42, 1000).putLong(66, 3);
         assertEquals(examples.get(1), HEX.formatHex(state));
         assertEquals(examples.get(2), body(Messages.hello(shape, table)));
         Outbox.Progress progress = new Outbox.Progress(0, 0, Duration.ofMillis(20));
-        Outbox.Batch batch = new Outbox.Batch(table, 9, taken.changes(), 0, progress, false);
+        Outbox.Batch batch = new Outbox.Batch(table, 3, 9, taken.changes(), 0, progress, false);
         assertEquals(examples.get(3), body(Messages.batch(shape, 5, batch)));
       }
     }

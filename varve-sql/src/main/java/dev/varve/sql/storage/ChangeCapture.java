@@ -70,7 +70,7 @@ final class ChangeCapture {
     try (Entries entries = context.entries(table.space(), Keys.all(table.space()), false)) {
       while (entries.next()) {
         context.checkCancelled();
-        capture.deleted(entries.key(), capture.isSeries ? NO_KEY : entries.value().toArray());
+        capture.deleted(entries.key(), capture.isSeries ? NO_KEY : entries.value().toArray(), true);
       }
     }
   }
@@ -126,15 +126,17 @@ final class ChangeCapture {
   }
 
   /// Called before a row is removed.
-  void removing(StatementContext context, Node old) {
+  ///
+  /// @param moves whether the row will be added again under another key
+  void removing(StatementContext context, Node old, boolean moves) {
     if (transaction.evicts) {
       evicted(context, old);
     } else {
-      deleted(old.key, isSeries ? NO_KEY : requireNonNull(rows.latest(old)));
+      deleted(old.key, isSeries ? NO_KEY : requireNonNull(rows.latest(old)), moves);
     }
   }
 
-  private void deleted(byte[] key, byte[] stored) {
+  private void deleted(byte[] key, byte[] stored, boolean mayMove) {
     OutboxState current = state();
     synced.edited = true;
     long id = synced.numberId(table, key);
@@ -162,7 +164,8 @@ final class ChangeCapture {
     if (isUnsent(node)) {
       transaction.write(node, null, 0);
     } else {
-      mark(node, Mark.DELETED, time(row), new RowCodec().encode(table, row));
+      byte kind = isSeries && mayMove ? Mark.LEFT : Mark.DELETED;
+      mark(node, kind, time(row), new RowCodec().encode(table, row));
     }
   }
 

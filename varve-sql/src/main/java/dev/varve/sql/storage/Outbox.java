@@ -34,8 +34,20 @@ import org.jspecify.annotations.Nullable;
 public final class Outbox implements AutoCloseable {
   private static final int COUNTED_MAX = 2048;
 
-  /// A row to store or, if `deleted`, to remove. A deletion needs only the [RowIdentity#columns].
-  public record Change(boolean deleted, long syncId, @Nullable Object[] row) {}
+  /// What the base does with a row.
+  public enum Action {
+    STORE,
+    DELETE,
+    /// Deletes a row of a time series only if it has this time, because it may have moved.
+    DELETE_AT
+  }
+
+  /// A row to store or to remove. A deletion needs only the [RowIdentity#columns].
+  public record Change(Action action, long syncId, @Nullable Object[] row) {
+    public boolean deleted() {
+      return action != Action.STORE;
+    }
+  }
 
   /// The base's position for the table.
   ///
@@ -52,12 +64,19 @@ public final class Outbox implements AutoCloseable {
 
   /// Changes to apply in one transaction.
   ///
+  /// @param origin is shared by the store's backups since syncing began, and by no other store
   /// @param token identifies the batch, or is 0 if it changes nothing but the progress
   /// @param lost the lost rows that no earlier batch has reported
   /// @param progress the state after the batch
   /// @param more whether the next batch can be taken at once
   public record Batch(
-      Table table, long token, List<Change> changes, long lost, Progress progress, boolean more) {}
+      Table table,
+      long origin,
+      long token,
+      List<Change> changes,
+      long lost,
+      Progress progress,
+      boolean more) {}
 
   /// Chooses the rows of a batch.
   public enum Scope {
@@ -422,7 +441,8 @@ public final class Outbox implements AutoCloseable {
       }
       Progress progress =
           new Progress(pending(context, state, read.marks), lost, age(flightCompleteNanos));
-      return new Batch(table, state.token, read.changes, state.lostInFlight, progress, more);
+      return new Batch(
+          table, state.origin, state.token, read.changes, state.lostInFlight, progress, more);
     }
 
     private void addSpan(StatementContext context, OutboxState state, Table table) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.storage.Outbox.Action;
 import dev.varve.sql.storage.OutboxState.Mark;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DateTimes;
@@ -69,8 +70,8 @@ final class OutboxRead {
     return filter == null || (filter.evaluate(context, row) instanceof Boolean holds && holds);
   }
 
-  private void add(boolean deleted, long syncId, @Nullable Object[] row) {
-    changes.add(new Outbox.Change(deleted, syncId, row));
+  private void add(Action action, long syncId, @Nullable Object[] row) {
+    changes.add(new Outbox.Change(action, syncId, row));
     bytes += 32 + Values.sizeOfAll(row);
   }
 
@@ -86,7 +87,7 @@ final class OutboxRead {
           state.backlog = Math.max(0, state.backlog - 1);
           @Nullable Object[] row = rows.row();
           if (selects(row)) {
-            add(false, synced.numberId(table, key), row);
+            add(Action.STORE, synced.numberId(table, key), row);
           }
         }
         if (isFull()) {
@@ -127,16 +128,17 @@ final class OutboxRead {
 
   private void take(byte[] key, Mark mark) {
     long syncId = synced.markedId(key);
-    if (mark.kind() == Mark.DELETED) {
-      add(true, syncId, RowCodec.decode(table, mark.keyRow()));
+    if (mark.kind() == Mark.DELETED || mark.kind() == Mark.LEFT) {
+      Action action = mark.kind() == Mark.LEFT ? Action.DELETE_AT : Action.DELETE;
+      add(action, syncId, RowCodec.decode(table, mark.keyRow()));
       return;
     }
     @Nullable Object[] row = context.get(table, synced.markedRow(table, key), table.allColumns());
     if (row != null && selects(row)) {
-      add(false, syncId, row);
+      add(Action.STORE, syncId, row);
     } else if (row != null && mark.kind() == Mark.CHANGED) {
       // An earlier version may have passed the filter.
-      add(true, syncId, row);
+      add(Action.DELETE, syncId, row);
     } else {
       bytes += key.length + 32;
     }

@@ -36,6 +36,9 @@ final class OutboxState {
   /// Estimates the rows in [#spans].
   long backlog;
 
+  /// A random number from the start of syncing. Backups share it, and a replaced device does not.
+  long origin;
+
   /// The rows of a time series that the batch in flight covers.
   @Nullable Span flight;
 
@@ -83,13 +86,13 @@ final class OutboxState {
     ByteBuffer out =
         ByteBuffer.allocate(
             2
-                + 8 * Long.BYTES
+                + 9 * Long.BYTES
                 + Integer.BYTES
                 + Span.BYTES * (spans.size() + (flight == null ? 0 : 1))
                 + (copyFrom == null ? 0 : copyFrom.length));
     out.put(VERSION).put((byte) ((flight == null ? 0 : 1) | (copyFrom == null ? 0 : 2)));
     out.putLong(stream).putLong(batches).putLong(token).putLong(lostReported).putLong(lostInFlight);
-    out.putLong(completeAt).putLong(horizon).putLong(backlog).putInt(spans.size());
+    out.putLong(completeAt).putLong(horizon).putLong(backlog).putLong(origin).putInt(spans.size());
     spans.forEach(span -> span.write(out));
     if (flight != null) {
       flight.write(out);
@@ -109,6 +112,7 @@ final class OutboxState {
     state.completeAt = in.getLong();
     state.horizon = in.getLong();
     state.backlog = in.getLong();
+    state.origin = in.getLong();
     for (int count = in.getInt(); count > 0; count--) {
       state.spans.add(Span.read(in));
     }
@@ -152,6 +156,9 @@ final class OutboxState {
 
     /// The row is unchanged, and is sent with the whole table.
     static final byte COPIED = 3;
+
+    /// A row of a time series no longer has this key, but may have another.
+    static final byte LEFT = 4;
 
     byte[] encode() {
       ByteBuffer out = ByteBuffer.allocate(18 + keyRow.length).put(VERSION).put(kind);

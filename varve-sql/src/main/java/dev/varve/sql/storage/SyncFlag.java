@@ -10,6 +10,7 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.security.SecureRandom;
 import java.util.function.Function;
 
 /// Sets and clears the flag that makes a table's writers note their changes in its [Outbox].
@@ -90,6 +91,7 @@ public final class SyncFlag {
       SqlTransaction transaction = context.transaction;
       transaction.store.synced.remove(entry.id());
       OutboxState state = new OutboxState();
+      state.origin = new SecureRandom().nextLong();
       state.completeAt = System.currentTimeMillis();
       state.copyFrom = table.series() == null ? new byte[0] : null;
       SpaceState space = transaction.store.open(SyncedTable.space(entry.id()));

@@ -173,12 +173,13 @@ final class TableRows {
     return packed;
   }
 
-  void remove(StatementContext context, Node node, @Nullable Object[] row) {
+  /// @param moves whether the row will be added again under another key
+  void remove(StatementContext context, Node node, @Nullable Object[] row, boolean moves) {
     if ((node.locks & WriteSet.REMOVE) == 0) {
       writes.space.lock(writes, node.key, WriteSet.REMOVE);
     }
     if (capture != null) {
-      capture.removing(context, node);
+      capture.removing(context, node, moves);
     }
     transaction.write(node, null, -1);
     if (times != null) {

@@ -261,7 +261,7 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, null);
     }
-    rows.remove(context, node, old);
+    rows.remove(context, node, old, false);
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
     }
@@ -299,7 +299,7 @@ public final class TableWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, row);
     }
-    rows.remove(context, node, old);
+    rows.remove(context, node, old, true);
     byte[] key = rows.key(row, node.key);
     if (Stream.of(rows.rules.immediateKeys)
         .anyMatch(keys -> rows.owner(context, keys, row) != null)) {
