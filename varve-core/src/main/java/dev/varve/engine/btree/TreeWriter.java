@@ -294,7 +294,7 @@ final class TreeWriter {
       return;
     }
     bury(sequence, from, plan.slot(), key, offset, length);
-    if (from.live() >= Math.max(1, tree.order() >> SPARSE_SHIFT)) {
+    if (!isMendDue(from.live())) {
       return;
     }
     Leaf leaf = tree.find(key, offset, length);
@@ -304,6 +304,13 @@ final class TreeWriter {
       emptied.add(leaf.low());
       boolean _ = sweep(SWEEP_EACH, 0);
     }
+  }
+
+  /// An attempt reads two leaves, and fails while their deleted entries are still readable, as they
+  /// are throughout a batch. A sparse leaf is therefore tried again only when it has halved.
+  private boolean isMendDue(int live) {
+    int sparse = Math.max(1, tree.order() >> SPARSE_SHIFT);
+    return live < sparse && (live == sparse - 1 || live < 4 || Integer.bitCount(live + 1) == 1);
   }
 
   private void bury(

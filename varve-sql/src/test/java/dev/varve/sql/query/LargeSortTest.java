@@ -20,13 +20,18 @@ public final class LargeSortTest {
   @Test
   @Tag("soak")
   void ten_million_rows_fit_a_small_heap(@TempDir Path directory) throws Exception {
+    runWithHeap("128m", LargeSortTest.class, directory);
+  }
+
+  static void runWithHeap(String heap, Class<?> main, Path directory) throws Exception {
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
+                "-Xmx" + heap,
+"-Drows=" + ROWS,
                 "-cp",
                 System.getProperty("java.class.path"),
-                LargeSortTest.class.getName(),
+                main.getName(),
                 directory.toString())
             .redirectErrorStream(true)
             .start();
@@ -86,7 +91,7 @@ public final class LargeSortTest {
     }
   }
 
-  private static void timed(String name, Runnable step) {
+  static void timed(String name, Runnable step) {
     long start = System.nanoTime();
     step.run();
     System.out.printf(Locale.ROOT, "%s: %.1f s%n", name, (System.nanoTime() - start) / 1e9);
