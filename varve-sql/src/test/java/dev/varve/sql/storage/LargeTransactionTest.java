@@ -13,6 +13,8 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.ProgressListener;
+import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
@@ -363,6 +365,46 @@ class LargeTransactionTest {
     }
     assertEquals(List.of(before, after), states.stream().distinct().toList());
     assertEquals(states.indexOf(after) - 1, states.lastIndexOf(before));
+  }
+
+  @Test
+  void a_backup_after_any_batch_holds_all_or_nothing() {
+    Path backups = Path.of("backups");
+    List<RestorePoint> points = new ArrayList<>();
+    String before = both(STATE);
+    int[] batches = {0};
+    int unlimited = watched.steps.get();
+    // The first step of applying is always covered.
+    watched.afterCommit =
+        () -> {
+          if (batches[0]++ % Samples.size(25, 1) == 0 || watched.steps.get() == unlimited - 1) {
+            points.add(new RestorePoint.Backup(watched.store.backup(backups).backup().number()));
+          }
+        };
+    both("BEGIN");
+    both("UPDATE p SET n = n + 1, s = repeat('q', 600)");
+    both("UPDATE s SET n = n + 1");
+    both("COMMIT");
+    watched.afterCommit = () -> {};
+    String after = both(STATE);
+    List<String> states = new ArrayList<>();
+    boolean unfinished = false;
+    for (RestorePoint point : points) {
+      Path copy = Path.of("restored" + states.size());
+      Varve.backups(disk, backups).restore(point, copy, ProgressListener.NONE);
+      try (Store store = Varve.builder(copy).fileSystem(disk).open()) {
+        boolean staged =
+            store.findLayerKeyspace(Storage.LAYER, "staging").orElseThrow().count() > 0;
+        try (Database restored = Database.through(() -> store)) {
+          states.add(run(restored.session(), STATE));
+          assertEquals(List.of(), restored.verify().problems());
+        }
+        unfinished |= staged && states.getLast().equals(after);
+      }
+    }
+    assertEquals(List.of(before, after), states.stream().distinct().toList());
+    assertEquals(states.indexOf(after) - 1, states.lastIndexOf(before));
+    assertTrue(unfinished, "no backup was taken between the decision and the last step");
   }
 
   @Test
