@@ -1,56 +1,46 @@
 package dev.varve.sql.exec.batch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.type.SqlType;
-import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Rows in memory, found by their leading columns. A key that contains a null matches nothing.
+///
+/// @threads any number may search once it is indexed
 public final class RowTable {
   private final Workspace.Account memory;
-  private final KeyTable keys;
   private final Batch rows;
   private final int keyCount;
-  private int[] first = {};
-  private int[] next = {};
+  private long bytes;
+  private @Nullable RowIndex index;
+  private int @Nullable [] next;
 
   public RowTable(Workspace workspace, List<SqlType> types, int keyCount) {
     this.keyCount = keyCount;
     memory = workspace.account();
-    keys = new KeyTable(types.subList(0, keyCount));
     rows = new Batch(types);
   }
 
   /// Reads rows until the source ends, or returns false when memory runs out. Call it once.
   public boolean load(Source source) {
-    int[] numbers = {};
-    long bytes = 0;
-    Batch batch;
-    while ((batch = source.next()) != null) {
-      numbers = Batch.fit(numbers, batch.size);
-      keys.find(batch, numbers, true);
-      if (next.length < rows.size + batch.size) {
-        next = Arrays.copyOf(next, 2 * rows.size + batch.size);
-      }
-      System.arraycopy(numbers, 0, next, rows.size, batch.size);
+    for (Batch batch = source.next(); batch != null; batch = source.next()) {
       rows.append(batch, 0, batch.size);
-      bytes += batch.bytes(0, batch.size) + 10L * batch.size;
-      if (!memory.resize(bytes + keys.bytes())) {
-        break;
+      bytes += rows.bytes(rows.size - batch.size, rows.size);
+      bytes += (long) RowIndex.BYTES_PER_ROW * batch.size;
+      if (!memory.resize(bytes)) {
+        return false;
       }
     }
-    link();
-    return batch == null;
+    return true;
   }
 
-  /// Turns the key numbers in `next` into chains, in the order of arrival.
-  private void link() {
-    first = new int[keys.keys().size];
-    Arrays.fill(first, -1);
-    for (int row = rows.size - 1; row >= 0; row--) {
-      int number = next[row];
-      next[row] = first[number];
-      first[number] = row;
-    }
+  /// Makes the rows that were loaded searchable.
+  public RowTable index() {
+    index = RowIndex.of(rows, keyCount);
+    next = index.next;
+    return this;
   }
 
   public Batch rows() {
@@ -59,20 +49,27 @@ public final class RowTable {
 
   /// Stores the first match of each row of `probe` in `matches`, or -1.
   public void find(Batch probe, int[] matches) {
-    keys.find(probe, matches, false);
-    for (int row = 0; row < probe.size; row++) {
-      matches[row] = matches[row] < 0 ? -1 : first[matches[row]];
-    }
-    for (int c = 0; c < keyCount; c++) {
-      for (int row = 0; probe.columns[c].hasNulls && row < probe.size; row++) {
-        matches[row] = probe.columns[c].nulls[row] ? -1 : matches[row];
-      }
-    }
+    requireNonNull(index).find(probe, matches);
   }
 
   /// Returns the next row with the same key, or -1.
   public int next(int row) {
-    return first.length == rows.size ? -1 : next[row];
+    return next == null ? -1 : next[row];
+  }
+
+  /// Returns whether no two rows have the same key.
+  public boolean isUnique() {
+    return next == null;
+  }
+
+  /// Returns the values of a key with the layout `LONG`, or null if there is no memory for them.
+  public @Nullable KeyFilter filter(int key) {
+    KeyFilter known = requireNonNull(index).filter();
+    if (known != null) {
+      return known;
+    }
+    bytes += (long) KeyFilter.BYTES_PER_KEY * rows.size;
+    return memory.resize(bytes) ? KeyFilter.of(rows.columns[key], rows.size) : null;
   }
 
   /// Releases the memory.

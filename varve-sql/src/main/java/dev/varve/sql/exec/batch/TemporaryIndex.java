@@ -24,6 +24,7 @@ public final class TemporaryIndex {
     order = RowOrder.ofLeading(keyCount);
     table = new RowTable(workspace, types, keyCount);
     if (table.load(source)) {
+      table.index();
       return;
     }
     file = new BlockFile(workspace, types);

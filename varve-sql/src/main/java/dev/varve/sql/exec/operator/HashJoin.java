@@ -75,7 +75,7 @@ final class HashJoin extends Operator {
         right.close();
       }
       if (table.rows().size > 0 || type.keepsLeft(false)) {
-        probe.start(table, probing.get(), null, true);
+        probe.start(table.index(), probing.get(), null, true);
       }
     } else if (level < MAX_LEVELS) {
       Partitions builds =
@@ -106,7 +106,7 @@ final class HashJoin extends Operator {
   }
 
   private void joinPiece(RowTable piece, boolean last, Source build, Spool rows, BitSet matched) {
-    probe.start(piece, rows.read(), matched, last);
+    probe.start(piece.index(), rows.read(), matched, last);
     if (!last) {
       steps.push(
           () -> {

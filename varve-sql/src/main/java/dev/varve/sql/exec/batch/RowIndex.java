@@ -1,0 +1,186 @@
+package dev.varve.sql.exec.batch;
+
+import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the rows of a batch by their leading columns. A key that contains a null matches nothing.
+///
+/// @threads safe
+abstract class RowIndex {
+  /// An index takes at most this much for each row.
+  static final int BYTES_PER_ROW = 36;
+
+  /// The next row with the same key, or -1. It is null while all keys differ.
+  int @Nullable [] next;
+
+  private final int size;
+
+  private RowIndex(int size) {
+    this.size = size;
+  }
+
+  /// Indexes a batch, which must not change afterwards.
+  static RowIndex of(Batch rows, int keyCount) {
+    KeyFilter bitmap =
+        keyCount == 1 && rows.columns[0].layout == SqlType.Layout.LONG
+            ? KeyFilter.dense(rows.columns[0], rows.size)
+            : null;
+    return bitmap == null ? new Hashed(rows, keyCount) : new Ranked(rows, bitmap);
+  }
+
+  /// Stores the first match of each row of `probe` in `matches`, or -1.
+  abstract void find(Batch probe, int[] matches);
+
+  /// Returns the filter of the only key, if the index has one.
+  @Nullable KeyFilter filter() {
+    return null;
+  }
+
+  /// Rows are added from the last to the first, so that matches come in the order of arrival.
+  final void chain(int row, int following) {
+    if (next == null) {
+      next = new int[size];
+      Arrays.fill(next, -1);
+    }
+    next[row] = following;
+  }
+
+  private static void dropNulls(ColumnVector key, int size, int[] matches) {
+    for (int row = 0; key.hasNulls && row < size; row++) {
+      matches[row] = key.nulls[row] ? -1 : matches[row];
+    }
+  }
+
+  /// Numbers keys that lie close together by counting the bits before theirs in a bitmap. There are
+  /// no collisions, and ascending keys are read from ascending addresses.
+  private static final class Ranked extends RowIndex {
+    private final KeyFilter bitmap;
+
+    /// The number of keys before each word of the bitmap.
+    private final int[] before;
+
+    /// The first row of each key, and one spare element.
+    private final int[] first;
+
+    Ranked(Batch rows, KeyFilter bitmap) {
+      super(rows.size);
+      this.bitmap = bitmap;
+      long[] words = bitmap.words;
+      before = new int[words.length];
+      int keys = 0;
+      for (int i = 0; i < words.length; i++) {
+        before[i] = keys;
+        keys += Long.bitCount(words[i]);
+      }
+      first = new int[keys + 1];
+      Arrays.fill(first, -1);
+      ColumnVector key = rows.columns[0];
+      for (int row = rows.size - 1; row >= 0; row--) {
+        if (!key.hasNulls || !key.nulls[row]) {
+          int at = (int) (key.longs[row] - bitmap.min);
+          int rank = before[at >>> 6] + Long.bitCount(words[at >>> 6] & ~(-1L << at));
+          if (first[rank] >= 0) {
+            chain(row, first[rank]);
+          }
+          first[rank] = row;
+        }
+      }
+    }
+
+    @Override
+    void find(Batch probe, int[] matches) {
+      long[] keys = probe.columns[0].longs;
+      long[] words = bitmap.words;
+      long min = bitmap.min;
+      long max = bitmap.max;
+      for (int row = 0, size = probe.size; row < size; row++) {
+        int at = KeyFilter.position(keys[row], min, max);
+        long word = words[at >>> 6];
+        int absent = ((int) (word >>> at) & 1) - 1;
+        matches[row] = first[before[at >>> 6] + Long.bitCount(word & ~(-1L << at))] | absent;
+      }
+      dropNulls(probe.columns[0], probe.size, matches);
+    }
+
+    @Override
+    KeyFilter filter() {
+      return bitmap;
+    }
+  }
+
+  /// Open addressing. A slot holds the hash in its upper half and the first row plus 1 in its
+  /// lower.
+  private static final class Hashed extends RowIndex {
+    private final Batch rows;
+    private final int keyCount;
+    private final boolean unboxed;
+    private final long[] slots;
+
+    Hashed(Batch rows, int keyCount) {
+      super(rows.size);
+      this.rows = rows;
+      this.keyCount = keyCount;
+      boolean longs = true;
+      for (int c = 0; c < keyCount; c++) {
+        longs &= rows.columns[c].layout == SqlType.Layout.LONG;
+      }
+      unboxed = longs;
+      slots = new long[keyCount == 0 ? 2 : 4 * Integer.highestOneBit(rows.size | 1)];
+      int[] hashes = new int[rows.size];
+      Vectors.hash(rows, keyCount, 0, hashes);
+      for (int row = rows.size - 1; row >= 0; row--) {
+        if (!hasNull(rows, row)) {
+          int at = slotOf(rows, row, hashes[row]);
+          if (slots[at] != 0) {
+            chain(row, (int) slots[at] - 1);
+          }
+          slots[at] = (long) hashes[row] << 32 | (row + 1);
+        }
+      }
+    }
+
+    private boolean hasNull(Batch batch, int row) {
+      for (int c = 0; c < keyCount; c++) {
+        if (batch.columns[c].hasNulls && batch.columns[c].nulls[row]) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /// Returns the slot that has a row's key, or the empty one where it belongs.
+    private int slotOf(Batch batch, int row, int hash) {
+      int mask = slots.length - 1;
+      for (int at = hash & mask; ; at = (at + 1) & mask) {
+        long slot = slots[at];
+        if (slot == 0 || ((int) (slot >>> 32) == hash && matches(batch, row, (int) slot - 1))) {
+          return at;
+        }
+      }
+    }
+
+    private boolean matches(Batch batch, int row, int stored) {
+      for (int c = 0; c < keyCount; c++) {
+        if (unboxed
+            ? batch.columns[c].longs[row] != rows.columns[c].longs[stored]
+            : !Vectors.same(batch.columns[c], row, rows.columns[c], stored)) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Override
+    void find(Batch probe, int[] matches) {
+      Vectors.hash(probe, keyCount, 0, matches);
+      for (int row = 0; row < probe.size; row++) {
+        matches[row] = (int) slots[slotOf(probe, row, matches[row])] - 1;
+      }
+      for (int c = 0; c < keyCount; c++) {
+        dropNulls(probe.columns[c], probe.size, matches);
+      }
+    }
+  }
+}
