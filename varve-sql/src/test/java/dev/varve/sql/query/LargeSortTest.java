@@ -28,7 +28,7 @@ public final class LargeSortTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + heap,
-"-Drows=" + ROWS,
+                "-Drows=" + ROWS,
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName(),

@@ -39,7 +39,8 @@ public final class LargeUpdateTest {
       String changed = "SELECT count(*) FROM t WHERE n = -1 - id * 6180339 % ?";
       assertEquals(Long.toString(ROWS), db.text(changed, ROWS));
       assertEquals("", db.text("SELECT id FROM t WHERE n >= 0 ORDER BY n LIMIT 1"));
-      assertEquals(Long.toString(ROWS), db.text("SELECT id FROM t WHERE n = -1 ORDER BY id DESC LIMIT 1"));
+      assertEquals(
+          Long.toString(ROWS), db.text("SELECT id FROM t WHERE n = -1 ORDER BY id DESC LIMIT 1"));
     }
   }
 }

@@ -13,6 +13,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.ColumnStatistics;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableStatistics;
+import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.SqlException;
@@ -168,20 +169,43 @@ final class Estimates {
     return share;
   }
 
-  /// Returns the value of a literal that can be compared with a column, or null.
+  /// Returns the value of a constant expression that can be compared with a column, or null.
   private @Nullable Object constant(Scalar value, Var column) {
-    Scalar literal = value.is(Op.CAST) && value.type().domain() == null ? value.arg(0) : value;
-    if (!(literal instanceof Scalar.Constant(Object found, SqlType type))
-        || found == null
-        || !(value.type().isSame(column.type())
-            || (value.type().isNumeric() && column.type().isNumeric()))) {
+    SqlType a = value.type();
+    SqlType b = column.type();
+    boolean comparable =
+        a.isSame(b) || (a.isNumeric() && b.isNumeric()) || (isLocalTime(a) && isLocalTime(b));
+    try {
+      return comparable ? evaluate(value) : null;
+    } catch (SqlException _) {
+      return null; // The statement reports it if it evaluates the expression.
+    }
+  }
+
+  private static boolean isLocalTime(SqlType type) {
+    return type.kind() == SqlType.Kind.DATE || type.kind() == SqlType.Kind.TIMESTAMP;
+  }
+
+  /// Evaluates casts, sums and products of literals. Returns null for anything else.
+  private @Nullable Object evaluate(Scalar value) {
+    if (!(value instanceof Scalar.Apply(Op op, List<Scalar> args, SqlType type))) {
+      return value instanceof Scalar.Constant literal ? literal.value() : null;
+    }
+    Object first = args.isEmpty() || type.domain() != null ? null : evaluate(args.getFirst());
+    if (first == null) {
       return null;
     }
-    try {
-      return literal == value ? found : Casts.convert(found, type, value.type(), false, context);
-    } catch (SqlException _) {
-      return null; // The statement reports it if it evaluates the cast.
-    }
+    return switch (op) {
+      case CAST -> Casts.convert(first, args.getFirst().type(), type, false, context);
+      case NEGATE -> Arithmetic.negate(first, type);
+      case ADD, SUBTRACT, MULTIPLY -> {
+        Object second = evaluate(args.getLast());
+        yield second == null
+            ? null
+            : Arithmetic.apply(op.symbol().charAt(0), first, second, type, context);
+      }
+      default -> null;
+    };
   }
 
   /// Returns whether the rows of a system table can be looked up by a column.

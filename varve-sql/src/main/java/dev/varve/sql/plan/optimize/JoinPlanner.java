@@ -147,7 +147,7 @@ final class JoinPlanner {
         || conditions.stream().anyMatch(Scalars::isVolatile)) {
       return null;
     }
-    Candidate candidate = optimizer.plan(inner, conditions, Goal.NONE);
+    Candidate candidate = optimizer.repeatedly(() -> optimizer.plan(inner, conditions, Goal.NONE));
     return seeksBy(candidate.plan(), outer) ? candidate : null;
   }
 

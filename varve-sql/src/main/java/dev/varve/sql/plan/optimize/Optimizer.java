@@ -25,6 +25,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a logical plan into an executable one in a single top-down pass. Filters and the wanted
@@ -33,11 +34,21 @@ public final class Optimizer {
   private static final double UNKNOWN_ROWS = 1000;
   private static final double UNKNOWN_LIMIT = 100;
   private static final int MAX_UNNESTED = 32;
+  private static final int MIN_DECORRELATED_ROWS = 1000;
 
   private final StatementContext context;
   private final Estimates estimates;
   private final JoinPlanner joins;
   private final IdentityHashMap<Rel, Candidate> pinned = new IdentityHashMap<>(2);
+
+  /// Whether the operators being planned can run many times in one statement.
+  private boolean repeated;
+
+  private int decorrelations;
+
+  /// The expressions for which each subquery may become a join. A second join of the same subquery
+  /// would introduce its columns twice.
+  private final IdentityHashMap<Rel, List<Scalar>> joinedAt = new IdentityHashMap<>(2);
 
   /// Creates an optimizer for one statement.
   public Optimizer(StatementContext context, FunctionRegistry functions) {
@@ -74,12 +85,61 @@ public final class Optimizer {
 
   private void optimizeSubqueries(List<Scalar> expressions) {
     for (Subquery subquery : Scalars.subqueries(expressions)) {
+      Goal goal = subquery.kind() == Subquery.Kind.EXISTS ? new Goal(List.of(), 1) : Goal.NONE;
       subquery.optimize(
           logical ->
-              optimize(
-                  logical,
-                  subquery.kind() == Subquery.Kind.EXISTS ? new Goal(List.of(), 1) : Goal.NONE));
+              subquery.correlation().isEmpty()
+                  ? optimize(logical, goal)
+                  : repeatedly(() -> optimize(logical, goal)));
     }
+  }
+
+  <T> T repeatedly(Supplier<T> planner) {
+    boolean before = repeated;
+    repeated = true;
+    T planned = planner.get();
+    repeated = before;
+    return planned;
+  }
+
+  /// Turns subqueries into joins if they would otherwise index a large table for themselves. Such
+  /// an index is built once for the statement, so it is better where the join would run repeatedly.
+  private Rel decorrelate(
+      Rel.Unary owner, Rel input, List<Scalar> expressions, List<Scalar> filters, Goal goal) {
+    if (repeated
+        || decorrelations >= MAX_UNNESTED
+        || (goal.isLimited() && goal.order().isEmpty())
+        || expressions.stream().noneMatch(Scalars::isCorrelated)) {
+      return input;
+    }
+    List<Scalar> rewritten = new ArrayList<>(expressions);
+    Rel joined =
+        Decorrelation.apply(
+            input,
+            rewritten,
+            subquery -> {
+              optimizeSubqueries(List.of(subquery));
+              List<Scalar> place = Rels.expressions(owner);
+              return indexesLargeTable(subquery.plan())
+                  && joinedAt.computeIfAbsent(subquery.logical(), _ -> place) == place;
+            });
+    if (joined == input) {
+      return input;
+    }
+    // A single row needs no index, and a join would keep an ordered scan from ending early.
+    decorrelations++;
+    Candidate outer = plan(input, filters, goal);
+    if (outer.rows() < 2 || (goal.isLimited() && outer.ordered())) {
+      return input;
+    }
+    Collections.copy(expressions, rewritten);
+    return joined;
+  }
+
+  private boolean indexesLargeTable(Rel plan) {
+    return plan instanceof Rel.HashLookup lookup
+        ? estimates.planRows.getOrDefault(lookup.input(), 0.0) >= MIN_DECORRELATED_ROWS
+        : Rels.inputs(plan).stream().anyMatch(this::indexesLargeTable);
   }
 
   /// Plans the rows of `rel` that pass the filters, none of which is volatile.
@@ -107,7 +167,11 @@ public final class Optimizer {
           case Rel.Recursive r ->
               leaf(
                   new Rel.Recursive(
-                      branch(r.seed()), branch(r.step()), r.iteration(), r.distinct(), r.columns()),
+                      branch(r.seed()),
+                      repeatedly(() -> branch(r.step())),
+                      r.iteration(),
+                      r.distinct(),
+                      r.columns()),
                   UNKNOWN_ROWS,
                   filters);
           case Rel.Rows r -> leaf(r, r.rows().size(), filters);
@@ -237,6 +301,7 @@ public final class Optimizer {
         unnested++;
       }
     }
+    input = decorrelate(filter, input, pushed, Rels.concat(pushed, filters), goal);
     pushed.addAll(filters);
     return estimates.filter(plan(input, pushed, goal), last);
   }
@@ -244,15 +309,15 @@ public final class Optimizer {
   private Candidate compute(Rel.Compute compute, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, compute.columns()));
+    List<Scalar> values = new ArrayList<>(compute.values());
+    Goal passed =
+        Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
+                || estimates.computed.mayOrder(compute)
+            ? goal
+            : Goal.NONE;
     Candidate input =
-        plan(
-            compute.input(),
-            before,
-            Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
-                    || estimates.computed.mayOrder(compute)
-                ? goal
-                : Goal.NONE);
-    Rel plan = new Rel.Compute(input.plan(), compute.columns(), compute.values());
+        plan(decorrelate(compute, compute.input(), values, before, passed), before, passed);
+    Rel plan = new Rel.Compute(input.plan(), compute.columns(), values);
     return estimates.filter(
         estimates.candidate(plan, input.rows(), input.cost(), input.ordered()), after);
   }
@@ -273,7 +338,8 @@ public final class Optimizer {
             join.left(),
             Conditions.take(after, f -> !Scalars.reads(f, rightColumns)),
             goal.within(Rels.columns(join.left())));
-    Candidate right = plan(inner, List.of(), Goal.NONE);
+    Rel each = inner;
+    Candidate right = repeatedly(() -> plan(each, List.of(), Goal.NONE));
     return estimates.filter(
         joins.loop(join.type(), left, right, left.rows() * right.rows()), after);
   }
