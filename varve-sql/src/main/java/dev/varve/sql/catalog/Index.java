@@ -42,7 +42,7 @@ public record Index(
     INDEX,
     /// `UNIQUE`.
     UNIQUE,
-    /// `PRIMARY KEY`. A deferrable one has the role `UNIQUE`, because it cannot hold the rows.
+    /// `PRIMARY KEY`. It has the role `UNIQUE` if it is deferrable or in a column table.
     PRIMARY_KEY
   }
 

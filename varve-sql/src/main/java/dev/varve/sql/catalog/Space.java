@@ -5,7 +5,7 @@ import dev.varve.kv.EngineKind;
 /// The key range that holds one table's rows or one index's entries. All spaces of an engine share
 /// a keyspace, in which the id is the key prefix.
 ///
-/// @param columnar whether it holds the rows of a time series, in column segments
+/// @param columnar whether it holds the rows of a column table or time series, in segments
 public record Space(int id, EngineKind engine, boolean columnar) {
   /// Creates a space with one entry for each row.
   public Space(int id, EngineKind engine) {

@@ -5,11 +5,13 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A table. Rows are stored in primary key order, or in insertion order without a primary key.
+/// A table. Rows are stored in primary key order, or in insertion order without a primary key and
+/// in a column table.
 ///
 /// @param id stays the same across `ALTER` and `TRUNCATE`; 0 in `information_schema`
 /// @param slots the number of fields in a stored row, including those of dropped columns
@@ -30,6 +32,9 @@ public record Table(
     implements Definition {
   /// The position of the pseudo column that yields a row's key as bytes.
   public static final int ROW_KEY = -1;
+
+  /// The `engine` of a table that is stored by column.
+  public static final String COLUMNAR = "columnar";
 
   /// The maximum number of columns.
   public static final int COLUMNS_MAX = 1600;
@@ -91,6 +96,19 @@ public record Table(
     return -1;
   }
 
+  /// Returns the value of the `engine` option.
+  public String engineName() {
+    return space.columnar() && series == null
+        ? COLUMNAR
+        : space.engine().name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns the primary key unless it is deferrable, whether or not it holds the rows, or null.
+  public @Nullable Index immediatePrimaryKey() {
+    Index key = space.columnar() ? declaredPrimaryKey() : primaryKey();
+    return key == null || key.deferral().deferrable() ? null : key;
+  }
+
   /// Returns the readable indexes, after one that stands for the row order of a time series.
   public List<Index> accessPaths() {
     if (series == null) {
@@ -137,12 +155,12 @@ public record Table(
     return positions.stream().map(i -> columns.get(i).name()).toList();
   }
 
-  /// Returns the primary key, or null.
+  /// Returns the primary key if it holds the rows, or null.
   public @Nullable Index primaryKey() {
     return !indexes.isEmpty() && indexes.get(0).primary() ? indexes.get(0) : null;
   }
 
-  /// Returns the primary key, even if it is deferrable and so does not hold the rows, or null.
+  /// Returns the primary key, even if it does not hold the rows, or null.
   public @Nullable Index declaredPrimaryKey() {
     return indexes.stream()
         .filter(i -> i.origin() == Index.Origin.PRIMARY_KEY)

@@ -209,9 +209,11 @@ final class AlterTable {
     EngineKind engine = TableOptions.engine(options, draft.space.engine());
     TableOptions.applyAutoIncrement(draft, options);
     draft.series = SeriesOptions.alter(draft, options);
-    if (engine == draft.space.engine()) {
+    boolean columnar = draft.series != null || TableOptions.isColumnar(options, draft.columnar);
+    if (engine == draft.space.engine() && columnar == draft.columnar) {
       draft.save();
     } else {
+      draft.storeByColumn(columnar);
       draft.rewrite(engine);
     }
   }

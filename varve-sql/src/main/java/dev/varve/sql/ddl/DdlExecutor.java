@@ -1,6 +1,5 @@
 package dev.varve.sql.ddl;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
@@ -111,11 +110,7 @@ public final class DdlExecutor {
       return;
     }
     String name = ddl.newName(namespace, create.name());
-    Space space =
-        ddl.editor()
-            .newSpace(
-                TableOptions.engine(create.options(), EngineKind.BTREE),
-                SeriesOptions.isSeries(create.options()));
+    Space space = TableOptions.newSpace(ddl, create.options());
     TableDraft draft =
         new TableDraft(
             ddl,

@@ -20,7 +20,8 @@ record Dependents(DdlContext ddl) {
   void alter(Table table, boolean cascade, Runnable change) {
     Entry before = ddl.schema().entry(table.id());
     change.run();
-    if (table.primaryKey() != null && ddl.schema().table(table.id()).primaryKey() == null) {
+    if (table.immediatePrimaryKey() != null
+        && ddl.schema().table(table.id()).immediatePrimaryKey() == null) {
       new Drops(ddl, cascade)
           .dependentsOf(
               "the primary key of " + ddl.describe(before), List.of(), groupingByKey(table));

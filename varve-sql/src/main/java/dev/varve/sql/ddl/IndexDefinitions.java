@@ -172,8 +172,8 @@ record IndexDefinitions(TableDraft draft) {
     return primary && draft.series == null ? Index.Origin.PRIMARY_KEY : Index.Origin.UNIQUE;
   }
 
-  private static Index.Role role(Index.Origin origin, Deferral deferral) {
-    return origin == Index.Origin.PRIMARY_KEY && !deferral.deferrable()
+  private Index.Role role(Index.Origin origin, Deferral deferral) {
+    return origin == Index.Origin.PRIMARY_KEY && !deferral.deferrable() && !draft.columnar
         ? Index.Role.PRIMARY
         : Index.Role.UNIQUE;
   }

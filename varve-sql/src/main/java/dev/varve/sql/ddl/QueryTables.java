@@ -3,7 +3,6 @@ package dev.varve.sql.ddl;
 import static dev.varve.sql.ddl.DdlContext.at;
 import static dev.varve.sql.ddl.DdlContext.error;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.RollUp;
@@ -61,10 +60,7 @@ record QueryTables(DdlContext ddl) {
     }
     boolean rollsUp = stored != null && RollUpDefinitions.isRequested(create.options());
     Map<String, String> options = rollsUp ? Map.of() : create.options();
-    Space space =
-        ddl.editor()
-            .newSpace(
-                TableOptions.engine(options, EngineKind.BTREE), SeriesOptions.isSeries(options));
+    Space space = TableOptions.newSpace(ddl, options);
     TableDraft draft =
         new TableDraft(
             ddl,

@@ -46,6 +46,7 @@ final class TableDraft {
 
   final Table original;
   Space space;
+  boolean columnar;
   private int slots;
 
   TableDraft(DdlContext ddl, Table table) {
@@ -59,6 +60,7 @@ final class TableDraft {
     original = table;
     name = table.name();
     space = table.space();
+    columnar = space.columnar();
     slots = table.slots();
     series = table.series();
     distribution = Distributing.slotOf(table);
@@ -88,6 +90,20 @@ final class TableDraft {
     return ddl.put(namespace, build());
   }
 
+  /// Chooses the layout of the next [#rewrite]. Only in a row table does the key hold the rows.
+  void storeByColumn(boolean byColumn) {
+    Index key = build().immediatePrimaryKey();
+    if (key != null && byColumn != columnar) {
+      indexes.remove(key);
+      indexes.addFirst(
+          key.asConstraint(
+              byColumn ? Index.Role.UNIQUE : Index.Role.PRIMARY,
+              Index.Origin.PRIMARY_KEY,
+              key.deferral()));
+    }
+    columnar = byColumn;
+  }
+
   /// Saves the table with empty spaces for its rows and indexes.
   Table saveEmpty(EngineKind engine) {
     return saveEmpty(engine, false);
@@ -95,7 +111,7 @@ final class TableDraft {
 
   Table saveEmpty(EngineKind engine, boolean restartCounter) {
     long last = restartCounter ? 0 : ddl.editor().lastAutoIncrement(space);
-    space = ddl.editor().newSpace(engine, space.columnar());
+    space = ddl.editor().newSpace(engine, columnar);
     ddl.editor().replacing(original, space);
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(

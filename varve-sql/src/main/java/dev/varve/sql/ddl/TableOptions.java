@@ -1,6 +1,8 @@
 package dev.varve.sql.ddl;
 
 import dev.varve.kv.EngineKind;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -53,15 +55,29 @@ final class TableOptions {
       }
     }
     return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
-      case "btree" -> EngineKind.BTREE;
+      case "btree", Table.COLUMNAR -> EngineKind.BTREE;
       case "lsm" -> EngineKind.LSM;
       case "rbtree" -> EngineKind.RBTREE;
       default ->
           throw new SqlException(
               SqlState.INVALID_PARAMETER_VALUE,
-              "a table needs an ordered engine (btree, lsm or rbtree), not "
+              "a table needs an ordered engine (btree, lsm, rbtree or columnar), not "
                   + Values.describe(options.get("engine")));
     };
+  }
+
+  /// Returns whether the options name the column store, or `absent` if they name no engine.
+  static boolean isColumnar(Map<String, String> options, boolean absent) {
+    String engine = options.get("engine");
+    return engine == null ? absent : engine.equalsIgnoreCase(Table.COLUMNAR);
+  }
+
+  /// Allocates the space for the rows of a new table.
+  static Space newSpace(DdlContext ddl, Map<String, String> options) {
+    return ddl.editor()
+        .newSpace(
+            engine(options, EngineKind.BTREE),
+            SeriesOptions.isSeries(options) || isColumnar(options, false));
   }
 
   static void applyAutoIncrement(TableDraft draft, Map<String, String> options) {

@@ -15,7 +15,6 @@ import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.syntax.Parser;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -72,7 +71,7 @@ public final class TableText {
         + "\n)"
         + SeriesOptions.text(table)
         + Distributing.text(table)
-        + options(Map.of("engine", table.space().engine().name().toLowerCase(Locale.ROOT)))
+        + options(Map.of("engine", table.engineName()))
         + ";"
         + after;
   }

@@ -33,7 +33,7 @@ interface GeneratedKeys {
                           || table.columns().get(i).sequenceId() != 0)
               .boxed()
               .toList();
-      Index primary = table.primaryKey();
+      Index primary = table.immediatePrimaryKey();
       return generated.isEmpty() && primary != null ? primary.columns() : generated;
     };
   }

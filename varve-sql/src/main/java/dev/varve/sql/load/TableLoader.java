@@ -189,7 +189,13 @@ public final class TableLoader {
                 + " PRIMARY KEY "
                 + list(key);
     String options =
-        engine == null ? "" : " WITH (engine = '" + KeyspaceOptions.engineKind(engine) + "')";
+        engine == null
+            ? ""
+            : " WITH (engine = '"
+                + (engine.equalsIgnoreCase(Table.COLUMNAR)
+                    ? Table.COLUMNAR
+                    : KeyspaceOptions.engineKind(engine))
+                + "')";
     run("DROP TABLE IF EXISTS " + staging);
     run("CREATE TABLE " + staging + " (" + definitions + constraint + ")" + options);
     try {
@@ -221,7 +227,7 @@ public final class TableLoader {
   private void insert(Table target, List<Column> columns, Rows rows) throws IOException {
     List<String> names = columns.stream().map(Column::name).toList();
     if (rows instanceof ResumableRows resumable) {
-      Index key = target.primaryKey();
+      Index key = target.immediatePrimaryKey();
       boolean keyed = key != null && names.containsAll(target.columnNames(key.columns()));
       resumable.begin(
           session.schema(), target, resumable.isRemembered() ? count(target) : 0, keyed);

@@ -1,7 +1,6 @@
 package dev.varve.sql.pgcatalog;
 
 import dev.varve.kv.ByteSize;
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -116,7 +115,6 @@ final class RelationRows {
   }
 
   private static void table(Rows rows, SystemRow row, Entry entry, Table table) {
-    EngineKind engine = table.space().engine();
     row.set("relam", AccessMethods.HEAP)
         .set("relrowsecurity", entry.flags().contains(Entry.Flag.ROW_SECURITY))
         .set("relfilenode", Oids.of(entry))
@@ -140,8 +138,8 @@ final class RelationRows {
         options.put("max_size", new ByteSize(series.maxBytes()).toString());
       }
     }
-    if (engine != EngineKind.BTREE) {
-      options.put("engine", engine.name().toLowerCase(Locale.ROOT));
+    if (!table.engineName().equals("btree")) {
+      options.put("engine", table.engineName());
     }
     if (table.distribution() instanceof Distribution(int column)) {
       options.put(

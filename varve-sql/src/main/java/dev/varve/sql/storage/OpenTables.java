@@ -56,8 +56,9 @@ final class OpenTables {
   boolean writeSeries(WriteBatch batch, Schema schema) {
     boolean due = false;
     for (TableRows rows : tables.values()) {
-      Table table = rows.table.series() == null ? null : schema.findTable(rows.table.id());
-      WriteSet writes = table == null ? null : transaction.findWrites(table.space());
+      Table table = rows.table.space().columnar() ? schema.findTable(rows.table.id()) : null;
+      WriteSet writes =
+          table == null || !table.space().columnar() ? null : transaction.findWrites(table.space());
       if (table != null && writes != null) {
         due |=
             (writes.hasStagedWrites() && transaction.isStaged())

@@ -18,8 +18,8 @@ public final class RowAddresses {
   /// Returns the address of a row.
   public static TidType.Tid of(Table table, byte[] key) {
     int start = Keys.start(table.space()).toByteArray().length;
-    if (key.length - start == Long.BYTES) {
-      long number = ByteBuffer.wrap(key).getLong(start) ^ Long.MIN_VALUE;
+    if (key.length - start == Long.BYTES || isNumberedByColumn(table)) {
+      long number = ByteBuffer.wrap(key).getLong(key.length - Long.BYTES) ^ Long.MIN_VALUE;
       if (number >>> TidType.BITS == 0) {
         return new TidType.Tid(BigInteger.valueOf(number));
       }
@@ -29,12 +29,21 @@ public final class RowAddresses {
     return new TidType.Tid(new BigInteger(marked).shiftLeft(TidType.BITS));
   }
 
+  private static boolean isNumberedByColumn(Table table) {
+    return table.space().columnar() && table.series() == null;
+  }
+
   /// Returns the key of an address, or null if no row can have it.
   public static byte @Nullable [] key(Table table, TidType.Tid address) {
     KeyWriter start = Keys.start(table.space());
     BigInteger number = address.number();
     if (number.bitLength() <= TidType.BITS) {
-      return start.writeLong(number.longValue()).toByteArray();
+      return isNumberedByColumn(table)
+          ? new SeriesKey(0, number.longValue()).bytes(start.writeByte(SeriesKey.ROW).toByteArray())
+          : start.writeLong(number.longValue()).toByteArray();
+    }
+    if (isNumberedByColumn(table)) {
+      return null;
     }
     byte[] marked = number.shiftRight(TidType.BITS).toByteArray();
     byte[] key = Keys.concat(start.toByteArray(), Arrays.copyOfRange(marked, 1, marked.length));

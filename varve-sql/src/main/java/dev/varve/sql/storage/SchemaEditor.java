@@ -107,7 +107,7 @@ public final class SchemaEditor {
     return newSpace(engine, false);
   }
 
-  /// Allocates an empty space, optionally for the rows of a time series.
+  /// Allocates an empty space, optionally for rows that are stored by column.
   public Space newSpace(EngineKind engine, boolean columnar) {
     Space space = transaction.store.open(new Space(newId(), engine, columnar)).space;
     if (transaction.obsolete.isEmpty()) {
@@ -194,7 +194,7 @@ public final class SchemaEditor {
   public void rekey(Table from, Table to) {
     TableRows rows = transaction.rows(to, schema());
     if (rows.capture != null
-        || to.series() != null
+        || to.space().columnar()
         || to.indexes().stream().anyMatch(index -> index.isComputed() || !index.isOrdered())
         || to.columns().stream().anyMatch(Column::isVirtual)) {
       copy(from, to, row -> row);

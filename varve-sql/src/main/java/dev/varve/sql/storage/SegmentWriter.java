@@ -1,7 +1,6 @@
 package dev.varve.sql.storage;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
@@ -44,7 +43,7 @@ final class SegmentWriter {
   }
 
   private byte[] write(Table table, List<Row> source) {
-    int slots = table.columns().getLast().slot() + 1;
+    int slots = table.columns().isEmpty() ? 0 : table.columns().getLast().slot() + 1;
     reserve(Segment.directory(slots));
     out.put(Segment.VERSION).putInt(rows.length).putInt(slots).position(Segment.directory(slots));
     long[] keys = new long[rows.length];
@@ -60,7 +59,7 @@ final class SegmentWriter {
       }
       reserve(0);
       out.putInt(Segment.directory(slot), out.position());
-      if (slot == requireNonNull(table.series()).slot()) {
+      if (table.series() != null && slot == table.series().slot()) {
         out.put(Segment.TIME);
       } else {
         writeColumn(column.type());

@@ -53,7 +53,10 @@ final class SeriesCommit {
       }
     }
     batch.put(keyspace, view.sizeKey, ByteBuffer.allocate(Long.BYTES).putLong(size).array());
-    TimeSeries series = requireNonNull(table.series());
+    TimeSeries series = table.series();
+    if (series == null) {
+      return false;
+    }
     long horizon = Retention.horizon(series, System.currentTimeMillis());
     return (series.maxBytes() > 0 && size > series.maxBytes())
         || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));

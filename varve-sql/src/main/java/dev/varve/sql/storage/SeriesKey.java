@@ -7,7 +7,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// The place of a row in a time series: its time, then its row id.
+/// The place of a row in the column store: its time, then its row id. The time is 0 in a table that
+/// is not a time series.
 record SeriesKey(long time, long id) {
   /// Marks a row outside any segment. It equals an ordered index's marker of a value, so
   /// [Keys#range] also encodes time ranges.

@@ -58,7 +58,7 @@ final class SpatialMatches implements Entries {
   }
 
   Entries inBestOrder() {
-    return covered || table.series() == null
+    return covered || !table.space().columnar()
         ? this
         : new SortedFetch(this, key -> context.indexedRow(table, key));
   }

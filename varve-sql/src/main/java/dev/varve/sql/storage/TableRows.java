@@ -33,6 +33,7 @@ final class TableRows {
 
   private final SqlTransaction transaction;
   private final byte @Nullable [] seriesPrefix;
+  private final int timeColumn;
   private final RowCodec codec = new RowCodec();
 
   /// The key of the row that was stored last.
@@ -43,7 +44,8 @@ final class TableRows {
     times = table.series() == null ? null : transaction.tables.changesOf(table.space());
     this.writes = writes;
     this.transaction = transaction;
-    seriesPrefix = table.series() == null ? null : SeriesKey.prefix(table.space(), SeriesKey.ROW);
+    seriesPrefix = table.space().columnar() ? SeriesKey.prefix(table.space(), SeriesKey.ROW) : null;
+    timeColumn = table.timeColumn();
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
     capture = ChangeCapture.of(transaction, table, writes);
@@ -63,8 +65,8 @@ final class TableRows {
     if (seriesPrefix != null) {
       long id =
           oldKey == null ? writes.space.lastRowId.incrementAndGet() : SeriesKey.of(oldKey).id();
-      return new SeriesKey(DateTimes.micros(requireNonNull(row[table.timeColumn()])), id)
-          .bytes(seriesPrefix);
+      long time = timeColumn < 0 ? 0 : DateTimes.micros(requireNonNull(row[timeColumn]));
+      return new SeriesKey(time, id).bytes(seriesPrefix);
     }
     return oldKey != null
         ? oldKey

@@ -79,10 +79,10 @@ public final class TableVerifier {
   }
 
   private void check(Table table) {
-    if (table.series() != null) {
+    if (table.space().columnar()) {
       report(
           table,
-          "timeseries",
+          table.series() == null ? Table.COLUMNAR : "timeseries",
           "errors in row order, zone maps or size",
           SeriesVerifier.faults(context, table));
     }

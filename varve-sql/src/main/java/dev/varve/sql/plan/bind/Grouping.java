@@ -121,7 +121,7 @@ final class Grouping {
   /// Returns whether the primary key of the column's table is in every grouping set.
   private boolean dependsOnKeys(Rel rel, Var column) {
     if (rel instanceof Rel.Scan scan && scan.columns().contains(column)) {
-      Index key = scan.table().primaryKey();
+      Index key = scan.table().immediatePrimaryKey();
       boolean depends =
           key != null
               && key.columns().stream()
