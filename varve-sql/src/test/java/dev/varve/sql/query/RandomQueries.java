@@ -15,9 +15,17 @@ final class RandomQueries {
   private static final int[] SIZES = {0, 7, 30, 60};
 
   private final Random random;
+  private final long seed;
+  private final int scale;
   private int aliases;
+  private int nextId;
 
-  RandomQueries(long seed) {
+  /// `scale` multiplies the sizes of the two larger tables and the range of the numbers. Above 1,
+  /// the queries avoid work that grows with the square of those sizes.
+  RandomQueries(long seed, int scale) {
+    this.seed = seed;
+    this.scale = scale;
+    nextId = SIZES[3] * scale;
     random = new Random(seed);
   }
 
@@ -34,36 +42,50 @@ final class RandomQueries {
   }
 
   private String number() {
-    return Integer.toString(random.nextInt(12) - 2);
+    return Integer.toString(random.nextInt(12 * (random.nextInt(20) == 0 ? 1 : scale)) - 2);
   }
 
   private String text() {
     return pick("''", "'a'", "'ab'", "'abc'", "'b'", "'é'");
   }
 
-  /// Returns the statements that create the tables, with `%s` where a primary key can go.
-  List<String> tables() {
+  /// Returns the statements that create and fill the tables.
+  ///
+  /// @param key follows the definition of `id`
+  /// @param options follows the list of columns
+  List<String> tables(String key, String options) {
+    Random data = new Random(seed);
+    RandomQueries values = new RandomQueries(data.nextLong(), scale);
     List<String> statements = new ArrayList<>();
     for (int t = 0; t < SIZES.length; t++) {
       statements.add(
-          "CREATE TABLE t"
-              + t
-              + " (id INT NOT NULL %s, a INT, b BIGINT, d "
-              + pick("DECIMAL(6,1)", "DECIMAL(30,2)", "DOUBLE PRECISION")
-              + ", s TEXT)");
-      for (int id = 0; id < SIZES[t]; id++) {
-        statements.add(
-            "INSERT INTO t%d VALUES (%d, %s, %s, %s, %s)"
-                .formatted(
-                    t,
-                    id,
-                    orNull(number()),
-                    orNull(number()),
-                    orNull(number() + pick(".0", ".5")),
-                    orNull(text())));
+          "CREATE TABLE t%d (id INT NOT NULL %s, a INT, b BIGINT, d %s, s TEXT) %s"
+              .formatted(
+                  t,
+                  key,
+                  values.pick("DECIMAL(6,1)", "DECIMAL(30,2)", "DOUBLE PRECISION"),
+                  options));
+      int size = SIZES[t] * (t < 2 ? 1 : scale);
+      for (int id = 0, count; id < size; id += count) {
+        count = Math.min(size - id, 1 + data.nextInt(size));
+        statements.add(values.insert(t, id, count));
       }
     }
     return statements;
+  }
+
+  private String insert(int table, int firstId, int count) {
+    return IntStream.range(firstId, firstId + count)
+        .mapToObj(
+            id ->
+                "(%d, %s, %s, %s, %s)"
+                    .formatted(
+                        id,
+                        orNull(number()),
+                        orNull(number() + (random.nextInt(50) == 0 ? "00000" : "")),
+                        orNull(number() + pick(".0", ".5")),
+                        orNull(text())))
+        .collect(Collectors.joining(", ", "INSERT INTO t" + table + " VALUES ", ""));
   }
 
   List<String> indexes() {
@@ -92,9 +114,15 @@ final class RandomQueries {
 
   String change() {
     String where = " WHERE " + condition(List.of("t3"), 1);
-    return random.nextInt(4) == 0
-        ? "DELETE FROM t3" + where + " AND b = " + number()
-        : "UPDATE t3 SET a = b, b = a, s = " + text() + where;
+    return switch (random.nextInt(5)) {
+      case 0 -> "DELETE FROM t3" + where + " AND b % 7 = " + random.nextInt(7);
+      case 1 -> {
+        int count = 1 + random.nextInt(3 * scale);
+        nextId += count;
+        yield insert(3, nextId - count, count);
+      }
+      default -> "UPDATE t3 SET a = b, b = a, s = " + text() + where;
+    };
   }
 
   String query() {
@@ -227,7 +255,9 @@ final class RandomQueries {
               ? ""
               : " ON "
                   + column(scope)
-                  + (scope.size() == 1 && depth == 2 ? pick(" = ", " = ", " < ") : " = ")
+                  + (scope.size() == 1 && depth == 2 && scale == 1
+                      ? pick(" = ", " = ", " < ")
+                      : " = ")
                   + alias
                   + pick(".id", ".id", ".a", ".d");
       scope.add(alias);
@@ -290,15 +320,16 @@ final class RandomQueries {
     List<String> own = new ArrayList<>();
     String from = from(own, 0);
     String link = column(own) + " = " + column(outer);
+    String more =
+        scale == 1
+            ? pick(" AND ", " OR ") + condition(Rels.concat(own, outer), depth - 1)
+            : " AND " + condition(own, 0);
     return "(SELECT "
         + item.apply(own)
         + " FROM "
         + from
         + " WHERE "
-        + pick(
-            link,
-            condition(own, depth - 1),
-            link + pick(" AND ", " OR ") + condition(Rels.concat(own, outer), depth - 1))
+        + pick(link, condition(own, depth - 1), link + more)
         + ")";
   }
 
