@@ -1,6 +1,8 @@
 package dev.varve.cli;
 
 import dev.varve.cli.console.Console;
+import dev.varve.cli.console.JsonLine;
+import dev.varve.cluster.ClusterNode;
 import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.NodeFile;
 import dev.varve.cluster.group.Waits;
@@ -11,7 +13,6 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.client.RemoteCluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.config.ServerConfig;
-import dev.varve.server.config.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -147,6 +148,38 @@ final class ClusterCommand {
   }
 
   @Command(
+      name = "run",
+      header = "Run a node with a command that is the same on every node and at every start.",
+      description =
+          "Founds the cluster if no peer has one, joins it from an empty directory, and otherwise"
+              + " starts the node at the address that --peers gives it.")
+  int run(@Mixin DeclaredNode node) {
+    return node.run(console, path(), directory());
+  }
+
+  @Command(name = "new-key", header = "Write a key for the nodes of a new cluster.")
+  void newKey(
+      @Parameters(paramLabel = "FILE", description = "A file that does not exist yet.") Path file) {
+    NodeDirectory.createKey(file);
+    console.note("wrote " + file + "; give it to 'varve cluster run --key' on every node");
+  }
+
+  @Command(
+      name = "rotate-key",
+      header = "Replace the cluster key on all running nodes, also in a second site.")
+  void rotateKey() {
+    try (RemoteCluster node = connect()) {
+      String id = node.rotateClusterKey();
+      if (console.isJson()) {
+        console.json(new JsonLine().put("key", id));
+      } else {
+        console.line("all nodes use the key " + id);
+      }
+      console.note("new nodes need a new copy of a member's cluster/cluster.key");
+    }
+  }
+
+  @Command(
       name = "init",
       header = "Create and run the first node.",
       description = "A store in DIR becomes the cluster's data.")
@@ -160,13 +193,14 @@ final class ClusterCommand {
               defaultValue = "1",
               description = "Serve clients only once this many nodes vote. Default: 1.")
           int nodes) {
+    NodeRun.prepareProcess();
     directory().requireNew();
     NodeFile settings =
         address.settings(
             options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
     directory().init(settings, key.get(), nodes);
     explainJoining();
-    return start(options, false, null);
+    return start(options, address, List.of(), false, null);
   }
 
   @Command(
@@ -188,34 +222,44 @@ final class ClusterCommand {
               description = "A copy of a member's cluster/cluster.key.")
           Path key,
       @Option(names = "--learner", description = "Do not vote until promoted.") boolean learner) {
+    NodeRun.prepareProcess();
     directory().requireNew();
     ServerConfig config = options.config(path(), NodeOptions.DEFAULT_PORT, console);
     directory()
         .join(address.settings(config, learner, peers.stream().map(Address::parse).toList()), key);
-    return start(options, false, null);
+    return start(options, address, List.of(), false, null);
   }
 
-  @Command(name = "start", header = "Run an existing node.")
+  @Command(
+      name = "start",
+      header = "Run an existing node.",
+      description = "The node keeps its addresses and its zone unless options change them.")
   int start(
       @Mixin NodeOptions options,
+      @Mixin NodeAddress address,
+      @Option(
+              names = "--peers",
+              paramLabel = "HOST[:PORT],...",
+              arity = "1..*",
+              description = "The peer addresses of other members, if these have changed.")
+          @Nullable List<String> peers,
       @Option(
               names = "--rebuild",
               description = "Set the node's data aside and copy it from the other nodes.")
           boolean rebuild,
       @Option(names = "--parent", hidden = true) @Nullable Long parent) {
-    Address address = directory().settings().address();
-    ServerConfig config = options.config(path(), address.port(), console);
-    if (config.number(Setting.PORT) != address.port()) {
-      throw new UsageException(
-          "this node's address is "
-              + address
-              + "; to change it, join a new node and remove this one");
-    }
-    NodeAddress.requireReachable(address.host(), config.bindAddress());
+    NodeRun.prepareProcess();
+    NodeFile saved = directory().settings();
+    ServerConfig config = options.config(path(), saved.address().port(), console);
+    NodeFile place = address.changing(saved, config);
+    List<Address> seeds =
+        PeerList.parse(peers == null ? List.of() : peers, place.peerPort()).peers();
+    directory().move(place);
     if (rebuild) {
       console.note("the old files are in " + directory().discardState());
     }
-    return new NodeRun(console, parent).run(directory(), config, options.tuning());
+    return new NodeRun(console, parent)
+        .run(() -> ClusterNode.start(directory(), config, options.tuning(), seeds), config);
   }
 
   @Command(
@@ -265,9 +309,17 @@ final class ClusterCommand {
     }
   }
 
-  @Command(name = "failover", header = "Hand the leadership of shard 0 to another voter.")
-  void failover(@Parameters(paramLabel = "NODE", description = NODE) String node) {
-    change(leader -> leader.transferLeadership(node), "handed leadership to " + node);
+  @Command(name = "failover", header = "Hand the leadership of a shard to another voter.")
+  void failover(
+      @Parameters(paramLabel = "NODE", description = NODE) String node,
+      @Option(names = "--shard", paramLabel = "N", description = "The shard. Default: 0.")
+          int shard) {
+    if (shard < 0) {
+      throw new UsageException("--shard must be at least 0");
+    }
+    change(
+        leader -> leader.transferLeadership(node, shard),
+        "handed leadership" + (shard == 0 ? "" : " of shard " + shard) + " to " + node);
   }
 
   @Command(

@@ -24,19 +24,23 @@ record ClusterReport(Console console) {
   }
 
   int status(List<ReplicaStatus> replicas, LayoutStatus layout) {
-    Map<String, String> zones = new HashMap<>();
-    layout.nodes().forEach(node -> zones.put(node.id(), node.zone()));
+    Map<String, LayoutStatus.Node> nodes = new HashMap<>();
+    layout.nodes().forEach(node -> nodes.put(node.id(), node));
     Table table =
-        new Table("", "rlllllrrr")
-            .row("shard", "id", "node", "zone", "role", "state", "term", "applied", "lag");
+        new Table("", "rlllllrrrl")
+            .row(
+                "shard", "id", "node", "zone", "role", "state", "term", "applied", "lag",
+                "release");
     for (ReplicaStatus each : replicas) {
+      LayoutStatus.Node node =
+          nodes.getOrDefault(each.id(), new LayoutStatus.Node(each.id(), each.address(), "", ""));
       if (console.isJson()) {
         console.json(
             new JsonLine()
                 .put("shard", each.shard())
                 .put("id", each.id())
                 .put("node", each.address())
-                .put("zone", zones.getOrDefault(each.id(), ""))
+                .put("zone", node.zone())
                 .put("peerPort", each.peerPort())
                 .put("role", each.role())
                 .put("state", each.state())
@@ -47,18 +51,21 @@ record ClusterReport(Console console) {
                 .put("snapshotBytes", each.snapshotBytes())
                 .put("problem", each.problem())
                 .put("cluster", layout.cluster().id())
-                .put("clusterVersion", layout.cluster().version()));
+                .put("clusterVersion", layout.cluster().version())
+                .put("release", node.release())
+                .put("keys", node.keys()));
       }
       table.row(
           "" + each.shard(),
           each.id(),
           each.address(),
-          zones.getOrDefault(each.id(), ""),
+          node.zone(),
           each.role(),
           state(each),
           "" + each.term(),
           "" + each.applied(),
-          "" + each.lag());
+          "" + each.lag(),
+          node.release());
     }
     if (!console.isJson()) {
       console.table(table);
@@ -67,7 +74,7 @@ record ClusterReport(Console console) {
       shards(layout);
     }
     if (!console.isJson()) {
-      notes(replicas, layout.cluster());
+      notes(replicas, layout);
     }
     return replicas.stream().allMatch(each -> each.isOnline() && each.problem().isEmpty())
             && replicas.stream().filter(ReplicaStatus::isLeader).count() == layout.shards().size()
@@ -75,19 +82,21 @@ record ClusterReport(Console console) {
         : ExitCode.DIFFERS;
   }
 
-  private void notes(List<ReplicaStatus> replicas, LayoutStatus.Identity cluster) {
+  private void notes(List<ReplicaStatus> replicas, LayoutStatus layout) {
+    LayoutStatus.Identity cluster = layout.cluster();
+    List<String> keys = ClusterFindings.keys(layout);
     console.line("");
     console.line(
         cluster.id().isEmpty()
             ? "cluster version "
                 + cluster.version()
                 + "; no id until every node is upgraded and online"
-            : "cluster " + cluster.id() + ", version " + cluster.version());
-    replicas.stream()
-        .filter(each -> !each.problem().isEmpty())
-        .map(each -> each.address() + ": " + each.problem())
-        .distinct()
-        .forEach(console::line);
+            : "cluster "
+                + cluster.id()
+                + ", version "
+                + cluster.version()
+                + (keys.size() == 1 ? ", key " + keys.getFirst() : ""));
+    ClusterFindings.of(replicas, layout).forEach(console::line);
   }
 
   private void shards(LayoutStatus layout) {

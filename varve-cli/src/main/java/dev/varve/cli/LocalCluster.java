@@ -107,7 +107,8 @@ final class LocalCluster {
     List<Path> nodes = existingNodes(directory);
     boolean becameReady;
     try {
-      nodes.forEach(node -> spawn(node, nodes.size(), config));
+      String peers = peers(config);
+      nodes.forEach(node -> spawn(node, nodes.size(), config, peers));
       becameReady = supervise(nodes, prepare);
     } finally {
       // Process.destroy would also close the output before it is read.
@@ -204,7 +205,20 @@ final class LocalCluster {
         .toList();
   }
 
-  private void spawn(Path node, int count, ServerConfig config) {
+  private String peers(ServerConfig config) {
+    return existingNodes(directory).stream()
+        .map(
+            node ->
+                new NodeAddress()
+                    .changing(
+                        new NodeDirectory(node).settings(),
+                        config.with("port", "" + (config.number(Setting.PORT) + index(node))))
+                    .peerAddress()
+                    .toString())
+        .collect(Collectors.joining(","));
+  }
+
+  private void spawn(Path node, int count, ServerConfig config, String peers) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -233,6 +247,8 @@ final class LocalCluster {
             "start",
             "--parent=" + ProcessHandle.current().pid()));
     command.addAll(options.arguments(ownSettings(node, config)));
+    // Another --port moves all nodes at once.
+    command.add("--peers=" + peers);
     command.addAll(keys.arguments());
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -3,14 +3,15 @@ package dev.varve.cli;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cluster.ClusterNode;
-import dev.varve.cluster.NodeDirectory;
-import dev.varve.cluster.group.Tuning;
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import java.security.Security;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a cluster's node in the foreground and prints each change of its state.
@@ -30,9 +31,18 @@ final class NodeRun {
     this.parent = parent;
   }
 
-  int run(NodeDirectory directory, ServerConfig config, Tuning tuning) {
+  /// Sets up the logs, and makes the JVM follow changes of peers' DNS records soon. It must precede
+  /// the first lookup.
+  static void prepareProcess() {
     ServerOptions.useOneLineLogs();
-    try (ClusterNode node = ClusterNode.start(directory, config, tuning)) {
+    if (Security.getProperty("networkaddress.cache.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "2");
+      Security.setProperty("networkaddress.cache.negative.ttl", "2");
+    }
+  }
+
+  int run(Supplier<ClusterNode> start, ServerConfig config) {
+    try (ClusterNode node = start.get()) {
       while (node.isRunning()
           && !console.interruption().isAsked()
           && (parent == null || ProcessHandle.of(parent).isPresent())) {
@@ -46,7 +56,9 @@ final class NodeRun {
         return ExitCode.FAILED;
       }
       if (node.isRemoved()) {
-        console.note("this node was removed; 'cluster start --rebuild' adds it again");
+        console.note(
+            "this node was removed; to add it again, use 'cluster start --rebuild' or empty its"
+                + " directory");
       }
     }
     console.note("stopped");
@@ -87,15 +99,13 @@ final class NodeRun {
         console.line(
             "admin page: "
                 + (config.path(Setting.TLS_CERT) == null ? "http://" : "https://")
-                + self.host()
-                + ":"
-                + httpPort.getAsInt()
+                + Addresses.join(self.host(), httpPort.getAsInt())
                 + "/");
       }
       OptionalInt pgPort = node.pgPort();
       if (pgPort.isPresent() && !pgPort.equals(shownPgPort)) {
         shownPgPort = pgPort;
-        console.line("PostgreSQL protocol: " + self.host() + ":" + pgPort.getAsInt());
+        console.line("PostgreSQL protocol: " + Addresses.join(self.host(), pgPort.getAsInt()));
       }
       console.line(line);
     }

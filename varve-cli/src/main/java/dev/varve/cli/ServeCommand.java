@@ -6,6 +6,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.server.VarveServer;
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.sql.session.Database;
@@ -91,12 +92,14 @@ final class ServeCommand implements Callable<Integer> {
     } else {
       String serving = "serving " + directory + " on ";
       if (server.port() != 0) {
-        console.line(serving + bind + ":" + server.port() + (tls ? " with TLS" : ""));
+        console.line(serving + Addresses.join(bind, server.port()) + (tls ? " with TLS" : ""));
       }
       server.socket().ifPresent(file -> console.line(serving + file));
-      String site = (tls ? "https://" : "http://") + (bind.contains(":") ? "[" + bind + "]" : bind);
-      server.httpPort().ifPresent(port -> console.line("admin page: " + site + ":" + port + "/"));
-      server.pgPort().ifPresent(port -> console.line("PostgreSQL protocol: " + bind + ":" + port));
+      String site = "admin page: " + (tls ? "https://" : "http://");
+      server.httpPort().ifPresent(port -> console.line(site + Addresses.join(bind, port) + "/"));
+      server
+          .pgPort()
+          .ifPresent(port -> console.line("PostgreSQL protocol: " + Addresses.join(bind, port)));
       server.pgSocket().ifPresent(file -> console.line("PostgreSQL protocol: " + file));
     }
     if (!tls && !config.bindAddress().isLoopbackAddress()) {

@@ -55,6 +55,10 @@ final class ClusterCommandTest {
     "init --zone a/b, letters",
     "init --port 0, from 1 to 65535",
     "init --election-timeout 5, from 100 ms",
+    "run --peers 127.0.0.1:17001, no entry of --peers",
+    "run --peers ::1, [IPV6]:PORT",
+    "run --peers db1 --bind 0.0.0.0 --host db1, VARVE_PASSWORD",
+    "failover a --shard -1, at least 0",
     "join localhost --key none, HOST:PORT"
   })
   void bad_input_is_explained_and_creates_nothing(String arguments, String message) {

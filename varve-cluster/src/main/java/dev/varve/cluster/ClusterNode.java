@@ -1,10 +1,10 @@
 package dev.varve.cluster;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.group.ShardListener;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
+import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.net.Network;
@@ -42,6 +42,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running node: a server whose data is replicated.
@@ -52,9 +53,7 @@ public final class ClusterNode implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterNode.class.getName());
   private static final int TICK_MILLIS = 200;
 
-  /// Lets commands that were held during a handover receive their redirection.
-  private static final Duration REDIRECT_TIME = Duration.ofMillis(500);
-
+  final Discovery discovery;
   private final NodeDirectory directory;
   private final ServerConfig config;
   private final Deque<Runnable> closers;
@@ -65,31 +64,36 @@ public final class ClusterNode implements AutoCloseable {
   private final ShardService sharding;
   private final ClusterService service;
   private final Environment environment;
+  private final KeyRotation keys;
+
+  /// Addresses at which to look for members, besides the last known ones.
+  private final List<Address> seeds;
+
   private final ServerHolder holder = new ServerHolder();
   private final Map<Replica, Membership> memberships = new ConcurrentHashMap<>();
   private final Map<Integer, Long> sizes = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-  private NodeFile settings;
+  private volatile NodeFile settings;
+  private volatile boolean stopping;
 
   private ClusterNode(
       NodeDirectory directory,
       ServerConfig config,
       Tuning tuning,
       Environment environment,
+      List<Address> seeds,
       Deque<Runnable> closers) {
+    this.seeds = seeds;
     this.directory = directory;
     this.closers = closers;
     this.settings = directory.settings();
     this.config = config.with("port", Integer.toString(settings.address().port()));
     Disk disk = Disk.of(environment.fileSystem(), storeOptions(config), directory.keys());
     Identity identity = new Identity(directory.clusterId(), directory::saveClusterId);
+    ClusterKey key = ClusterKey.read(directory.keyFile());
     network =
-        new Network(
-            ClusterKey.read(directory.keyFile()),
-            identity,
-            new TimeLimits(tuning.electionTimeout()),
-            environment.route());
+        new Network(key, identity, new TimeLimits(tuning.electionTimeout()), environment.route());
     closers.push(network::close);
     RaftStore raft = new RaftStore(disk, directory.raft(), this::halt);
     closers.push(raft::close);
@@ -110,13 +114,16 @@ public final class ClusterNode implements AutoCloseable {
             environment.onStep(),
             disk,
             directory);
+    discovery = new Discovery(network, identity, settings.peerAddress(), seeds);
+    keys = new KeyRotation(directory, key, network, status, sharding.site);
     service =
         new ClusterService(
             status,
             sharding,
             environment.committer().apply(replicas.first().committer()),
             network,
-            membership);
+            membership,
+            keys);
   }
 
   private Membership membership(Replica replica) {
@@ -129,10 +136,25 @@ public final class ClusterNode implements AutoCloseable {
     return start(directory, config, tuning, Environment.REAL);
   }
 
+  /// As [#start(NodeDirectory, ServerConfig, Tuning)], and also looks for members at `seeds`.
+  public static ClusterNode start(
+      NodeDirectory directory, ServerConfig config, Tuning tuning, List<Address> seeds) {
+    return start(directory, config, tuning, Environment.REAL, seeds);
+  }
+
   static ClusterNode start(
       NodeDirectory directory, ServerConfig config, Tuning tuning, Environment environment) {
+    return start(directory, config, tuning, environment, List.of());
+  }
+
+  private static ClusterNode start(
+      NodeDirectory directory,
+      ServerConfig config,
+      Tuning tuning,
+      Environment environment,
+      List<Address> seeds) {
     try {
-      return open(directory, config, tuning, environment);
+      return open(directory, config, tuning, environment, seeds);
     } catch (CorruptionException e) {
       if (directory.settings().peers().isEmpty()) {
         throw e;
@@ -142,15 +164,19 @@ public final class ClusterNode implements AutoCloseable {
           System.Logger.Level.WARNING,
           "Rebuilding this node from its peers, since %s is corrupt (expected %s, found %s). The old files are in %s"
               .formatted(e.file(), e.expected(), e.found(), kept));
-      return open(directory, config, tuning, environment);
+      return open(directory, config, tuning, environment, seeds);
     }
   }
 
   private static ClusterNode open(
-      NodeDirectory directory, ServerConfig config, Tuning tuning, Environment environment) {
+      NodeDirectory directory,
+      ServerConfig config,
+      Tuning tuning,
+      Environment environment,
+      List<Address> seeds) {
     Deque<Runnable> closers = new ArrayDeque<>();
     try {
-      ClusterNode node = new ClusterNode(directory, config, tuning, environment, closers);
+      ClusterNode node = new ClusterNode(directory, config, tuning, environment, seeds, closers);
       node.run();
       return node;
     } catch (RuntimeException | Error e) {
@@ -227,20 +253,12 @@ public final class ClusterNode implements AutoCloseable {
     replicas.refresh();
     status.formation().tick(replicas.voters(0).size());
     memberships.keySet().retainAll(replicas.all());
-    PeerId leader = replicas.first().leader();
-    peers.exchange(
-        new Report(
-            replicas.first().self(),
-            leader == null ? "" : leader.getEndpoint().toString(),
-            replicas.all().stream().map(this::report).toList(),
-            Identity.SUPPORTED,
-            replicas.space.isLow()),
-        settings.peers());
+    var _ = exchangeReports();
     service.checkCorruption();
     ShardStore first = replicas.first().data();
     replicas.forEachOpen(
         replica -> {
-          membership(replica).tick(first.layout(), first.members());
+          membership(replica).tick(first.layout(), first.members(), status.formation().version());
           replica.tick(
               replica.leads()
                   && peers.recent().stream()
@@ -249,6 +267,24 @@ public final class ClusterNode implements AutoCloseable {
         });
   }
 
+  /// Synchronized, so that no earlier report follows the one that announces a stop.
+  private CompletableFuture<?> exchangeReports() {
+    synchronized (peers) {
+      return peers.exchange(
+          new Report(
+              replicas.first().self(),
+              peers.followedAddress(),
+              replicas.all().stream().map(this::report).toList(),
+              Identity.SUPPORTED,
+              replicas.space.isLow(),
+              stopping,
+              Report.RELEASE,
+              keys.key().trustedIds()),
+          Stream.concat(settings.peers().stream(), seeds.stream()).toList());
+    }
+  }
+
+  /// A stopping node reports its replicas as stale, so that no release hands it a shard.
   private Report.Group report(Replica replica) {
     VarveServer server = holder.server();
     int shard = replica.shard();
@@ -263,7 +299,7 @@ public final class ClusterNode implements AutoCloseable {
     return new Report.Group(
         shard,
         replica.self().id(),
-        replica.isFresh(),
+        replica.isFresh() && !stopping,
         replica.raftTerm(),
         replica.data().applied(),
         replica.snapshotBytes(),
@@ -288,15 +324,14 @@ public final class ClusterNode implements AutoCloseable {
       return;
     }
     NodeFile current =
-        new NodeFile(
-            self.address(),
-            self.peerPort(),
-            members.contains(self.with(Member.Goal.LEARNER)),
+        settings.withPeers(
             members.stream()
                 .filter(member -> member.id() != self.id())
                 .map(Member::peerAddress)
                 .toList(),
-            self.zone());
+            members.stream()
+                .anyMatch(
+                    member -> member.id() == self.id() && member.goal() == Member.Goal.LEARNER));
     if (!current.equals(settings)) {
       directory.save(current);
       settings = current;
@@ -402,26 +437,18 @@ public final class ClusterNode implements AutoCloseable {
     return Optional.ofNullable(failure.get());
   }
 
-  /// Hands over leadership and stops.
+  /// Hands over every shard that this node leads, and stops.
   @Override
   public synchronized void close() {
     sharding.mover.stop();
-    List<CompletableFuture<Boolean>> handovers =
-        replicas.all().stream()
-            .filter(replica -> replica.leads() && failure.get() == null)
-            .map(
-                replica ->
-                    CompletableFuture.supplyAsync(
-                        () ->
-                            membership(replica)
-                                .successor()
-                                .filter(next -> replica.handOver(next.peerId()))
-                                .isPresent(),
-                        Thread.ofVirtual()::start))
-            .toList();
-    if (handovers.stream().filter(handover -> handover.exceptionally(_ -> false).join()).count()
-        > 0) {
-      Waits.pause(REDIRECT_TIME);
+    if (failure.get() == null && !stopping) {
+      stopping = true;
+      try {
+        Waits.until(Duration.ofSeconds(1), exchangeReports()::isDone);
+        Departure.handOver(replicas, this::membership);
+      } catch (RuntimeException e) {
+        LOG.log(System.Logger.Level.WARNING, "Stopping without a handover: " + e);
+      }
     }
     while (!closers.isEmpty()) {
       closers.pop().run();

@@ -16,6 +16,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.Sharding;
@@ -46,6 +47,7 @@ final class ClusterService implements Cluster {
   private final Network network;
   private final Peers peers;
   private final Membership membership;
+  private final KeyRotation keys;
   private volatile @Nullable CorruptionException corruption;
   private volatile Consumer<List<byte[]>> receiver = _ -> {};
 
@@ -57,7 +59,9 @@ final class ClusterService implements Cluster {
       ShardService sharding,
       Committer committer,
       Network network,
-      Membership membership) {
+      Membership membership,
+      KeyRotation keys) {
+    this.keys = keys;
     this.replica = status.replicas().first();
     this.status = status;
     this.sharding = sharding;
@@ -159,6 +163,11 @@ final class ClusterService implements Cluster {
   }
 
   @Override
+  public String rotateClusterKey() {
+    return keys.rotate();
+  }
+
+  @Override
   public void promote(String node) {
     change(find(node).with(Member.Goal.VOTER));
   }
@@ -187,8 +196,7 @@ final class ClusterService implements Cluster {
     }
   }
 
-  @Override
-  public void transferLeadership(String node) {
+  private void transferFirstShard(String node) {
     Member successor = find(node);
     if (!replica.configuration().contains(successor.peerId()) || !peers.isOnline(0, successor)) {
       throw new UsageException(node + " is not an online voter");
@@ -201,11 +209,55 @@ final class ClusterService implements Cluster {
     }
   }
 
+  @Override
+  public void transferLeadership(String node, int shard) {
+    if (shard == 0) {
+      transferFirstShard(node);
+      return;
+    }
+    Member successor = find(node);
+    // Each shard's leader hands over to the layout's choice, so any other change would be undone.
+    var _ =
+        sharding.controller.edit(
+            draft -> {
+              Layout.Shard current = draft.shards.get(shard);
+              if (current == null) {
+                throw new UsageException("there is no shard " + shard);
+              }
+              requireSuccessor(successor, current);
+              draft.put(current.withLeader(successor.id()));
+            });
+    if (!Waits.until(
+        network.limits().stretch(PATIENCE),
+        () ->
+            peers
+                .leader(shard)
+                .filter(leader -> leader.node().id() == successor.id())
+                .isPresent())) {
+      throw CommandException.error(
+          "the change is recorded, but "
+              + node
+              + " has not taken over yet; see 'varve cluster status'");
+    }
+  }
+
+  private void requireSuccessor(Member node, Layout.Shard shard) {
+    List<Integer> voters = status.lead(shard.id()).map(Report.Lead::voters).orElse(List.of());
+    if (shard.seats().stream()
+        .filter(seat -> seat.node() == node.id() && !seat.leaving() && voters.contains(seat.id()))
+        .noneMatch(seat -> peers.isOnline(shard.id(), node.seated(seat.id())))) {
+      throw new UsageException(node.address() + " is not an online voter of shard " + shard.id());
+    }
+    if (peers.isDiskLow(node)) {
+      throw new UsageException(node.address() + " " + FreeSpace.PROBLEM);
+    }
+  }
+
   private Member find(String node) {
     return peers.members().stream()
         .filter(
             member ->
-                node.equals(member.address().toString())
+                Addresses.fromRedis(node).equals(member.address().toString())
                     || node.matches("(" + member.name() + "){1,5}"))
         .findFirst()
         .orElseThrow(

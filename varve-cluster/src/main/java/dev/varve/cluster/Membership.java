@@ -36,13 +36,15 @@ final class Membership {
   private CompletableFuture<?> update = step;
   private CompletableFuture<?> promotion = step;
   private long nextHandOver = System.nanoTime();
+  private int lastSuccessor;
 
   Membership(Replica replica, Peers peers) {
     this.replica = replica;
     this.peers = peers;
   }
 
-  synchronized void tick(Layout layout, List<Member> nodes) {
+  /// Does the periodic work. `version` is the cluster version.
+  synchronized void tick(Layout layout, List<Member> nodes, int version) {
     long term = replica.committer().term();
     if (!replica.leads(term)) {
       return;
@@ -53,16 +55,14 @@ final class Membership {
       replica.appendEntry();
     }
     if (peers.isDiskLow(replica.self())) {
-      successor().filter(member -> !peers.isDiskLow(member)).ifPresent(this::handOver);
+      successors().stream()
+          .filter(member -> !peers.isDiskLow(member))
+          .findFirst()
+          .ifPresent(this::handOver);
     }
     List<Member> members = replica.data().members();
     if (update.isDone() && replica.shard() == 0) {
-      peers.recent().stream()
-          .map(Report::member)
-          .filter(peers::isReachable)
-          .filter(node -> find(node.id()).isEmpty())
-          .findFirst()
-          .ifPresent(node -> admit(term, node));
+      register(term, version);
     } else if (update.isDone()) {
       layout
           .shard(replica.shard())
@@ -75,6 +75,37 @@ final class Membership {
       if (step.isDone()) {
         reconcile(member, replica.configuration());
       }
+    }
+  }
+
+  /// Records the nodes that have moved, or else admits a new one.
+  private void register(long term, int version) {
+    List<Member> reporting =
+        Stream.concat(Stream.of(replica.self()), peers.recent().stream().map(Report::member))
+            .filter(node -> peers.isReachable(node) && node.requiredVersion() <= version)
+            .toList();
+    List<Member> moved =
+        reporting.stream()
+            .flatMap(
+                node ->
+                    find(node.id())
+                        .filter(
+                            known -> !known.isRemoved() && !known.equals(node.with(known.goal())))
+                        .map(known -> node.with(known.goal()))
+                        .stream())
+            .toList();
+    if (moved.isEmpty()) {
+      reporting.stream()
+          .filter(node -> find(node.id()).isEmpty())
+          .findFirst()
+          .ifPresent(node -> admit(term, node));
+    } else {
+      moved.forEach(
+          node ->
+              LOG.log(
+                  System.Logger.Level.INFO,
+                  "Node " + node.name() + " is now at " + node.address()));
+      update = replica.propose(term, moved.stream().map(node -> ShardStore.save(node)).toList());
     }
   }
 
@@ -129,9 +160,11 @@ final class Membership {
     update = replica.propose(term, List.of(ShardStore.save(member)));
   }
 
-  /// A handover pauses the shard, so one that fails is not repeated soon.
+  /// A handover pauses the shard, so one to the same successor is not repeated soon.
   private void handOver(Member successor) {
-    if (step.isDone() && System.nanoTime() - nextHandOver > 0) {
+    if (step.isDone()
+        && (successor.id() != lastSuccessor || System.nanoTime() - nextHandOver > 0)) {
+      lastSuccessor = successor.id();
       nextHandOver = System.nanoTime() + HANDOVER_INTERVAL.toNanos();
       step =
           CompletableFuture.supplyAsync(
@@ -139,8 +172,8 @@ final class Membership {
     }
   }
 
-  /// Returns an online voter other than this node, with enough disk space if possible.
-  Optional<Member> successor() {
+  /// Returns the online voters other than this node, those with enough disk space first.
+  List<Member> successors() {
     Configuration configuration = replica.configuration();
     return replica.data().members().stream()
         .filter(
@@ -149,7 +182,8 @@ final class Membership {
                     && !member.isRemoved()
                     && configuration.contains(member.peerId())
                     && peers.isOnline(replica.shard(), member))
-        .min(Comparator.comparing(peers::isDiskLow));
+        .sorted(Comparator.comparing(peers::isDiskLow))
+        .toList();
   }
 
   /// Returns the removed members that have left the committed configuration.

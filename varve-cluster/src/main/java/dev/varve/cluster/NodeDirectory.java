@@ -197,9 +197,7 @@ public final class NodeDirectory {
     if (settings().peers().isEmpty()) {
       throw new UsageException("this node has no peer to be rebuilt from; restore a backup");
     }
-    if (Files.exists(raft())) {
-      Disk.access(raft(), () -> OsFileSystem.INSTANCE.lock(raft().resolve("LOCK")).close());
-    }
+    requireStopped();
     return setAside(state());
   }
 
@@ -208,6 +206,75 @@ public final class NodeDirectory {
         directory.resolveSibling(directory.getFileName() + ".old-" + System.currentTimeMillis());
     Disk.rename(directory, kept);
     return kept;
+  }
+
+  /// Gives a stopped node the addresses and the zone of `place`. It stays the same member.
+  public void move(NodeFile place) {
+    NodeFile old = settings();
+    NodeFile moved = old.movedTo(place);
+    if (moved.equals(old)) {
+      return;
+    }
+    if (clusterId() == null && !isBlank()) {
+      throw new UsageException(
+          "this node has the address %s and the peer port %s, which cannot change until every node is upgraded"
+              .formatted(old.address(), old.peerPort()));
+    }
+    requireStopped();
+    save(moved);
+  }
+
+  /// Returns whether the node was told to join, and has never been part of a cluster.
+  boolean isBlank() {
+    Path snapshots = shard(FIRST_SHARD).resolve("snapshots");
+    return clusterId() == null
+        && !has(root, "state.old-")
+        && !(Files.exists(snapshots) && has(snapshots, "snapshot_"));
+  }
+
+  private static boolean has(Path directory, String prefix) {
+    return Disk.list(directory).stream()
+        .anyMatch(file -> String.valueOf(file.getFileName()).startsWith(prefix));
+  }
+
+  /// Deletes the node if it is stopped and [blank][#isBlank].
+  void deleteIfBlank() {
+    if (exists() && isBlank()) {
+      requireStopped();
+      Path deleted = parent.resolve("cluster.new");
+      Disk.delete(deleted);
+      Disk.rename(root, deleted);
+      Disk.delete(deleted);
+    }
+  }
+
+  /// Creates the first node of an empty cluster. Unlike [#init], a crash leaves no store behind.
+  void initEmpty(NodeFile settings, ClusterKey key, int nodes) {
+    requireNew();
+    Path scratch = parent.resolve("cluster.first");
+    Disk.delete(scratch);
+    NodeDirectory first = new NodeDirectory(scratch, keys);
+    first.init(settings, key, nodes);
+    Disk.rename(first.root, root);
+    Disk.delete(scratch);
+  }
+
+  /// Writes a new cluster key to a file that only its owner can read.
+  public static void createKey(Path file) {
+    if (Files.exists(file)) {
+      throw new UsageException(file + " exists already");
+    }
+    write(file.toAbsolutePath(), ClusterKey.generate().toPem());
+  }
+
+  void save(ClusterKey key) {
+    write(keyFile(), key.toPem());
+  }
+
+  private void requireStopped() {
+    if (Files.exists(raft())) {
+      Disk.access(raft(), () -> OsFileSystem.INSTANCE.lock(raft().resolve("LOCK")).close());
+    }
   }
 
   /// Throws [UsageException] if the directory holds a node.

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
@@ -53,17 +54,23 @@ final class Peers {
   /// The peers that were logged as unreachable, each with the reason if it was refused.
   private final Map<Address, String> unreachable = new ConcurrentHashMap<>();
 
+  /// The addresses at which a second copy of a running node was logged.
+  private final Set<Address> copies = ConcurrentHashMap.newKeySet();
+
   private volatile boolean removed;
 
   Peers(Replicas replicas, Network network) {
     this.replicas = replicas;
     this.self = replicas.first().self();
     this.network = network;
-    note(new Report(self, "", List.of(), Identity.SUPPORTED, false));
+    note(
+        new Report(
+            self, "", List.of(), Identity.SUPPORTED, false, false, Report.RELEASE, List.of()));
   }
 
-  /// Reports to `known` and to every node heard of, which leads a joining node to the leader.
-  void exchange(Report own, List<Address> known) {
+  /// Reports to `known` and to every node heard of, which leads a joining node to the leader. The
+  /// future completes when all have answered or failed.
+  CompletableFuture<?> exchange(Report own, List<Address> known) {
     note(own);
     Set<Address> targets = new HashSet<>(known);
     for (Report report : recent()) {
@@ -74,17 +81,26 @@ final class Peers {
     }
     targets.remove(self.peerAddress());
     byte[] request = own.toBytes();
-    for (Address target : targets) {
-      var _ =
-          network
-              .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
-              .thenAccept(answer -> answered(target, answer))
-              .exceptionally(
-                  error -> {
-                    failed(target, error);
-                    return null;
-                  });
-    }
+    return CompletableFuture.allOf(
+        targets.stream()
+            .map(
+                target ->
+                    network
+                        .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
+                        .thenAccept(answer -> answered(target, answer))
+                        .exceptionally(
+                            error -> {
+                              failed(target, error);
+                              return null;
+                            }))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Returns the current peer address of the leader that this node follows in shard 0, or empty
+  /// text.
+  String followedAddress() {
+    PeerId leader = replicas.first().leader();
+    return leader == null ? "" : network.addressOf(leader).toString();
   }
 
   private void failed(Address peer, Throwable error) {
@@ -100,7 +116,7 @@ final class Peers {
     }
   }
 
-  private static String explain(Throwable error) {
+  static String explain(Throwable error) {
     if (error instanceof SSLException) {
       return "TLS failed; check the peer port and the cluster key";
     }
@@ -115,8 +131,37 @@ final class Peers {
     }
     if (answer.length == 0) {
       removed = true;
-    } else {
-      note(Report.parse(answer));
+      return;
+    }
+    Report report = Report.parse(answer);
+    receive(report);
+    if (!report.member().peerAddress().equals(peer)
+        && recent().stream().anyMatch(other -> other.member().peerAddress().equals(peer))) {
+      // The name belongs to one node, but a stale DNS record led to another.
+      network.disconnect(peer);
+    }
+  }
+
+  /// Takes a peer's report, unless that node is also running at another address. The first of the
+  /// two stays the member.
+  private void receive(Report report) {
+    Member node = report.member();
+    Heard last = heard.get(node.id());
+    if (last != null
+        && !last.report.member().peerAddress().equals(node.peerAddress())
+        && isReachable(node)) {
+      if (copies.add(node.peerAddress())) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "Ignoring %s for as long as its node %s also runs at %s"
+                .formatted(node.peerAddress(), node.name(), last.report.member().peerAddress()));
+      }
+    } else if (node.id() != self.id()) {
+      note(report);
+      network.locate(node.peerId(), node.peerAddress());
+      report
+          .groups()
+          .forEach(group -> network.locate(node.seated(group.id()).peerId(), node.peerAddress()));
     }
   }
 
@@ -131,7 +176,7 @@ final class Peers {
         .isPresent()) {
       return REMOVED;
     }
-    note(report);
+    receive(report);
     return own.toBytes();
   }
 
@@ -165,7 +210,7 @@ final class Peers {
   boolean isReachable(Member node) {
     Heard last = heard.get(node.id());
     return node.id() == self.id()
-        || (last != null && last.isRecent() && network.reaches(node.peerAddress()));
+        || (last != null && last.isRecent() && network.reaches(last.report.member().peerAddress()));
   }
 
   /// Returns whether a node is reachable, and its software supports a cluster version.
@@ -173,7 +218,8 @@ final class Peers {
     return current(node).filter(report -> report.supported() >= version).isPresent();
   }
 
-  private Optional<Report> current(Member node) {
+  /// Returns a node's latest report, if it is reachable.
+  Optional<Report> current(Member node) {
     return lastHeard(node).filter(_ -> isReachable(node)).map(Heard::report);
   }
 
@@ -184,7 +230,8 @@ final class Peers {
         .anyMatch(
             report ->
                 report.diskLow()
-                    && report.member().peerAddress().equals(member.peerAddress())
+                    && report.member().origin().equals(member.origin())
+                    && report.groups().stream().anyMatch(group -> group.id() == member.id())
                     && isReachable(report.member()));
   }
 

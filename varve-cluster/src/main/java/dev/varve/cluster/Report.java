@@ -5,6 +5,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.reply.Packet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param leader the peer address of the node that it follows in shard 0, or empty
 /// @param supported the highest cluster version that it supports
-record Report(Member member, String leader, List<Group> groups, int supported, boolean diskLow) {
+/// @param stopping whether it is handing over its shards in order to stop
+/// @param release the version of its software
+/// @param keys the ids of the cluster keys that it trusts, beginning with the one that it uses
+record Report(
+    Member member,
+    String leader,
+    List<Group> groups,
+    int supported,
+    boolean diskLow,
+    boolean stopping,
+    String release,
+    List<String> keys) {
+  /// The version of this software.
+  static final String RELEASE =
+      Objects.requireNonNullElse(Report.class.getPackage().getImplementationVersion(), "unknown");
+
   /// The state of one of the node's replicas.
   ///
   /// @param id the replica's id in its Raft group
@@ -61,8 +77,16 @@ record Report(Member member, String leader, List<Group> groups, int supported, b
                     in.flag() ? readLead(in) : null));
     // A node of cluster version 1 neither writes nor reads the rest.
     return in.hasMore()
-        ? new Report(member, leader, groups, in.integer(), in.flag())
-        : new Report(member, leader, groups, 1, false);
+        ? new Report(
+            member,
+            leader,
+            groups,
+            in.integer(),
+            in.flag(),
+            in.flag(),
+            in.text(),
+            in.list(in::text))
+        : new Report(member, leader, groups, 1, false, false, "0.1", List.of());
   }
 
   private static Lead readLead(Packet.Reader in) {
@@ -81,7 +105,13 @@ record Report(Member member, String leader, List<Group> groups, int supported, b
 
   byte[] toBytes() {
     Packet out = new Packet().text(member.toText()).text(leader);
-    return out.list(groups, group -> write(out, group)).integer(supported).flag(diskLow).toBytes();
+    return out.list(groups, group -> write(out, group))
+        .integer(supported)
+        .flag(diskLow)
+        .flag(stopping)
+        .text(release)
+        .list(keys, out::text)
+        .toBytes();
   }
 
   private static void write(Packet out, Group group) {

@@ -7,6 +7,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.partition.Partition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,17 +26,24 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
 
   /// Returns the replicas of all shards, beginning with shard 0.
   List<ReplicaStatus> all() {
-    Map<String, Member> nodes = new TreeMap<>();
+    Map<Integer, Member> byId = new TreeMap<>();
     Stream.of(
             peers.members().stream(),
             peers.remoteLeader(0).stream(),
             Stream.of(replicas.first().self()))
         .flatMap(each -> each)
-        .forEach(node -> nodes.put(node.address().toString(), node));
+        .forEach(node -> byId.put(node.id(), node));
+    // The member table may still list this node, or its former self, at this or another address.
+    Member self = replicas.first().self();
+    List<Member> nodes =
+        byId.values().stream()
+            .filter(node -> node.id() == self.id() || !node.address().equals(self.address()))
+            .sorted(Comparator.comparing(node -> node.address().toString()))
+            .toList();
     List<ReplicaStatus> all = new ArrayList<>();
-    nodes.values().forEach(node -> all.add(of(0, node, node.id())));
+    nodes.forEach(node -> all.add(of(0, node, node.id())));
     for (Layout.Shard shard : layout().shards()) {
-      for (Member node : nodes.values()) {
+      for (Member node : nodes) {
         shard.seats().stream()
             .filter(seat -> seat.node() == node.id())
             .forEach(seat -> all.add(of(shard.id(), node, seat.id())));
@@ -61,6 +69,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         reachable && report.snapshotReceived() > 0
             ? leader.map(each -> each.group().snapshotBytes()).orElse(0L)
             : 0;
+    boolean stopping = last.filter(heard -> heard.report().stopping()).isPresent();
     boolean leads = leader.filter(each -> each.group().id() == id).isPresent();
     return new ReplicaStatus(
         shard,
@@ -70,7 +79,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         node.peerPort(),
         node.id() == replicas.first().self().id(),
         leads ? "leader" : voters(shard).contains(id) ? "follower" : "learner",
-        !reachable ? "unreachable" : report.fresh() ? current() : "syncing",
+        !reachable ? "unreachable" : report.fresh() ? current() : stopping ? "stopping" : "syncing",
         report.term(),
         report.applied(),
         leads ? 0 : Math.max(0, committed - report.applied()),
@@ -146,7 +155,13 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
                         node.zone(),
                         layout.leaving().contains(node.id())
                             ? "leaving"
-                            : peers.isReachable(node) ? "online" : "unreachable"))
+                            : peers.isReachable(node) ? "online" : "unreachable",
+                        peers.lastHeard(node).map(heard -> heard.report().release()).orElse(""),
+                        peers.lastHeard(node).map(heard -> heard.report().supported()).orElse(null),
+                        peers
+                            .lastHeard(node)
+                            .map(heard -> heard.report().keys())
+                            .orElse(List.of())))
             .toList(),
         layout.migrations().stream()
             .map(

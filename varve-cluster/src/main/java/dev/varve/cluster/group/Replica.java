@@ -97,6 +97,7 @@ public final class Replica implements AutoCloseable {
     listener.opened(machine.data.store(), proposer);
     NodeOptions options = new RaftRpc.Options(network, machine.snapshotReceived::addAndGet);
     options.setFsm(machine);
+    machine.addresses = network::addressOf;
     new RaftSettings(log, votes, snapshots).configure(options, tuning);
     RaftPools.register(node.getGroupId());
     NodeManager.getInstance().addAddress(self.peerId().getEndpoint());

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.EntryCodec;
 import dev.varve.cluster.storage.ShardStore;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ final class ShardMachine extends StateMachineAdapter {
           Thread.ofPlatform().daemon().name("varve-snapshot-", 0).factory());
   volatile ShardStore data;
   volatile @Nullable PeerId leader;
+  volatile Function<PeerId, Address> addresses = peer -> Address.of(peer.getEndpoint());
   volatile long snapshotBytes;
 
   /// The bytes of the last snapshot that could not be linked.
@@ -207,7 +210,7 @@ final class ShardMachine extends StateMachineAdapter {
         System.Logger.Level.INFO,
         name
             + "following "
-            + context.getLeaderId().getEndpoint()
+            + addresses.apply(context.getLeaderId())
             + " in term "
             + context.getTerm());
   }

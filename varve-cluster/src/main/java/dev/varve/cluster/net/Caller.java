@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// One incoming connection. Unless it comes from a member, it reaches only the services that are
 /// open to other clusters.
@@ -23,7 +24,7 @@ final class Caller {
   record Host(
       Identity identity,
       TimeLimits limits,
-      SslContext tls,
+      Supplier<SslContext> tls,
       Requests requests,
       BooleanSupplier muted,
       BiConsumer<String, String> onRefusal) {}
@@ -39,7 +40,7 @@ final class Caller {
     this.channel = channel;
     connection = new Connection(channel, host.limits, this::receive);
     connection.open(
-        host.tls,
+        host.tls.get(),
         host.limits,
         error -> LOG.log(System.Logger.Level.DEBUG, "A peer's connection failed", error));
   }
@@ -94,6 +95,10 @@ final class Caller {
     } else if (!channel.eventLoop().isShuttingDown()) {
       channel.eventLoop().execute(() -> connection.send(frame));
     }
+  }
+
+  void close() {
+    connection.close();
   }
 
   /// Returns whether a slow transfer has advanced.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -51,15 +52,15 @@ final class Certificates {
     return generator.generateKeyPair();
   }
 
-  static X509Certificate issue(String subject, PublicKey key, PrivateKey signer)
+  /// Issues a certificate with a random serial number that is greater than `after`.
+  static X509Certificate issue(String subject, PublicKey key, PrivateKey signer, BigInteger after)
       throws GeneralSecurityException {
-    byte[] serial = new byte[16];
-    new SecureRandom().nextBytes(serial);
+    BigInteger serial = after.add(BigInteger.ONE).add(new BigInteger(120, new SecureRandom()));
     byte[] content =
         der(
             SEQUENCE,
             VERSION_3,
-            der(INTEGER, new byte[] {1}, serial),
+            der(INTEGER, serial.toByteArray()),
             ECDSA_WITH_SHA256,
             new X500Principal(AUTHORITY).getEncoded(),
             VALIDITY,

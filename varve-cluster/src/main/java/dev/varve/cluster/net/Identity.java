@@ -52,6 +52,11 @@ public final class Identity {
     return own.version();
   }
 
+  /// Returns whether the node has been told to join, and knows nothing about its cluster yet.
+  public boolean isBlank() {
+    return own.isBlank();
+  }
+
   /// Records what the node's replica says. A replica that lags takes nothing away.
   public synchronized void update(@Nullable UUID cluster, int version, List<Integer> members) {
     if (cluster != null && !cluster.equals(own.cluster())) {

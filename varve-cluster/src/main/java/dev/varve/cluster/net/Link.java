@@ -73,6 +73,16 @@ final class Link {
     this.limits = limits;
   }
 
+  /// Returns this link, which counts as up like the one that it replaces until it fails.
+  Link succeeding(Link replaced) {
+    up = replaced.isUp();
+    return this;
+  }
+
+  void close() {
+    fail(new IOException("the connection was closed"));
+  }
+
   void connect(EventLoop loop, SslContext tls, InetSocketAddress address) {
     if (address.isUnresolved()) {
       fail(new UnknownHostException("unknown host " + address.getHostString()));
@@ -101,11 +111,7 @@ final class Link {
       fail(result.cause());
       return;
     }
-    var _ =
-        result
-            .channel()
-            .closeFuture()
-            .addListener(_ -> fail(new IOException("the connection was closed")));
+    var _ = result.channel().closeFuture().addListener(_ -> close());
     greet();
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.cluster.net;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's connections to its peers, shared by all Raft groups. Outside [Lane#CONTROL], a
@@ -65,8 +67,15 @@ public final class Network implements AutoCloseable {
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final Map<String, Service> openServices = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
-  private final SslContext clientTls;
-  private final SslContext serverTls;
+
+  /// The current addresses of the replicas whose Raft names hold an earlier one.
+  private final Map<String, Address> moved = new ConcurrentHashMap<>();
+
+  /// Links that were replaced, and still wait for their answers.
+  private final Set<Link> draining = new HashSet<>();
+
+  private volatile SslContext clientTls;
+  private volatile SslContext serverTls;
   private final Identity identity;
   private final TimeLimits limits;
   private final UnaryOperator<Address> route;
@@ -90,10 +99,69 @@ public final class Network implements AutoCloseable {
     return limits;
   }
 
+  /// Opens and accepts connections with another key from now on.
+  public void use(ClusterKey key) {
+    serverTls = key.context(true);
+    clientTls = key.context(false);
+  }
+
+  /// Replaces all connections, so that none outlives the key that authenticated it. Requests in
+  /// flight have the [stall limit][TimeLimits#stall] to finish on the old ones.
+  public void renewConnections() {
+    loop.execute(
+        () -> {
+          List<Link> replaced = List.copyOf(links.values());
+          List<Caller> accepted = List.copyOf(callers);
+          draining.addAll(replaced);
+          links.replaceAll((target, old) -> open(target).succeeding(old));
+          var _ =
+              loop.schedule(
+                  () -> {
+                    replaced.forEach(Link::close);
+                    replaced.forEach(draining::remove);
+                    accepted.forEach(Caller::close);
+                  },
+                  limits.stall().toNanos(),
+                  TimeUnit.NANOSECONDS);
+        });
+  }
+
+  /// Closes the connections to an address, so that its name is resolved again.
+  public void disconnect(Address peer) {
+    loop.execute(
+        () ->
+            Stream.of(Lane.values())
+                .flatMap(lane -> Stream.ofNullable(links.get(new Target(peer, lane))))
+                .forEach(Link::close));
+  }
+
+  /// Records where a replica is now.
+  public void locate(PeerId replica, Address current) {
+    if (replica.getEndpoint().equals(current.toEndpoint())) {
+      moved.remove(replica.toString());
+    } else {
+      moved.put(replica.toString(), current);
+    }
+  }
+
+  /// Returns where a replica was last heard from, or else the address in its Raft name.
+  public Address addressOf(PeerId replica) {
+    Address current = movedTo(replica.toString());
+    return current == null ? Address.of(replica.getEndpoint()) : current;
+  }
+
+  /// Returns where the replica with a Raft name is, or null if it is at the address in that name.
+  @Nullable Address movedTo(String replica) {
+    return moved.get(replica);
+  }
+
   private void sweep() {
     long now = System.nanoTime();
     boolean slow = false;
     for (Link link : links.values()) {
+      slow |= link.sweep(now);
+    }
+    for (Link link : draining) {
       slow |= link.sweep(now);
     }
     for (Caller caller : List.copyOf(callers)) {
@@ -124,9 +192,9 @@ public final class Network implements AutoCloseable {
 
   /// Starts serving Raft requests, and the questions of [#ask] through `answers`.
   public void listen(InetSocketAddress address, UnaryOperator<String> answers) {
-    Requests requests = new Requests(workers, answers, services, openServices);
+    Requests requests = new Requests(workers, answers, services, openServices, this::movedTo);
     Caller.Host host =
-        new Caller.Host(identity, limits, serverTls, requests, () -> muted, this::logRefusal);
+        new Caller.Host(identity, limits, () -> serverTls, requests, () -> muted, this::logRefusal);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)

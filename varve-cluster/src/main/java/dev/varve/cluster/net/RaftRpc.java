@@ -82,11 +82,10 @@ public final class RaftRpc implements RaftRpcFactory {
                     callback.complete(message, error);
                   },
                   callback.executor());
-      Address peer =
-          addresses.computeIfAbsent(
-              endpoint, _ -> new Address(endpoint.getIp(), endpoint.getPort()));
       try {
         Network network = requireNonNull(options).network;
+        Address moved = network.movedTo(receiver(request));
+        Address peer = moved == null ? addresses.computeIfAbsent(endpoint, Address::of) : moved;
         Lane lane = Lane.of((Message) request);
         Duration limit =
             lane == Lane.CONTROL ? Duration.ofMillis(timeoutMillis) : network.limits().stall();
@@ -94,6 +93,19 @@ public final class RaftRpc implements RaftRpcFactory {
       } catch (RejectedExecutionException e) {
         throw new RemotingException(e);
       }
+    }
+
+    /// Returns the Raft name of a request's receiver. A request for a file has none, and its
+    /// endpoint is current.
+    private static String receiver(Object request) {
+      return switch (request) {
+        case RpcRequests.AppendEntriesRequest append -> append.getPeerId();
+        case RpcRequests.ReadIndexRequest read -> read.getPeerId();
+        case RpcRequests.RequestVoteRequest vote -> vote.getPeerId();
+        case RpcRequests.TimeoutNowRequest now -> now.getPeerId();
+        case RpcRequests.InstallSnapshotRequest install -> install.getPeerId();
+        default -> "";
+      };
     }
 
     @Override

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
@@ -21,7 +22,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Passes a peer's request to the Raft group that it names. JRaft's remote administration is not
 /// served.
@@ -32,12 +35,15 @@ final class Requests {
 
   private final Map<String, Service> services;
   private final Map<String, Service> openServices;
+  private final Function<String, @Nullable Address> movedTo;
 
   Requests(
       Executor workers,
       UnaryOperator<String> answers,
       Map<String, Service> services,
-      Map<String, Service> openServices) {
+      Map<String, Service> openServices,
+      Function<String, @Nullable Address> movedTo) {
+    this.movedTo = movedTo;
     this.services = services;
     this.openServices = openServices;
     this.appends = new AppendEntriesRequestProcessor(workers);
@@ -102,11 +108,25 @@ final class Requests {
       case RpcRequests.TimeoutNowRequest now ->
           new TimeoutNowRequestProcessor(workers).handleRequest(responder, now);
       case RpcRequests.InstallSnapshotRequest install ->
-          new InstallSnapshotRequestProcessor(workers).handleRequest(responder, install);
+          new InstallSnapshotRequestProcessor(workers).handleRequest(responder, located(install));
       case RpcRequests.GetFileRequest file ->
           new GetFileRequestProcessor(workers).handleRequest(responder, file);
       default -> throw new IllegalArgumentException("not a request: " + request.getClass());
     }
+  }
+
+  /// Points the snapshot's URI to where its sender is now.
+  private RpcRequests.InstallSnapshotRequest located(RpcRequests.InstallSnapshotRequest install) {
+    Address sender = movedTo.apply(install.getServerId());
+    String uri = install.getUri();
+    return sender == null
+        ? install
+        : install.toBuilder()
+            .setUri(
+                Snapshot.REMOTE_SNAPSHOT_URI_SCHEME
+                    + sender.toEndpoint()
+                    + uri.substring(uri.lastIndexOf('/')))
+            .build();
   }
 
   private record Responder(Consumer<Message> respond) implements RpcContext {

@@ -64,6 +64,15 @@ public final class Site implements Sites, Gate, AutoCloseable {
     calls.serve(Transitions.DETACH, (_, _) -> transitions.detach());
   }
 
+  /// The ids of this site and the other, which are 0 if there is none, and the other's peer
+  /// addresses.
+  public record Pairing(long own, long other, List<String> nodes) {}
+
+  public Pairing pairing() {
+    State state = ledger.local();
+    return new Pairing(state.id(), state.peer().id(), state.peer().nodes());
+  }
+
   private Mirror mirror(int shard) {
     return mirrors.computeIfAbsent(shard, _ -> new Mirror());
   }

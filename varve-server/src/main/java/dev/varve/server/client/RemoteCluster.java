@@ -3,7 +3,6 @@ package dev.varve.server.client;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
-import dev.varve.server.cluster.Sharding;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Administers a cluster through one node. Only [#replicas] and [#layout] work on a follower.
+/// Administers a cluster through one node. Only [#replicas], [#layout] and [#rotateClusterKey] work
+/// on a follower.
 ///
 /// @threads one at a time
 public final class RemoteCluster implements AutoCloseable {
@@ -67,8 +67,17 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   /// See [Cluster#transferLeadership].
-  public void transferLeadership(String node) {
-    requests.call("CLUSTER", "TRANSFER", node);
+  public void transferLeadership(String node, int shard) {
+    if (shard == 0) {
+      requests.call("CLUSTER", "TRANSFER", node); // Release 0.1.1 takes no shard.
+    } else {
+      requests.call("CLUSTER", "TRANSFER", node, shard);
+    }
+  }
+
+  /// See [Cluster#rotateClusterKey].
+  public String rotateClusterKey() {
+    return Requests.text(requests.call("CLUSTER", "ROTATEKEY"));
   }
 
   /// See [Cluster#checksums].

@@ -7,6 +7,7 @@ import dev.varve.kv.HistoryGoneException;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
@@ -92,7 +93,9 @@ record Requests(RespClient client) {
       case "NOAUTH" ->
           new UsageException(
               "the server requires a login; set VARVE_PASSWORD, and --user if needed");
-      case "MOVED" -> new UsageException("this node is not the leader; use --server " + words[2]);
+      case "MOVED" ->
+          new UsageException(
+              "this node is not the leader; use --server " + Addresses.fromRedis(words[2]));
       case "GONE" -> new HistoryGoneException(words[2], Long.parseLong(words[1]));
       default -> new StoreIoException("the server reported an error", new IOException(error));
     };

@@ -49,14 +49,18 @@ public interface Cluster {
   /// Switches this node's stores to the current master key, and returns its id. Blocks.
   String rotateKey();
 
+  /// Replaces the key that authenticates the nodes of both sites, and returns its id. Works on any
+  /// node.
+  String rotateClusterKey();
+
   /// Makes a learner a voter. A node is named by its id or client address.
   void promote(String node);
 
   /// Removes a node permanently.
   void remove(String node);
 
-  /// Makes a voter the leader.
-  void transferLeadership(String node);
+  /// Makes a voter the leader of a shard. It stays that until the next rebalancing.
+  void transferLeadership(String node, int shard);
 
   /// Returns the checksum of each replica of a shard at one log index.
   Checksums checksums(int shard);

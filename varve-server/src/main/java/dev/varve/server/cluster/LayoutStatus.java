@@ -2,6 +2,7 @@ package dev.varve.server.cluster;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Where a cluster's slots and load are, and what is moving.
 ///
@@ -72,7 +73,27 @@ public record LayoutStatus(
   /// A member of the cluster.
   ///
   /// @param state `online`, `unreachable` or `leaving`
-  public record Node(String id, String address, String zone, String state) {}
+  /// @param release the version of its software; empty if unknown
+  /// @param supported the highest cluster version that it supports; null if unknown
+  /// @param keys the ids of the cluster keys that it trusts, beginning with the one that it uses
+  public record Node(
+      String id,
+      String address,
+      String zone,
+      String state,
+      String release,
+      @Nullable Integer supported,
+      List<String> keys) {
+    public Node {
+      release = Objects.requireNonNullElse(release, ""); // Older servers send neither.
+      keys = Objects.requireNonNullElse(keys, List.of());
+    }
+
+    /// Creates the status of a node whose software is unknown.
+    public Node(String id, String address, String zone, String state) {
+      this(id, address, zone, state, "", null, List.of());
+    }
+  }
 
   /// A migration of the slots `first` to `last` between two shards.
   ///

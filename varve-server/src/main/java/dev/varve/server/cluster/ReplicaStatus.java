@@ -6,8 +6,8 @@ import java.util.Objects;
 ///
 /// @param id the node's id, as eight hexadecimal digits
 /// @param role `leader`, `follower` or `learner`
-/// @param state `online`, `syncing`, `unreachable`, or `forming` while a new cluster awaits its
-///   nodes
+/// @param state `online`, `syncing`, `stopping`, `unreachable`, or `forming` while a new cluster
+///   awaits its nodes
 /// @param applied the index of the last applied log entry
 /// @param lag committed log entries that were not applied when the replica last reported
 /// @param snapshotReceived bytes received of the snapshot being installed
@@ -66,7 +66,7 @@ public record ReplicaStatus(
 
   /// Returns the address for clients.
   public String address() {
-    return host + ":" + port;
+    return Addresses.join(host, port);
   }
 
   public boolean isLeader() {

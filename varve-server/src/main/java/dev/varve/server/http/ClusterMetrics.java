@@ -33,6 +33,12 @@ final class ClusterMetrics {
   }
 
   private static void layout(Samples all, LayoutStatus layout) {
+    all.gauge("cluster.version", "The cluster version in force.", layout.cluster().version());
+    for (LayoutStatus.Node node : layout.nodes()) {
+      all.with("node", node.address())
+          .with("release", node.release())
+          .flag("cluster.release", "1 for the version of the node's software.", true);
+    }
     for (LayoutStatus.ShardLoad shard : layout.shards()) {
       Samples samples = all.with("shard", shard.shard());
       samples.gauge("shard.slots", "Hash slots that the shard owns.", shard.slots());

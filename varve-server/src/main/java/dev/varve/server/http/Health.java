@@ -62,11 +62,26 @@ final class Health {
   }
 
   private Optional<String> clusterProblem() {
-    return service.replicas().stream()
+    List<ReplicaStatus> replicas = service.replicas();
+    return replicas.stream()
         .filter(ReplicaStatus::self)
-        .findFirst()
-        .map(self -> self.state().equals("forming") ? "the cluster is forming" : self.problem())
-        .filter(problem -> !problem.isEmpty());
+        .map(own -> problem(own, replicas))
+        .filter(problem -> !problem.isEmpty())
+        .findFirst();
+  }
+
+  /// A rolling restart must not go on to the next node while a voter is behind its leader.
+  private static String problem(ReplicaStatus own, List<ReplicaStatus> replicas) {
+    boolean behind =
+        own.shard() != 0
+            && own.role().equals("follower")
+            && replicas.stream().anyMatch(each -> each.shard() == own.shard() && each.isLeader());
+    return switch (own.state()) {
+      case "forming" -> "the cluster is forming";
+      case "stopping" -> "the node is stopping";
+      case "syncing" -> behind ? "shard " + own.shard() + " is catching up" : own.problem();
+      default -> own.problem();
+    };
   }
 
   /// Returns the counts, unless the shard fails or does not respond in time.

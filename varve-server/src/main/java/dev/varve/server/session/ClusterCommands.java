@@ -82,7 +82,22 @@ final class ClusterCommands {
         });
     change(table, "forget", "Removes a node permanently.", Cluster::remove);
     change(table, "promote", "Makes a learner a voter.", Cluster::promote);
-    change(table, "transfer", "Makes a voter the leader.", Cluster::transferLeadership);
+    table.add(
+        "cluster|transfer node [shard]",
+        -3,
+        ADMIN + " audit:4",
+        "Makes a voter the leader of a shard, by default shard 0.",
+        ClusterCommands::transfer);
+    table.add(
+        "cluster|rotatekey",
+        2,
+        ADMIN + " audit:2",
+        "Replaces the cluster key on all nodes of both sites, and returns its id.",
+        (call, _) -> {
+          Cluster cluster = cluster(call);
+          return call.offload(
+              call.service.readWorkers, () -> Reply.bulk(cluster.rotateClusterKey()));
+        });
     table.add(
         "cluster|checksums [shard]",
         -2,
@@ -102,6 +117,20 @@ final class ClusterCommands {
     mode(table, "readonly", "Allows reads from a follower.", session -> session.staleReads = true);
     mode(table, "readwrite", "Ends READONLY.", session -> session.staleReads = false);
     mode(table, "asking", "Succeeds in a cluster; Varve never replies ASK.", _ -> {});
+  }
+
+  private static Reply transfer(Call call, Args args) {
+    Cluster cluster = cluster(call);
+    if (args.size() > 4) {
+      throw CommandException.syntax();
+    }
+    int shard = args.size() == 3 ? 0 : (int) args.between(3, 0, Integer.MAX_VALUE);
+    return call.offload(
+        call.service.readWorkers,
+        () -> {
+          cluster.transferLeadership(args.text(2), shard);
+          return Reply.OK;
+        });
   }
 
   private static void addSharding(CommandTable table) {

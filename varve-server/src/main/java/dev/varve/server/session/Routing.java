@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.server.auth.User;
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.Cluster;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.command.Args;
@@ -308,7 +309,7 @@ final class Routing {
     }
     String leader = sharding.remoteLeader(shard);
     if (leader != null) {
-      return new Route.Refused("MOVED " + slot + " " + leader);
+      return new Route.Refused("MOVED " + slot + " " + Addresses.toRedis(leader));
     }
     return System.nanoTime() - leaderSeenAt.computeIfAbsent(shard, _ -> System.nanoTime())
             < HOLD_NANOS

@@ -1,5 +1,6 @@
 package dev.varve.server.session;
 
+import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Slots;
@@ -168,7 +169,7 @@ final class Topology {
     return "%s %s@%s %s %s 0 0 %s %s%s\n"
         .formatted(
             id(node),
-            node.address(),
+            Addresses.toRedis(node.address()),
             node.peerPort(),
             flags,
             primary ? "-" : id(primary()),

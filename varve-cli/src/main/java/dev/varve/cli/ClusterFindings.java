@@ -1,0 +1,55 @@
+package dev.varve.cli;
+
+import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What an operator should know or do about a cluster, for `cluster status` and `doctor`.
+final class ClusterFindings {
+  private ClusterFindings() {}
+
+  /// Returns the ids of the keys that any node trusts.
+  static List<String> keys(LayoutStatus layout) {
+    return layout.nodes().stream().flatMap(node -> node.keys().stream()).distinct().toList();
+  }
+
+  /// Returns one line for each finding.
+  static List<String> of(List<ReplicaStatus> replicas, LayoutStatus layout) {
+    List<String> lines = new ArrayList<>();
+    replicas.stream()
+        .filter(each -> !each.problem().isEmpty())
+        .map(each -> each.address() + ": " + each.problem())
+        .distinct()
+        .forEach(lines::add);
+    replicas.stream()
+        .filter(each -> each.shard() == 0 && !each.isReachable() && each.problem().isEmpty())
+        .forEach(
+            each ->
+                lines.add(
+                    "%s is unreachable; start it, or run 'varve cluster remove %s' if it will not return"
+                        .formatted(each.address(), each.id())));
+    int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
+    List<String> old =
+        layout.nodes().stream()
+            .filter(node -> supported(node) != 0 && supported(node) < newest)
+            .map(LayoutStatus.Node::address)
+            .sorted()
+            .toList();
+    if (!old.isEmpty()) {
+      lines.add(
+          "cluster version " + newest + " waits for the upgrade of " + String.join(", ", old));
+    }
+    if (keys(layout).size() > 1) {
+      lines.add(
+          "the nodes trust the keys "
+              + String.join(", ", keys(layout))
+              + "; unless a rotation is running, repeat 'varve cluster rotate-key'");
+    }
+    return lines;
+  }
+
+  private static int supported(LayoutStatus.Node node) {
+    return node.supported() == null ? 0 : node.supported();
+  }
+}

@@ -1,0 +1,133 @@
+package dev.varve.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.varve.cluster.net.Address;
+import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.net.Lane;
+import dev.varve.cluster.net.Network;
+import dev.varve.kv.UsageException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Rotation of the cluster key.
+final class KeyRotationTest {
+  @TempDir Path root;
+
+  @Test
+  @Tag("acceptance")
+  void both_sites_change_their_key_under_load_and_lock_out_the_old_one() throws IOException {
+    ClusterKey old = ClusterKey.generate();
+    try (SlowLink link = new SlowLink();
+        TestSite east = new TestSite(root.resolve("east"), link, old, 2, 4096);
+        TestSite west = new TestSite(root.resolve("west"), link, old, 1, 4096);
+        Network holder = Nodes.joiningNetwork(old)) {
+      west.site("FOLLOW " + east.peer());
+      west.catchUp();
+      assertTrue(reaches(holder, east));
+
+      link.cutAfter(0);
+      assertTrue(east.call("CLUSTER ROTATEKEY").contains("the key is unchanged"));
+      link.heal();
+      west.catchUp();
+
+      CompletableFuture<String> rotation =
+          CompletableFuture.supplyAsync(
+              () -> west.call("CLUSTER ROTATEKEY"), Thread.ofPlatform()::start);
+      // The connection that the old key opened is closed after a time, and none can replace it.
+      AtomicInteger written = new AtomicInteger();
+      Nodes.await(
+          () -> "the old key still works after " + rotation,
+          () -> {
+            assertEquals("OK", east.call("SET last " + written.incrementAndGet()));
+            return rotation.isDone() && !reaches(holder, east);
+          });
+      for (String node : List.of("east/node-0", "east/node-1", "west/node-0")) {
+        ClusterKey stored = ClusterKey.read(new NodeDirectory(root.resolve(node)).keyFile());
+        assertEquals(List.of(rotation.join()), stored.trustedIds());
+      }
+      try (Network again = Nodes.joiningNetwork(old)) {
+        assertFalse(reaches(again, east) || reaches(again, west));
+      }
+      west.catchUp();
+      assertEquals(written.toString(), west.call("GET last"));
+    }
+  }
+
+  private static boolean reaches(Network network, TestSite site) {
+    return network
+        .call(Address.parse(site.peer()), Lane.SITE, "discover", new byte[0], Nodes.PATIENCE)
+        .handle((_, error) -> error == null || error.getCause() instanceof IllegalStateException)
+        .join();
+  }
+
+  /// Three rotations take their steps on three nodes in a random order, and stop if they fail.
+  @Test
+  void all_nodes_trust_each_other_however_rotations_interleave() {
+    ClusterKey first = ClusterKey.generate();
+    List<ClusterKey> next =
+        Stream.generate(() -> ClusterKey.generateAfter(first.newestSerial())).limit(3).toList();
+    Random random = new Random(1);
+    for (int run = 0; run < 300; run++) {
+      ClusterKey[] nodes = {first, first, first};
+      int[] progress = new int[next.size()];
+      while (IntStream.of(progress).anyMatch(done -> done < 9)) {
+        int rotation = random.nextInt(next.size());
+        int at = progress[rotation]++;
+        int node = (at + rotation) % 3;
+        try {
+          if (at < 9) {
+            nodes[node] =
+                KeyRotation.Step.values()[1 + at / 3].apply(nodes[node], next.get(rotation));
+          }
+        } catch (UsageException e) {
+          progress[rotation] = 9;
+        }
+        for (ClusterKey one : nodes) {
+          assertTrue(Stream.of(nodes).allMatch(other -> other.trustedIds().contains(one.id())));
+        }
+      }
+      for (ClusterKey node : nodes) {
+        assertEquals(List.of(nodes[0].id()), node.trustedIds());
+      }
+    }
+  }
+
+  @Test
+  void nodes_at_neighboring_steps_connect() throws IOException {
+    ClusterKey old = ClusterKey.generate();
+    ClusterKey next = ClusterKey.generateAfter(old.newestSerial());
+    ClusterKey before = old;
+    for (KeyRotation.Step step : List.of(KeyRotation.Step.values()).subList(1, 4)) {
+      ClusterKey after = ClusterKey.parse(step.apply(before, next).toPem());
+      assertTrue(connects(before, after), step::toString);
+      before = after;
+    }
+    assertFalse(connects(old, before));
+  }
+
+  private static boolean connects(ClusterKey client, ClusterKey server) {
+    try (Network calling = Nodes.joiningNetwork(client);
+        Network called = Nodes.joiningNetwork(server)) {
+      Address address = new Address(Nodes.HOST, Nodes.freePort());
+      called.handleOthers("echo", CompletableFuture::completedFuture);
+      called.listen(new InetSocketAddress(address.host(), address.port()), same -> same);
+      return calling
+          .call(address, Lane.SITE, "echo", new byte[1], Nodes.PATIENCE)
+          .handle((_, error) -> error == null)
+          .join();
+    }
+  }
+}
